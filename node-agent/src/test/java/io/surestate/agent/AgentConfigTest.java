@@ -12,6 +12,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AgentConfigTest {
     private static final String LEAST = "clusterId: c\nservers: [\"127.0.0.1:7300\"]\ndataDir: /d\n";
@@ -80,6 +81,15 @@ class AgentConfigTest {
                 "servers: []|servers: empty (expected: at least one host:port)",
                 "servers: [x]|server: \"x\" (expected: host:port",
                 "resources: {cores: 3-1}|resources.cores: \"3-1\" (expected: core numbers",
+                "resources: {cores: x}|resources.cores: \"x\" (expected: core numbers",
+                "drivers: {controlGroups: yes}|drivers.controlGroups: \"yes\" (expected: one of AUTO, REQUIRED, OFF)",
+                "drivers: {processesMax: x}|drivers.processesMax: \"x\" (expected: a whole number)",
+                "drivers: {pinCores: x}|drivers.pinCores: \"x\" (expected: true or false)",
+                "drivers: x|drivers: \"x\" (expected: keys and values)",
+                "servers: a:1|servers: \"a:1\" (expected: a list",
+                "dataDir: [a]|dataDir: a list (expected: a single value)",
+                "servers: [null]|servers: empty list item",
+                "domains: [\"\"]|domains: empty list item",
                 "resources: {memory: lots}|resources.memory",
                 "fakeNodes: many|fakeNodes: \"many\" (expected: NODESxDEVICES",
                 "fakeNodes: 0x8|fakeNodes: \"0x8\" (expected: NODESxDEVICES",
@@ -120,5 +130,26 @@ class AgentConfigTest {
 
     private static AgentConfig parse(String yaml) {
         return ConfigFile.parse("agent.yaml", yaml, AgentConfig.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"OFF", "off", "Off", "\"OFF\"", "\"off\""})
+    void controlGroupsAreTurnedOffWithOrWithoutQuotes(String word) {
+        AgentConfig config = parse(LEAST + "drivers:\n  controlGroups: " + word + "\n  pinCores: off\n");
+        assertThat(AgentConfig.set(config.drivers()).controlGroups()).isEqualTo(AgentConfig.UseControlGroups.OFF);
+        assertThat(AgentConfig.set(config.drivers()).pinCores()).isFalse();
+        assertThat(parse(ConfigFile.write(config))).isEqualTo(config);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"drivers:", "resources:", "discovery:", "labels:", "domains:", "drivers:\n  users:"})
+    void anEmptySectionHasItsDefaults(String section) {
+        assertThat(parse(LEAST + section + "\n  # nothing\n")).isEqualTo(parse(LEAST));
+    }
+
+    @Test
+    void textIsKeptAsWritten() {
+        assertThat(parse(LEAST + "labels:\n  a:\n  b: 010\n  c: OFF\n").labels())
+                .isEqualTo(Map.of("a", "", "b", "010", "c", "OFF"));
     }
 }

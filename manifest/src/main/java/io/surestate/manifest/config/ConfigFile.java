@@ -9,24 +9,31 @@ import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.cfg.CoercionAction;
+import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
 import com.fasterxml.jackson.databind.deser.std.StdDeserializer;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.exc.ValueInstantiationException;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializerBase;
+import com.fasterxml.jackson.databind.type.LogicalType;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
 import io.surestate.api.Limits;
+import io.surestate.api.Names;
 import io.surestate.manifest.Quantity;
 import io.surestate.manifest.SyntaxProblem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * Reads a YAML configuration file into a record and writes the effective configuration back. Unknown and duplicate keys are errors
@@ -46,7 +53,16 @@ public final class ConfigFile {
                 throw new ConfigException(
                         file + ": " + size + " bytes (expected: at most " + Limits.MANIFEST_BYTES_MAX + ")");
             }
-            return parse(file.toString(), Files.readString(file, StandardCharsets.UTF_8), type);
+            String yaml = Files.readString(file, StandardCharsets.UTF_8);
+            // UTF-16 without a byte order mark decodes as UTF-8 full of NULs.
+            if (yaml.indexOf('\0') >= 0) {
+                throw notUtf8(file);
+            }
+            return parse(file.toString(), yaml, type);
+        } catch (CharacterCodingException otherEncoding) {
+            throw notUtf8(file);
+        } catch (AccessDeniedException denied) {
+            throw new ConfigException(file + ": cannot be read: permission denied");
         } catch (NoSuchFileException missing) {
             throw new ConfigException(file + ": no such file (expected: a YAML configuration file)");
         } catch (IOException unreadable) {
@@ -54,31 +70,58 @@ public final class ConfigFile {
         }
     }
 
+    private static ConfigException notUtf8(Path file) {
+        return new ConfigException(file + ": not UTF-8 text (expected: a file saved as UTF-8, not UTF-16 or Latin-1)");
+    }
+
     /** As {@link #read}, from text; {@code source} names it in errors. */
     public static <T extends Record> T parse(String source, String yaml, Class<T> type) {
         try {
             String document = yaml.isBlank() ? "{}" : yaml;
             try (JsonParser parser = MAPPER.createParser(document)) {
-                parser.nextToken();
+                if (parser.nextToken() == null) {
+                    return bind(source, "{}", type);
+                }
                 new KnownKeys(source, parser).check(type);
+                if (parser.nextToken() != null) {
+                    throw new ConfigException(
+                            at(source, parser.currentTokenLocation()) + "a second YAML document (expected: one)");
+                }
             }
-            T config = MAPPER.readValue(document, type);
-            if (config == null) {
-                throw new ConfigException(source + ": empty (expected: keys and values)");
-            }
-            return config;
-        } catch (ValueInstantiationException refused) {
-            throw new ConfigException(source + ": " + causeMessage(refused));
-        } catch (MismatchedInputException mismatched) {
-            throw new ConfigException(at(source, mismatched.getLocation()) + path(mismatched) + ": "
-                    + firstLine(mismatched.getOriginalMessage()));
-        } catch (JsonMappingException other) {
-            throw new ConfigException(at(source, other.getLocation()) + path(other) + ": " + causeMessage(other));
+            return bind(source, document, type);
         } catch (JsonProcessingException syntax) {
             throw new ConfigException(SyntaxProblem.of(syntax).in(source));
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
         }
+    }
+
+    private static <T> T bind(String source, String document, Class<T> type) throws IOException {
+        try (JsonParser parser = new DecimalParser(MAPPER.createParser(document))) {
+            try {
+                T config = MAPPER.readValue(parser, type);
+                if (config == null) {
+                    throw new ConfigException(source + ": empty (expected: keys and values)");
+                }
+                return config;
+            } catch (ValueInstantiationException refused) {
+                throw new ConfigException(source + ": " + causeMessage(refused));
+            } catch (JsonMappingException bad) {
+                throw new ConfigException(at(source, parser.currentTokenLocation()) + badValue(bad, parser));
+            }
+        }
+    }
+
+    private static String badValue(JsonMappingException bad, JsonParser parser) throws IOException {
+        if (bad instanceof MismatchedInputException mismatched && mismatched.getTargetType() != null) {
+            return TypeMismatch.message(path(bad), parser, mismatched.getTargetType());
+        }
+        if (bad.getCause() instanceof NumberFormatException) {
+            return Names.message(path(bad), parser.getText(), "a number with fewer digits");
+        }
+        String cause = causeMessage(bad);
+        String key = parser.currentName() + ": ";
+        return path(bad) + ": " + (cause.startsWith(key) ? cause.substring(key.length()) : cause);
     }
 
     /** The whole configuration with every default filled in, as YAML. */
@@ -106,9 +149,10 @@ public final class ConfigFile {
         return path.length() == 0 ? "configuration" : path.toString();
     }
 
+    /** Stops at the exception of a check, which names the key; its own cause does not. */
     private static String causeMessage(Throwable problem) {
         Throwable deepest = problem;
-        while (deepest.getCause() != null) {
+        while (!(deepest instanceof IllegalArgumentException) && deepest.getCause() != null) {
             deepest = deepest.getCause();
         }
         return firstLine(String.valueOf(deepest.getMessage()));
@@ -132,7 +176,12 @@ public final class ConfigFile {
         durations.addDeserializer(Duration.class, new DurationReader());
         durations.addSerializer(Duration.class, new DurationWriter());
         durations.addSerializer(Path.class, ToStringSerializer.instance);
-        return new ObjectMapper(yaml)
+        ObjectMapper mapper = new ObjectMapper(yaml);
+        // An empty section or list is an absent one; empty text stays text.
+        for (LogicalType section : List.of(LogicalType.POJO, LogicalType.Map, LogicalType.Collection)) {
+            mapper.coercionConfigFor(section).setCoercion(CoercionInputShape.EmptyString, CoercionAction.AsNull);
+        }
+        return mapper.addHandler(new EnumWords())
                 .registerModule(durations)
                 .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
                 .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);

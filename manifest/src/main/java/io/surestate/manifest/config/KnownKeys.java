@@ -32,7 +32,12 @@ final class KnownKeys {
             checkRecord(record);
         } else if (parser.currentToken() == JsonToken.START_ARRAY
                 && ConfigKeys.elementType(type) instanceof Class<?> element) {
+            String key = parser.currentName();
             while (parser.nextToken() != JsonToken.END_ARRAY) {
+                if (parser.currentToken() == JsonToken.VALUE_NULL
+                        || (element.isRecord() && parser.getText().isBlank())) {
+                    throw problem(key + ": empty list item (expected: a value)");
+                }
                 check(element);
             }
         } else {

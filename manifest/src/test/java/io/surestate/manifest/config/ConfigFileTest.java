@@ -5,11 +5,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import io.surestate.api.Names;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ConfigFileTest {
     record Peer(String id, int port) {}
@@ -117,5 +123,33 @@ class ConfigFileTest {
     void aMissingFileIsNamed() {
         assertThatThrownBy(() -> ConfigFile.read(Path.of("no/such.yaml"), Sample.class))
                 .hasMessage("no/such.yaml: no such file (expected: a YAML configuration file)");
+    }
+
+    record Numbers(int small, Long large) {}
+
+    @ParameterizedTest
+    @CsvSource({"010,10", "08,8", "-010,-10", "0_10,10", "0,0", "0x10,16", "1_000,1000"})
+    void leadingZerosDoNotMakeANumberOctal(String text, int value) {
+        assertThat(ConfigFile.parse("test.yaml", "small: " + text + "\nlarge: " + text, Numbers.class))
+                .isEqualTo(new Numbers(value, (long) value));
+    }
+
+    @Test
+    void aFileOfOnlyCommentsIsReadAsAnEmptyOne() {
+        assertThatThrownBy(() -> parse("# name: a\n")).hasMessage("test.yaml: name: empty (expected: a name)");
+        assertThat(ConfigFile.parse("test.yaml", "# nothing\n", Renamed.class)).isEqualTo(new Renamed(null));
+    }
+
+    @Test
+    void aSecondDocumentIsRefused() {
+        assertThatThrownBy(() -> parse("name: a\n---\nname: b\n"))
+                .hasMessage("test.yaml:3: a second YAML document (expected: one)");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UTF-16,a", "UTF-16LE,a", "ISO-8859-1,é"})
+    void anotherEncodingIsNamedAsTheCause(String charset, String name, @TempDir Path folder) throws IOException {
+        Path file = Files.writeString(folder.resolve("a.yaml"), "name: " + name + "\n", Charset.forName(charset));
+        assertThatThrownBy(() -> ConfigFile.read(file, Sample.class)).hasMessageContaining("a.yaml: not UTF-8 text");
     }
 }
