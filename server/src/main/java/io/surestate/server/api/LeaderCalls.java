@@ -11,6 +11,8 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.MetadataUtils;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.server.log.ReplicatedLog;
@@ -51,7 +53,30 @@ public final class LeaderCalls {
 
     /** Sends a unary request to the leader. Fails with {@link Refused} if none is known or the request was forwarded already. */
     public <Q, R> CompletableFuture<R> unary(MethodDescriptor<Q, R> method, Q request) {
-        return FutureReply.to(leaderChannel(), method, options(), request);
+        String leader = log.leadership().leaderId().orElse("unknown");
+        CompletableFuture<R> answer = new CompletableFuture<>();
+        FutureReply.to(leaderChannel(), method, options(), request).whenComplete((reply, failure) -> {
+            if (failure == null) {
+                answer.complete(reply);
+            } else {
+                answer.completeExceptionally(attributed(failure, leader));
+            }
+        });
+        return answer;
+    }
+
+    /** A client would blame a bare UNIMPLEMENTED on the server that it asked, so the leader is named here. */
+    static Throwable attributed(Throwable failure, String leader) {
+        boolean explained = Optional.ofNullable(StatusProto.fromThrowable(failure))
+                .filter(status -> status.getDetailsCount() > 0)
+                .isPresent();
+        if (explained || Status.fromThrowable(failure).getCode() != Status.Code.UNIMPLEMENTED) {
+            return failure;
+        }
+        return Refused.of(
+                ErrorCode.ERROR_CODE_UNSUPPORTED,
+                "leader: " + leader + " does not support this request (expected: a newer version; upgrade " + leader
+                        + ")");
     }
 
     /** Channel to the leader that marks what it sends as forwarded. */
