@@ -33,6 +33,7 @@ http: "127.0.0.1:7302"
 # At least five times electionTimeout, so that it outlasts an election.
 # lease: 20s
 # leaseMargin: 2s
+# At most the lease.
 # heartbeat: 1s
 # How long a job waits before room is kept for it: nodes on which nothing behind it in the line is placed until it starts.
 # keepRoomAfter: 5m

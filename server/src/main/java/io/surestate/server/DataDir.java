@@ -49,9 +49,15 @@ final class DataDir implements AutoCloseable {
         Optional<FolderIdentity> found = FolderIdentity.read(folder);
         if (found.isPresent()) {
             requireMine(folder, found.get(), mine, first);
+            if (!found.get().joins() && !holdsLog(folder)) {
+                requireBootstrapSettings(config);
+            }
             return found.get();
         }
         if (first == FirstStart.JOIN || (first == FirstStart.BOOTSTRAP && !config.initialized())) {
+            if (first == FirstStart.BOOTSTRAP) {
+                requireBootstrapSettings(config);
+            }
             FolderIdentity fresh = new FolderIdentity(mine, first == FirstStart.JOIN, false, false);
             fresh.write(folder);
             return fresh;
@@ -62,6 +68,12 @@ final class DataDir implements AutoCloseable {
                         : " (expected: --bootstrap for the first start of a new cluster, or the folder that " + mine
                                 + " used before. ")
                 + wayBack(config.serverId()) + ")");
+    }
+
+    private static void requireBootstrapSettings(ServerConfig config) {
+        config.bootstrapProblem().ifPresent(problem -> {
+            throw new ConfigException(problem);
+        });
     }
 
     private static void requireMine(Path folder, FolderIdentity found, String mine, FirstStart first)

@@ -213,7 +213,7 @@ public final class ServerAssembly implements AutoCloseable {
                 dataDir.folder().resolve("raft"),
                 config.electionTimeout(),
                 config.snapshotEveryEntries(),
-                Math.min(config.logSegmentBytes(), MEMORY.logSegment()),
+                config.within(MEMORY).logSegmentBytes(),
                 MEMORY.snapshotTransfers());
     }
 

@@ -137,6 +137,38 @@ public record ServerConfig(
         }
     }
 
+    /** Why a new cluster would reject these settings. Not checked on reading: a server of an existing cluster ignores them. */
+    Optional<String> bootstrapProblem() {
+        return heartbeat.compareTo(lease) <= 0
+                ? Optional.empty()
+                : Optional.of(Names.message(
+                        "heartbeat",
+                        Quantity.formatDuration(heartbeat.toMillis()),
+                        "at most the lease, " + Quantity.formatDuration(lease.toMillis())));
+    }
+
+    /** The configuration in effect with this much memory. */
+    ServerConfig within(MemoryLimits memory) {
+        if (logSegmentBytes() <= memory.logSegment()) {
+            return this;
+        }
+        return new ServerConfig(
+                clusterId,
+                serverId,
+                servers,
+                dataDir,
+                initialized,
+                http,
+                electionTimeout,
+                lease,
+                leaseMargin,
+                heartbeat,
+                keepRoomAfter,
+                holdDown,
+                snapshotEveryEntries,
+                Quantity.formatBytes(memory.logSegment()));
+    }
+
     long logSegmentBytes() {
         return Quantity.bytes("logSegment", logSegment);
     }

@@ -79,7 +79,8 @@ public final class ServerMain implements Callable<Integer> {
             if (join && bootstrap) {
                 throw new ConfigException("--join: given with --bootstrap (expected: one of them)");
             }
-            ServerConfig config = ConfigFile.read(configFile, ServerConfig.class);
+            ServerConfig config =
+                    ConfigFile.read(configFile, ServerConfig.class).within(MemoryLimits.ofThisProcess());
             dataDir = config.dataDir();
             if (printConfig) {
                 System.out.print(ConfigFile.write(config));

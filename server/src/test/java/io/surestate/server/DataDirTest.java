@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.surestate.manifest.config.ConfigException;
+import io.surestate.manifest.config.ConfigFile;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -83,5 +85,33 @@ class DataDirTest {
         expectRefused(config("c1", "s1", false), FirstStart.REFUSED, "is empty");
         assertThat(Files.exists(folder.resolve("data/identity"))).isFalse();
         bootstrapped();
+    }
+
+    private ServerConfig withHeartbeat(String heartbeat) {
+        String yaml = ConfigFile.write(config("c1", "s1", false)).replace("heartbeat: 1s", "heartbeat: " + heartbeat);
+        return ConfigFile.parse("test.yaml", yaml, ServerConfig.class);
+    }
+
+    @Test
+    void aNewClusterIsRefusedAHeartbeatAboveTheLease() {
+        String message = "heartbeat: \"21s\" (expected: at most the lease, 20s)";
+        expectRefused(withHeartbeat("21s"), FirstStart.BOOTSTRAP, message);
+        DataDir.open(withHeartbeat("20s"), FirstStart.BOOTSTRAP).close();
+        // The file was edited between --init and the first start.
+        expectRefused(withHeartbeat("21s"), FirstStart.REFUSED, message);
+    }
+
+    @Test
+    void aJoiningServerIgnoresItsHeartbeat() {
+        DataDir.open(withHeartbeat("21s"), FirstStart.JOIN).close();
+        DataDir.open(withHeartbeat("21s"), FirstStart.REFUSED).close();
+    }
+
+    @Test
+    void aServerWithALogIgnoresItsHeartbeat() throws IOException {
+        bootstrapped();
+        Path log = Files.createDirectories(folder.resolve("data/raft/log/group/current"));
+        Files.writeString(log.resolve("raft-meta"), "term=1");
+        DataDir.open(withHeartbeat("21s"), FirstStart.REFUSED).close();
     }
 }

@@ -124,4 +124,11 @@ class ServerConfigTest {
         return new ServerConfig(
                 "c", "s1", servers, Path.of("/d"), false, null, null, null, null, null, null, null, 0, null);
     }
+
+    @Test
+    void theEffectiveLogSegmentIsLimitedByTheHeap() throws IOException {
+        ServerConfig config = read(WHOLE);
+        assertThat(config.within(MemoryLimits.ofHeap(256L << 20))).isEqualTo(read(WHOLE + "logSegment: 8Mi"));
+        assertThat(config.within(MemoryLimits.ofHeap(4L << 30))).isEqualTo(config);
+    }
 }

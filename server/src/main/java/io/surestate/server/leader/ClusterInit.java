@@ -38,7 +38,14 @@ public final class ClusterInit implements LeaderDuty {
         proposed = true;
         clock.seed();
         proposals.propose(Envelope.newBuilder().setInitCluster(command), (outcome, failure) -> {
-            if (failure == null) {
+            if (outcome != null
+                    && outcome.outcome().hasRejected()
+                    && !views.newest().state().initialised()) {
+                LOG.error(
+                        "Cluster {} cannot be initialized: {}. Correct the configuration and restart.",
+                        command.getClusterId(),
+                        outcome.outcome().getRejected().getMessage());
+            } else if (failure == null) {
                 LOG.info("action=init-cluster cluster={}", command.getClusterId());
             } else {
                 proposed = false;
