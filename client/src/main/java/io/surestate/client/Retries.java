@@ -4,10 +4,13 @@ import io.surestate.api.Limits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ErrorDetail;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 
 /** The attempts of one call: which server next, how long to wait, when to give up. Used by the calling thread only. */
 final class Retries {
     private static final long NANOS_PER_MILLI = 1_000_000;
+    /** About 146 years; longer timeouts are cut to it, so that differences of times cannot overflow. */
+    private static final long TIMEOUT_NANOS_MAX = Long.MAX_VALUE / 2;
 
     private final ClusterClient client;
     private final long deadlineNanos;
@@ -16,7 +19,8 @@ final class Retries {
 
     Retries(ClusterClient client, Duration timeout) {
         this.client = client;
-        this.deadlineNanos = client.clock().nanos() + timeout.toNanos();
+        this.deadlineNanos =
+                client.clock().nanos() + Math.min(TimeUnit.NANOSECONDS.convert(timeout), TIMEOUT_NANOS_MAX);
     }
 
     long millisLeft() {
