@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class ExitCodesTest {
@@ -267,5 +268,50 @@ class ExitCodesTest {
         assertThat(run.out()).isEqualTo("count-up is being cancelled\n");
         assertThat(cluster.cancelled.get(0).getReason()).isEqualTo("wrong data");
         assertThat(cluster.cancelled.get(0).getHeader().getRequestId()).isNotEmpty();
+    }
+
+    @Test
+    void acceptsATimeoutOfAnyLength() {
+        assertThat(submit(JOB, "--timeout", "99999999999d").code()).isZero();
+        cluster.jobs.add(Samples.running());
+        assertThat(CommandRun.of(cluster, "job", "logs", "count-up", "--timeout", "99999999999d")
+                        .code())
+                .isZero();
+    }
+
+    @Test
+    void exitsWithTwoForAnEmptyServerOption() {
+        CommandRun run = submit(JOB, "--server", "");
+
+        assertThat(run.code()).isEqualTo(2);
+        assertThat(run.err()).startsWith("ssctl: USAGE: --server: empty (expected: ");
+        assertThat(CommandRun.of(cluster, "--server", "", "job", "list").code()).isEqualTo(2);
+        assertThat(cluster.submitted).isEmpty();
+    }
+
+    @Test
+    @Timeout(60)
+    void exitsWithThreeWhenTheAgentNeverAnswersForLogs() {
+        cluster.jobs.add(Samples.running());
+        cluster.silentTasks.add(0);
+        // Loads the classes, which would use up the short timeout.
+        CommandRun.of(cluster, "job", "logs", "count-up/worker/1");
+
+        CommandRun run = CommandRun.of(cluster, "job", "logs", "count-up/worker/0", "--timeout", "500ms");
+
+        assertThat(run.code()).isEqualTo(3);
+        assertThat(run.err()).contains("output of worker/0: no answer within 500ms");
+    }
+
+    @Test
+    @Timeout(60)
+    void stopsFollowingAnEndedJobWhoseAgentNeverAnswers() {
+        cluster.jobs.add(Samples.running());
+        cluster.jobs.add(Samples.ended(JobPhase.JOB_PHASE_SUCCEEDED, ""));
+        cluster.silentTasks.add(0);
+
+        assertThat(CommandRun.of(cluster, "job", "logs", "count-up/worker/0", "-f", "--timeout", "200ms")
+                        .code())
+                .isEqualTo(3);
     }
 }

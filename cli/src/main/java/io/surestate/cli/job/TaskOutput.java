@@ -9,10 +9,16 @@ import io.surestate.api.v1.ReadOutputRequest;
 import io.surestate.api.v1.ReadOutputResponse;
 import io.surestate.api.v1.Task;
 import io.surestate.cli.CliContext;
+import io.surestate.cli.CliException;
+import io.surestate.cli.ExitCode;
 import io.surestate.cli.connect.Session;
 import io.surestate.client.AnswerStream;
 import io.surestate.client.SurestateException;
+import io.surestate.manifest.Quantity;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /** One output of one attempt of one task, copied from where it was left when a stream breaks. One thread. */
 final class TaskOutput {
@@ -49,12 +55,8 @@ final class TaskOutput {
 
     /** False if the stream broke and may be opened again. */
     private boolean copied(int opened) {
-        try (AnswerStream<ReadOutputResponse> answers = session.stream(JobsGrpc.getReadOutputMethod(), request())) {
-            while (answers.hasNext()) {
-                ReadOutputResponse part = answers.next();
-                sink.write(part.getData().toByteArray());
-                offset = part.getOffset() + part.getData().size();
-            }
+        try {
+            read();
             return true;
         } catch (SurestateException e) {
             boolean passing = e.category() == ErrorCategory.ERROR_CATEGORY_UNAVAILABLE;
@@ -63,6 +65,68 @@ final class TaskOutput {
             }
             return over();
         }
+    }
+
+    /**
+     * A followed task that writes nothing looks the same as a request that never reached its agent, so the request is repeated, a last
+     * time once the attempt is over.
+     */
+    private void read() {
+        boolean running = wanted.follow();
+        while (true) {
+            try {
+                readStream();
+                return;
+            } catch (TimeoutException silent) {
+                if (!running) {
+                    throw noAnswer();
+                }
+                running = !over();
+            }
+        }
+    }
+
+    private void readStream() throws TimeoutException {
+        try (AnswerStream<ReadOutputResponse> answers = session.stream(JobsGrpc.getReadOutputMethod(), request())) {
+            boolean more = hasNextInTime(answers);
+            while (more) {
+                ReadOutputResponse part = answers.next();
+                sink.write(part.getData().toByteArray());
+                offset = part.getOffset() + part.getData().size();
+                more = wanted.follow() ? answers.hasNext() : hasNextInTime(answers);
+            }
+        }
+    }
+
+    /** Only waiting counts against the timeout: a long output or a slow pager does not. */
+    private boolean hasNextInTime(AnswerStream<?> answers) throws TimeoutException {
+        CompletableFuture<Boolean> inTime = new CompletableFuture<>();
+        inTime.completeOnTimeout(false, session.timeout().toMillis(), TimeUnit.MILLISECONDS)
+                .thenAccept(answered -> {
+                    if (!answered) {
+                        answers.close();
+                    }
+                });
+        try {
+            boolean more = answers.hasNext();
+            if (inTime.complete(true)) {
+                return more;
+            }
+        } catch (SurestateException failed) {
+            if (inTime.complete(true)) {
+                throw failed;
+            }
+        }
+        throw new TimeoutException();
+    }
+
+    private CliException noAnswer() {
+        Task task = wanted.task();
+        return new CliException(
+                ExitCode.UNAVAILABLE,
+                "DEADLINE_EXCEEDED: output of " + task.getGroup() + "/" + task.getIndex() + ": no answer within "
+                        + Quantity.formatDuration(session.timeout().toMillis())
+                        + " (expected: a connected agent on the task's node, or a longer --timeout)");
     }
 
     /** Nothing more will come of a task's attempt that another one followed, or of a finished job whose node is gone. */

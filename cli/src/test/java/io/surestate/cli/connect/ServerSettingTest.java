@@ -35,6 +35,7 @@ class ServerSettingTest {
         Map<String, String> environment = Map.of("SSCTL_SERVER", "b:2");
 
         assertThat(chosen(Map.of(), "")).isEqualTo("127.0.0.1:7300");
+        assertThat(chosen(Map.of("SSCTL_SERVER", ""), "")).isEqualTo("127.0.0.1:7300");
         configure(home.resolve(".config"), "server: c:3,d:4\n");
         assertThat(chosen(Map.of(), "")).isEqualTo("c:3,d:4");
         assertThat(chosen(environment, "")).isEqualTo("b:2");
