@@ -26,6 +26,7 @@ import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
@@ -43,11 +44,12 @@ final class SubmitCancelLoop {
     private final AtomicLong names = new AtomicLong();
     private final AtomicLong failures = new AtomicLong();
     private final Histogram micros = new ConcurrentHistogram(LATENCY_MICROS_MAX, 3);
+    private final AtomicReference<String> firstFailure = new AtomicReference<>("");
     private volatile boolean measuring;
     private volatile boolean stopping;
 
     /** @param clusterAheadMillis cluster time less this machine's wall clock */
-    private SubmitCancelLoop(Channel leader, long clusterAheadMillis) {
+    SubmitCancelLoop(Channel leader, long clusterAheadMillis) {
         this.jobs = JobsGrpc.newStub(leader);
         this.clusterAheadMillis = clusterAheadMillis;
     }
@@ -87,6 +89,10 @@ final class SubmitCancelLoop {
         stopping = true;
         StallLimit.ORDINARY.awaitNone(
                 ended::getCount, LOOK_EVERY, () -> ended.getCount() + " of " + inFlight + " calls are not answered");
+        if (micros.getTotalCount() == 0) {
+            throw new BenchmarkFailed(
+                    "no command succeeded in " + seconds + " s; " + failures.get() + " failed" + firstFailure.get());
+        }
         return String.format(
                 Locale.ROOT,
                 "in-flight %d commands/s %d p50 %.2f ms p99 %.2f ms p99.9 %.2f ms failures %d",
@@ -161,7 +167,9 @@ final class SubmitCancelLoop {
 
         @Override
         public void onError(Throwable failure) {
-            failures.incrementAndGet();
+            if (failures.incrementAndGet() == 1) {
+                firstFailure.set(", the first with " + failure.getMessage());
+            }
             next.run();
         }
 

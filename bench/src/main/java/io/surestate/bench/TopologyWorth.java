@@ -41,7 +41,7 @@ final class TopologyWorth implements Callable<Integer> {
     private int loadPercent;
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() {
         JobLog log = read();
         for (boolean near : new boolean[] {false, true}) {
             System.out.println(new TopologyReplay(log, loadPercent / PERCENT, near).run());
@@ -49,12 +49,17 @@ final class TopologyWorth implements Callable<Integer> {
         return CommandLine.ExitCode.OK;
     }
 
-    private JobLog read() throws IOException {
+    private JobLog read() {
         try {
             return PhillyTrace.read(trace, TopologyReplay.GPUS, TraceBounds.ordinary())
                     .log();
         } catch (NoSuchFileException missing) {
             throw new ParameterException(spec.commandLine(), "TRACE: " + trace + ": no such file", missing);
+        } catch (IOException unreadable) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "TRACE: " + trace + ": cannot be read (expected: a readable file): " + unreadable.getMessage(),
+                    unreadable);
         } catch (TraceException unreadable) {
             throw new ParameterException(spec.commandLine(), "TRACE: " + unreadable.getMessage(), unreadable);
         }

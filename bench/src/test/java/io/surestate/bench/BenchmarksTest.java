@@ -58,6 +58,9 @@ class BenchmarksTest {
         "NodeLossTime 1 10 1, AGENTS: 1 (expected: 2 or more)",
         "CommitLoad here 1 1 1, 'server: \"here\" (expected: host:port'",
         "TopologyWorth no-such-file.csv, TRACE: no-such-file.csv: no such file",
+        "TopologyWorth ., TRACE: .: cannot be read",
+        "PlacementBench nothing, 'JMH_OPTION: \"nothing\" (expected: a pattern that matches one of '",
+        "PlacementBench (, 'JMH_OPTION: \"(\" (expected: a regular expression'",
         "PlacementBench -f many, many"
     })
     void refusesWhatItCannotRun(String arguments, String message) {
