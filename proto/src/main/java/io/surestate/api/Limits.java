@@ -153,8 +153,11 @@ public final class Limits {
     public static final int WATCH_CHANGES_KEPT = 200_000;
 
     public static final int WATCHERS_MAX = 2_000;
-    /** Events in one message of a watch; a message is also closed when it passes {@link #PAGE_BYTES_MAX}. */
+    /** Events in one message of a watch; a message is also closed when it passes {@link #WATCH_MESSAGE_BYTES_MAX}. */
     public static final int WATCH_EVENTS_PER_MESSAGE_MAX = 1_000;
+
+    /** A watcher that stops reading leaves one message in the server's buffers. */
+    public static final int WATCH_MESSAGE_BYTES_MAX = 256 << 10;
     /** A watch that has nothing to say says so this often. */
     public static final long WATCH_MARK_MILLIS = 5_000;
     /** A watch that has passed revisions of which its filter lets nothing through says so after this long. */
@@ -215,6 +218,12 @@ public final class Limits {
     public static final int CHECKPOINT_ENTRIES_MAX = 10_000;
     /** Tasks that one node knows at one time, ended ones that the ledger still lists included. */
     public static final int TASKS_PER_NODE_MAX = 10_000;
+    /** Commands, environments and gangs in one desired state; further tasks get theirs once these have started. */
+    public static final int LAUNCH_BYTES_MAX = 2 << 20;
+
+    /** Tasks in one desired state or hello: {@link #TASKS_PER_NODE_MAX} each that run, are to start and are to stop. */
+    public static final int LISTED_TASKS_MAX = 3 * TASKS_PER_NODE_MAX;
+
     /** Nodes that one agent process simulates. */
     public static final int FAKE_NODES_MAX = NODES_MAX;
     /** Kinds of jobs whose run times a scheduling queue remembers. */

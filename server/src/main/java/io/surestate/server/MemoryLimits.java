@@ -3,13 +3,14 @@ package io.surestate.server;
 import io.surestate.api.Limits;
 
 /**
- * How many bytes each part of a server may keep, as shares of its heap. Bytes are counted as encoded; as objects they take more, and
- * requests that are being answered come on top.
+ * How many bytes each part of a server may keep, as shares of its heap. Messages count as encoded, the state as objects.
  *
  * @param committedEntries committed and not applied yet; the log waits beyond it
  * @param pendingCommands accepted and not answered yet; more are refused
  * @param watchedChanges kept for watchers; the oldest are dropped beyond it
- * @param liveJobs jobs that have not ended; more are refused
+ * @param liveState jobs, tasks, allocations, nodes, holds and outcomes; requests that add more are refused
+ * @param clientMessages large requests being answered, and as much of large replies being sent; more are refused
+ * @param desiredStates being sent to agents; the rest waits
  * @param snapshotTransfers parts of snapshots on their way to other servers; the rest waits
  * @param logSegment of one file of the log: Ratis keeps the newest files in memory as a whole
  */
@@ -17,7 +18,9 @@ public record MemoryLimits(
         long committedEntries,
         long pendingCommands,
         long watchedChanges,
-        long liveJobs,
+        long liveState,
+        long clientMessages,
+        long desiredStates,
         long snapshotTransfers,
         long logSegment) {
     /** Of this process. */
@@ -27,6 +30,7 @@ public record MemoryLimits(
 
     public static MemoryLimits ofHeap(long heapBytes) {
         long part = heapBytes / 16;
-        return new MemoryLimits(part, Math.min(part, Limits.PENDING_BYTES_MAX), 2 * part, 8 * part, part, part / 2);
+        return new MemoryLimits(
+                part, Math.min(part, Limits.PENDING_BYTES_MAX), 2 * part, 8 * part, part, part, part, part / 2);
     }
 }

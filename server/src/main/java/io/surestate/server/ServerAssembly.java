@@ -2,6 +2,7 @@ package io.surestate.server;
 
 import io.grpc.BindableService;
 import io.grpc.Server;
+import io.grpc.ServerInterceptors;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
@@ -19,6 +20,7 @@ import io.surestate.server.api.Authorizer;
 import io.surestate.server.api.GrpcPeers;
 import io.surestate.server.api.LeaderCalls;
 import io.surestate.server.api.MalformedRequests;
+import io.surestate.server.api.MessageMemoryLimit;
 import io.surestate.server.api.Pages;
 import io.surestate.server.api.Reads;
 import io.surestate.server.api.Refused;
@@ -33,7 +35,6 @@ import io.surestate.server.cluster.VoteWatch;
 import io.surestate.server.http.HttpEndpoint;
 import io.surestate.server.http.Meters;
 import io.surestate.server.job.JobsService;
-import io.surestate.server.job.LiveJobsLimit;
 import io.surestate.server.ledger.LedgerService;
 import io.surestate.server.log.ReplicatedLog;
 import io.surestate.server.node.AgentsService;
@@ -44,6 +45,7 @@ import io.surestate.server.raft.RaftSettings;
 import io.surestate.server.raft.RatisLog;
 import io.surestate.server.request.Mutations;
 import io.surestate.server.request.RequestsService;
+import io.surestate.server.request.StateMemoryLimit;
 import io.surestate.server.watch.WatchOpening;
 import io.surestate.server.watch.WatchService;
 import io.surestate.statemachine.decision.FeatureLevels;
@@ -226,10 +228,11 @@ public final class ServerAssembly implements AutoCloseable {
     private Server grpcServer() {
         ApplyLoop applyLoop = core.applyLoop();
         ApiContext api = new ApiContext(reads, new Pages(reads, System::nanoTime), leaderCalls, authorizer);
-        Mutations mutations = new Mutations(core.commit(), core.clock(), leaderCalls, reads);
+        Mutations mutations = new Mutations(
+                core.commit(), core.clock(), leaderCalls, reads, new StateMemoryLimit(MEMORY.liveState()));
         OutputRelay outputs = new OutputRelay(core.agents(), config.serverId());
         ExecRelay execs = new ExecRelay(core.agents(), config.serverId());
-        LiveJobsLimit liveJobs = new LiveJobsLimit(MEMORY.liveJobs());
+        MessageMemoryLimit messages = new MessageMemoryLimit(MEMORY.clientMessages());
         String address = String.valueOf(config.self().client());
         NettyServerBuilder builder = NettyServerBuilder.forAddress(
                         new InetSocketAddress(ServerConfig.host(address), ServerConfig.port(address)))
@@ -239,7 +242,7 @@ public final class ServerAssembly implements AutoCloseable {
                 .permitKeepAliveTime(KEEP_ALIVE_SECONDS_MIN, TimeUnit.SECONDS)
                 .intercept(LeaderCalls.recogniseForwarded());
         List<BindableService> services = List.of(
-                new JobsService(mutations, core.scheduling(), ServerCore.feasibility(), liveJobs, outputs, execs, api),
+                new JobsService(mutations, core.scheduling(), ServerCore.feasibility(), outputs, execs, api),
                 new NodesService(mutations, core.agents(), core.relocation()::reason, api),
                 new LedgerService(mutations, api),
                 new RequestsService(core.commit(), api),
@@ -249,7 +252,8 @@ public final class ServerAssembly implements AutoCloseable {
                 new AgentsService(core.agents(), outputs, execs, leaderCalls, authorizer),
                 health.getHealthService(),
                 ProtoReflectionServiceV1.newInstance());
-        services.forEach(service -> builder.addService(MalformedRequests.refusedBy(service)));
+        services.forEach(service ->
+                builder.addService(ServerInterceptors.intercept(MalformedRequests.refusedBy(service), messages)));
         return builder.build();
     }
 

@@ -105,7 +105,12 @@ public final class ServerCore {
                 log, clock, () -> views.newest().state().meta(), at.memory().pendingCommands());
         LeaderEnvironment leading = new LeaderEnvironment(
                 views, clock, new Proposals(commit, at.leaderLoop()), readIndex, at.leaderLoop(), at.monotonicNanos());
-        agents = new AgentHub(leading, changedNodes, () -> at.notLeader().apply(log), at.self());
+        agents = new AgentHub(
+                leading,
+                changedNodes,
+                () -> at.notLeader().apply(log),
+                at.self(),
+                at.memory().desiredStates());
         scheduling = new SchedulingLoop(
                 leading, scheduler(PLACEMENT_POLICY), scheduler(FEASIBILITY_POLICY), agents.telemetry());
         relocation = new Relocation(leading, scheduler(FEASIBILITY_POLICY), scheduling, agents.telemetry());

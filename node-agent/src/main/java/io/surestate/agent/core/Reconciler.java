@@ -42,6 +42,9 @@ final class Reconciler {
 
     private Optional<Guarded> lastGuarded = Optional.empty();
 
+    /** Tasks that the present round may still start. */
+    private int startsLeft;
+
     Reconciler(TaskDriver driver) {
         this.driver = driver;
     }
@@ -79,6 +82,7 @@ final class Reconciler {
         List<Claim> leftovers = leftovers(known, listed);
         Map<String, Gang> gangs = new HashMap<>();
         desired.getGangsList().forEach(gang -> gangs.put(gang.getJobUid(), gang));
+        startsLeft = Limits.TASKS_PER_NODE_MAX - known.size();
         boolean acted = false;
         for (DesiredTask task : desired.getTasksList()) {
             String id = task.getAllocation().getId();
@@ -132,7 +136,8 @@ final class Reconciler {
         } else if (isStale(task)) {
             pronounce(task, TaskState.TASK_STATE_LOST, "a newer allocation of this task was seen on this node");
         } else if (task.getAllocation().getState() == AllocationState.ALLOCATION_STATE_BOUND
-                && known.size() < Limits.TASKS_PER_NODE_MAX
+                && startsLeft > 0
+                && driver.acceptsStarts()
                 && !siblingRuns(task, known)
                 && leftovers.stream()
                         .noneMatch(used ->
@@ -144,6 +149,7 @@ final class Reconciler {
                     task.getJobName(),
                     name(task));
             driver.start(task);
+            startsLeft--;
         }
     }
 

@@ -1,15 +1,24 @@
 package io.surestate.agent.driver;
 
 import io.surestate.api.v1.DesiredTask;
+import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.TaskReport;
 
 /**
  * A task that exists on the node or ended here and is not forgotten yet.
  *
- * @param desired what it was started from; with a lost journal only its allocation id, epoch and task
+ * @param desired what it was started from, see {@link #withoutLaunchData}; with a lost journal only its allocation id, epoch and task
  * @param report what is true of it now
  */
 public record KnownTask(DesiredTask desired, TaskReport report) {
+    /** Without arguments, environment, mounts and gang, which are large and needed for the start alone. */
+    public static DesiredTask withoutLaunchData(DesiredTask task) {
+        TaskGroup.Builder group =
+                task.getGroup().toBuilder().clearEnv().clearMounts().clearCommand();
+        task.getGroup().getCommandList().stream().findFirst().ifPresent(group::addCommand);
+        return task.toBuilder().setGroup(group).clearGang().build();
+    }
+
     public String allocationId() {
         return report.getAllocationId();
     }

@@ -14,6 +14,11 @@ public interface TaskDriver {
     /** Starts it, unless its allocation is known. What keeps it from starting becomes its final state. */
     void start(DesiredTask task);
 
+    /** False while earlier starts that are still being prepared take too much memory. */
+    default boolean acceptsStarts() {
+        return true;
+    }
+
     /** Asks it to end: signal, grace, kill of the whole tree. Ends as CANCELLED unless it had ended by itself. */
     void stop(String allocationId, long graceMillis);
 

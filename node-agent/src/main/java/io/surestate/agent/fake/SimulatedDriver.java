@@ -56,7 +56,7 @@ public final class SimulatedDriver implements TaskDriver {
                 .setState(TaskState.TASK_STATE_STARTING)
                 .setPid(nextPid++)
                 .build();
-        tasks.put(id, new Virtual(task, script.run(task), nowMillis, report));
+        tasks.put(id, new Virtual(KnownTask.withoutLaunchData(task), script.run(task), nowMillis, report));
     }
 
     @Override

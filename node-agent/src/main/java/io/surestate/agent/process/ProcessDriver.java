@@ -4,6 +4,7 @@ import io.surestate.agent.cgroup.ControlGroup;
 import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.driver.TaskDriver;
 import io.surestate.agent.oci.ImageException;
+import io.surestate.api.Limits;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.TaskRef;
 import io.surestate.api.v1.TaskState;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,6 +25,7 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ProcessDriver.class);
 
     static final String LAUNCHER = "launcher.pl";
+    private static final long QUEUED_BYTES_MAX = 4L * Limits.LAUNCH_BYTES_MAX;
 
     private final Settings settings;
     private final ProcessTable table;
@@ -32,6 +35,7 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
     private final Spawner spawner;
     private final TaskStart starts;
     private final TreeMap<String, ProcessTask> tasks = new TreeMap<>();
+    private final AtomicLong queuedBytes = new AtomicLong();
     private long nowMillis;
 
     /**
@@ -138,14 +142,23 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
             return;
         }
         Executor worker = task.getGroup().getImage().isEmpty() ? workers.files() : workers.images();
+        int bytes = task.getGroup().getSerializedSize();
+        queuedBytes.addAndGet(bytes);
         worker.execute(() -> {
             try {
                 starts.launch(task, folder, checkpoints);
                 fresh.prepared();
             } catch (IOException | RuntimeException e) {
                 fresh.launchFailed(explain(e));
+            } finally {
+                queuedBytes.addAndGet(-bytes);
             }
         });
+    }
+
+    @Override
+    public boolean acceptsStarts() {
+        return queuedBytes.get() < QUEUED_BYTES_MAX;
     }
 
     /** Of what only the name says what it is, with its name. */

@@ -84,7 +84,7 @@ final class ProcessTask {
             Optional<CheckpointWatch> checkpoints,
             Origin origin) {
         this.folder = folder;
-        this.desired = desired;
+        this.desired = KnownTask.withoutLaunchData(desired);
         this.token = token;
         this.group = group;
         this.checkpoints = checkpoints;

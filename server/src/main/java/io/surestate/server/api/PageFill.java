@@ -22,6 +22,11 @@ public final class PageFill {
         return count >= size || (count > 0 && bytes > Limits.PAGE_BYTES_MAX);
     }
 
+    /** As {@link #full()}, for items that may be large themselves. */
+    public boolean fullFor(Message item) {
+        return count >= size || (count > 0 && bytes + item.getSerializedSize() > Limits.PAGE_BYTES_MAX);
+    }
+
     public void add(Message item) {
         count++;
         bytes += item.getSerializedSize();

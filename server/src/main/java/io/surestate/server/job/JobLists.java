@@ -23,6 +23,8 @@ final class JobLists {
     /** History rows looked at for one page; a filter that lets little through gets short pages instead of long waits. */
     private static final int HISTORY_ROWS_MAX = 20_000;
 
+    private static final long HISTORY_BYTES_MAX = 64 << 20;
+
     private final Pages pages;
 
     JobLists(Pages pages) {
@@ -51,7 +53,7 @@ final class JobLists {
             if (!passes(filter, entry.job())) {
                 continue;
             }
-            if (fill.full()) {
+            if (fill.fullFor(entry.job())) {
                 reply.setPage(PageInfo.newBuilder().setNextPageToken(pages.next(start, LIVE + last)));
                 return false;
             }
@@ -66,14 +68,15 @@ final class JobLists {
     private void addFinished(ListJobsResponse.Builder reply, PageFill fill, JobFilter filter, Pages.Start start) {
         String before = start.afterKey().startsWith(FINISHED) ? start.afterKey().substring(FINISHED.length()) : "";
         int looked = 0;
-        while (looked < HISTORY_ROWS_MAX) {
+        long bytes = 0;
+        while (looked < HISTORY_ROWS_MAX && bytes < HISTORY_BYTES_MAX) {
             List<Job> older = start.view().history().jobsBefore(before, start.size() + 1);
             if (older.isEmpty()) {
                 return;
             }
             for (Job job : older) {
                 if (passes(filter, job)) {
-                    if (fill.full()) {
+                    if (fill.fullFor(job)) {
                         reply.setPage(PageInfo.newBuilder().setNextPageToken(pages.next(start, FINISHED + before)));
                         return;
                     }
@@ -81,6 +84,7 @@ final class JobLists {
                     fill.add(job);
                 }
                 before = job.getUid();
+                bytes += job.getSerializedSize();
             }
             looked += older.size();
         }
@@ -97,12 +101,17 @@ final class JobLists {
         List<JobEvent> events = start.view().history().events(uid, from, start.size() + 1);
         ListJobEventsResponse.Builder reply =
                 ListJobEventsResponse.newBuilder().setRevision(start.view().revision());
-        if (events.size() > start.size()) {
-            String next = pages.next(start, uid + ":" + (from + start.size()));
-            reply.setPage(PageInfo.newBuilder().setNextPageToken(next));
-            events = events.subList(0, start.size());
+        PageFill fill = new PageFill(start);
+        for (JobEvent event : events) {
+            if (fill.full()) {
+                String next = pages.next(start, uid + ":" + (from + reply.getEventsCount()));
+                reply.setPage(PageInfo.newBuilder().setNextPageToken(next));
+                break;
+            }
+            reply.addEvents(event);
+            fill.add(event);
         }
-        return reply.addAllEvents(events).build();
+        return reply.build();
     }
 
     private static boolean passes(JobFilter filter, Job job) {

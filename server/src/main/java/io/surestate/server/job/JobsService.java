@@ -61,18 +61,16 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
     private final Authorizer authorizer;
     private final JobLists lists;
     private final Feasibility feasibility;
-    private final LiveJobsLimit liveJobs;
 
     public JobsService(
             Mutations mutations,
             SchedulingLoop scheduling,
             Feasibility feasibility,
-            LiveJobsLimit liveJobs,
             OutputRelay outputs,
             ExecRelay execs,
             ApiContext api) {
         this.feasibility = feasibility;
-        this.liveJobs = liveJobs;
+
         this.mutations = mutations;
         this.scheduling = scheduling;
         this.outputs = outputs;
@@ -98,9 +96,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                     request,
                     tenant,
                     Envelope.newBuilder().setSubmitJob(SubmitJob.newBuilder().setJob(admitted)),
-                    view -> liveJobs.refusal(view.state(), admitted)
-                            .or(() ->
-                                    request.getAllowFuture() ? Optional.empty() : feasibility.refusal(view, admitted)),
+                    view -> request.getAllowFuture() ? Optional.empty() : feasibility.refusal(view, admitted),
                     done -> SubmitJobResponse.newBuilder()
                             // A job that is only validated has no uid.
                             .setJob(

@@ -79,8 +79,14 @@ public final class AgentHub implements LeaderDuty {
     /**
      * @param notLeader what agents are told when this server does not lead
      * @param self this server's id
+     * @param bufferedBytesMax of desired states that agents have not read yet
      */
-    public AgentHub(LeaderEnvironment at, ChangedNodes changed, Supplier<Refused> notLeader, String self) {
+    public AgentHub(
+            LeaderEnvironment at,
+            ChangedNodes changed,
+            Supplier<Refused> notLeader,
+            String self,
+            long bufferedBytesMax) {
         this.views = at.views();
         this.clock = at.clock();
         this.proposals = at.proposals();
@@ -90,7 +96,11 @@ public final class AgentHub implements LeaderDuty {
         this.telemetry = new TelemetryBoard(monotonicNanos);
         this.refusedAgents = new RefusedAgents(monotonicNanos);
         this.desiredStates = new DesiredStateUpdates(
-                views, changed, node -> Optional.ofNullable(sessions.get(node)), monotonicNanos);
+                views,
+                changed,
+                node -> Optional.ofNullable(sessions.get(node)),
+                monotonicNanos,
+                new SendWindow(bufferedBytesMax));
         this.notLeader = notLeader;
         this.self = self;
     }

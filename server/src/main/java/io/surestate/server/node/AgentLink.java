@@ -7,6 +7,11 @@ import io.surestate.server.api.Refused;
 public interface AgentLink {
     void send(ServerMessage message);
 
+    /** False while earlier messages are still in this server's buffers. */
+    default boolean ready() {
+        return true;
+    }
+
     /** Ends the stream and tells the agent why. */
     void refuse(Refused reason);
 }

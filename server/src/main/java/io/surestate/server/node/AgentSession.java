@@ -14,11 +14,13 @@ final class AgentSession {
     private static final long REST_NANOS_PER_TASK = 4_000_000;
 
     private static final long REST_NANOS_MAX = 500_000_000;
+    private static final long POSTPONE_NANOS = 100_000_000;
 
     private final AgentLink link;
     private final Hello hello;
     private final long epoch;
     private long desiredSent;
+    private boolean paced;
     private long desireDueNanos;
     /** Set from the proposal of a suspicion until a committed clearance: the lease must not be renewed meanwhile. */
     private boolean leaseWithheld;
@@ -82,12 +84,19 @@ final class AgentSession {
 
     /** Whether it may be told again: the more there is to tell, the more seldom. */
     boolean isDesireDue(long nowNanos) {
-        return desiredSent == 0 || nowNanos - desireDueNanos >= 0;
+        return link.ready() && (!paced || nowNanos - desireDueNanos >= 0);
+    }
+
+    /** The leader's buffers are full. */
+    void postponeDesire(long nowNanos) {
+        paced = true;
+        desireDueNanos = nowNanos + POSTPONE_NANOS;
     }
 
     /** Tells the agent everything that the ledger has on its node. */
     void desire(DesiredState desired, long nowNanos) {
         desiredSent++;
+        paced = true;
         desireDueNanos = nowNanos + Math.min(REST_NANOS_MAX, desired.getTasksCount() * REST_NANOS_PER_TASK);
         link.send(ServerMessage.newBuilder()
                 .setDesired(desired.toBuilder().setRevision(desiredSent))

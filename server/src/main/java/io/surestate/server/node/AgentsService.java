@@ -81,11 +81,13 @@ public final class AgentsService extends AgentsGrpc.AgentsImplBase {
     private static final class WireLink implements AgentLink {
         private final ServerCallStreamObserver<ServerMessage> out;
         private boolean ended;
+        private volatile boolean closed;
 
         WireLink(ServerCallStreamObserver<ServerMessage> out) {
             this.out = out;
             // Without a handler a cancelled call would throw on send.
             out.setOnCancelHandler(() -> {});
+            out.setOnCloseHandler(() -> closed = true);
         }
 
         @Override
@@ -93,6 +95,11 @@ public final class AgentsService extends AgentsGrpc.AgentsImplBase {
             if (!ended && !out.isCancelled()) {
                 out.onNext(message);
             }
+        }
+
+        @Override
+        public boolean ready() {
+            return out.isReady() || out.isCancelled() || closed;
         }
 
         @Override

@@ -6,10 +6,10 @@ import io.surestate.api.v1.DesiredTask;
 import io.surestate.server.apply.Views;
 import io.surestate.statemachine.StateView;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
@@ -25,8 +25,9 @@ final class DesiredStateUpdates {
     private final ChangedNodes changed;
     private final Function<String, Optional<AgentSession>> sessions;
     private final LongSupplier monotonicNanos;
-    /** Nodes with a change that their agents were not sent yet. */
-    private final Set<String> pending = new TreeSet<>();
+    private final SendWindow window;
+    /** Nodes with a change that their agents were not sent yet, the longest waiting first. */
+    private final Set<String> pending = new LinkedHashSet<>();
     /** When nodes with tasks still to start or stop are sent their desired state again. */
     private final Map<String, Resend> resends = new HashMap<>();
 
@@ -39,7 +40,9 @@ final class DesiredStateUpdates {
             Views views,
             ChangedNodes changed,
             Function<String, Optional<AgentSession>> sessions,
-            LongSupplier monotonicNanos) {
+            LongSupplier monotonicNanos,
+            SendWindow window) {
+        this.window = window;
         this.views = views;
         this.changed = changed;
         this.sessions = sessions;
@@ -55,7 +58,9 @@ final class DesiredStateUpdates {
 
     /** For an agent that has just registered. */
     void send(AgentSession session) {
-        send(session, new Lineups(views.newest().state()), Limits.DESIRED_RESEND_MILLIS_MIN);
+        if (!send(session, new Lineups(views.newest().state()), Limits.DESIRED_RESEND_MILLIS_MIN)) {
+            pending.add(session.node());
+        }
     }
 
     void poll() {
@@ -63,15 +68,9 @@ final class DesiredStateUpdates {
         pending.addAll(changed.takeUpTo(view.revision()));
         Lineups lineups = new Lineups(view.state());
         long nowNanos = monotonicNanos.getAsLong();
-        pending.removeIf(node -> {
-            Optional<AgentSession> session = sessions.apply(node);
-            boolean due =
-                    session.filter(present -> present.isDesireDue(nowNanos)).isPresent();
-            if (due) {
-                send(session.get(), lineups, Limits.DESIRED_RESEND_MILLIS_MIN);
-            }
-            return due || session.isEmpty();
-        });
+        pending.removeIf(node -> sessions.apply(node)
+                .map(session -> send(session, lineups, Limits.DESIRED_RESEND_MILLIS_MIN))
+                .orElse(true));
         if (nowNanos - resendCheckNanos >= RESEND_CHECK_NANOS) {
             resendCheckNanos = nowNanos;
             resend(lineups, nowNanos);
@@ -88,15 +87,24 @@ final class DesiredStateUpdates {
         });
     }
 
-    private void send(AgentSession session, Lineups lineups, long resendMillis) {
-        DesiredState desired = DesiredTasks.of(lineups, session.node());
+    /** False = not now. */
+    private boolean send(AgentSession session, Lineups lineups, long resendMillis) {
         long nowNanos = monotonicNanos.getAsLong();
+        if (!session.isDesireDue(nowNanos)) {
+            return false;
+        }
+        DesiredState desired = DesiredTasks.of(lineups, session.node());
+        if (!window.acquire(session.link(), desired.getSerializedSize())) {
+            session.postponeDesire(nowNanos);
+            return false;
+        }
         session.desire(desired, nowNanos);
         if (desired.getTasksList().stream().allMatch(DesiredStateUpdates::runs)) {
             resends.remove(session.node());
         } else {
             resends.put(session.node(), new Resend(nowNanos + resendMillis * NANOS_PER_MILLI, resendMillis));
         }
+        return true;
     }
 
     /** Whether the ledger shows the task as the agent is to have it. */

@@ -1,6 +1,5 @@
 package io.surestate.server.node;
 
-import io.surestate.api.GroupSize;
 import io.surestate.api.Limits;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
@@ -14,7 +13,6 @@ import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.TaskRef;
 import io.surestate.api.v1.TaskState;
 import io.surestate.statemachine.job.TaskReports;
-import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.Map;
 import java.util.Optional;
@@ -32,9 +30,9 @@ final class DesiredTasks {
         lineups.state()
                 .node(node)
                 .ifPresent(entry -> entry.allocations().stream()
-                        .flatMap(allocation -> desired(lineups.state(), allocation).stream())
+                        .flatMap(allocation -> desired(lineups, allocation).stream())
                         .forEach(task -> desired.addTasks(ranked(task, lineups, gangs))));
-        return desired.addAllGangs(gangs.values()).build();
+        return DesiredStateLimit.apply(desired.addAllGangs(gangs.values()).build());
     }
 
     /** Gangs are large: only what is still to start is told of its own. */
@@ -56,15 +54,15 @@ final class DesiredTasks {
         return task.toBuilder().setRank(rank).build();
     }
 
-    private static Optional<DesiredTask> desired(ClusterState state, Allocation allocation) {
+    private static Optional<DesiredTask> desired(Lineups lineups, Allocation allocation) {
         if (!TaskReports.mayRun(allocation)) {
             return Optional.empty();
         }
-        Optional<JobEntry> job = state.job(allocation.getTask().getJobUid());
+        Optional<JobEntry> job = lineups.state().job(allocation.getTask().getJobUid());
         Optional<DesiredTask> owned = job.flatMap(entry -> entry.task(
                         allocation.getTask().getGroup(), allocation.getTask().getIndex())
                 .filter(task -> task.getAttempt() == allocation.getTask().getAttempt())
-                .map(task -> desired(entry, task, allocation)));
+                .map(task -> desired(entry, lineups.group(entry, task.getGroup()), task, allocation)));
         return owned.or(() -> Optional.of(orphan(allocation)));
     }
 
@@ -79,14 +77,14 @@ final class DesiredTasks {
                 .build();
     }
 
-    private static DesiredTask desired(JobEntry entry, Task task, Allocation allocation) {
+    private static DesiredTask desired(JobEntry entry, TaskGroup group, Task task, Allocation allocation) {
         Job job = entry.job();
-        TaskGroup group = entry.group(task.getGroup()).orElseThrow();
+
         DesiredTask.Builder desired = DesiredTask.newBuilder()
                 .setAllocation(allocation)
                 .setJobName(job.getName())
                 .setTenant(job.getTenant())
-                .setGroup(group.toBuilder().setCount(joined(entry, group)))
+                .setGroup(group)
                 .setOnLeaseEnd(allocation.getOnLeaseEnd())
                 .setResumeStep(job.getStatus().getCheckpoint().getStep())
                 .setStarted(started(task.getState()))
@@ -97,16 +95,6 @@ final class DesiredTasks {
             desired.setCheckpoint(job.getSpec().getCheckpoint());
         }
         return desired.build();
-    }
-
-    /** Tasks of the group that have a place: what the task is told of its group's size. */
-    private static int joined(JobEntry entry, TaskGroup group) {
-        return !GroupSize.elastic(group)
-                ? group.getCount()
-                : Math.toIntExact(entry.tasks().stream()
-                        .filter(other -> other.getGroup().equals(group.getName()))
-                        .filter(Lineups::isMember)
-                        .count());
     }
 
     /** Whether the ledger heard of a start. A task that stops may never have started; the agent knows. */

@@ -1,10 +1,12 @@
 package io.surestate.server.node;
 
+import io.surestate.api.GroupSize;
 import io.surestate.api.v1.Gang;
 import io.surestate.api.v1.GangNode;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.Rank;
 import io.surestate.api.v1.Task;
+import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.TaskState;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
@@ -18,6 +20,7 @@ import java.util.Map;
 final class Lineups {
     private final ClusterState state;
     private final Map<String, Lineup> known = new HashMap<>();
+    private final Map<String, TaskGroup> groups = new HashMap<>();
 
     Lineups(ClusterState state) {
         this.state = state;
@@ -36,6 +39,22 @@ final class Lineups {
 
     Lineup of(JobEntry job) {
         return known.computeIfAbsent(job.job().getUid(), uid -> lineUp(job));
+    }
+
+    /** A group as its tasks see it: the count of an elastic one is that of its present members. */
+    TaskGroup group(JobEntry job, String name) {
+        return groups.computeIfAbsent(job.job().getUid() + "/" + name, key -> {
+            TaskGroup group = job.group(name).orElseThrow();
+            return GroupSize.elastic(group)
+                    ? group.toBuilder().setCount(members(job, name)).build()
+                    : group;
+        });
+    }
+
+    private static int members(JobEntry job, String group) {
+        return Math.toIntExact(job.tasks().stream()
+                .filter(task -> task.getGroup().equals(group) && isMember(task))
+                .count());
     }
 
     private Lineup lineUp(JobEntry job) {

@@ -30,7 +30,7 @@ final class NodeAdmission {
         token("bootId", hello.getBootId());
         token("incarnation", hello.getIncarnation());
         length("agentVersion", hello.getAgentVersion());
-        range("inventory", hello.getInventoryCount(), Limits.REPORTS_PER_MESSAGE_MAX);
+        range("inventory", hello.getInventoryCount(), Limits.LISTED_TASKS_MAX);
         hello.getInventoryList().forEach(NodeAdmission::check);
         devicesTold("devices", hello.getDevicesList());
         conditions("conditions", hello.getConditions());

@@ -43,9 +43,11 @@ public final class Mutations {
     private final ClusterClock clock;
     private final LeaderCalls leader;
     private final Reads reads;
+    private final StateMemoryLimit memory;
     private final Core dryRun = new Core((index, command, fault) -> {});
 
-    public Mutations(GroupCommit commit, ClusterClock clock, LeaderCalls leader, Reads reads) {
+    public Mutations(GroupCommit commit, ClusterClock clock, LeaderCalls leader, Reads reads, StateMemoryLimit memory) {
+        this.memory = memory;
         this.commit = commit;
         this.clock = clock;
         this.leader = leader;
@@ -83,10 +85,12 @@ public final class Mutations {
             return leader.unary(ask.method(), ask.request());
         }
         Envelope.Builder command = ask.command().setTenant(ask.tenant()).setPrincipal(Authorizer.ANONYMOUS);
+        Envelope asked = command.build();
+        Function<StateView, Optional<Refused>> refusal = view ->
+                memory.refusal(view.state(), asked).or(() -> ask.refusal().apply(view));
         return (header.getValidateOnly()
-                        ? reads.view(ReadOptions.getDefaultInstance())
-                                .thenApply(view -> validate(view, ask.refusal(), command.build()))
-                        : decide(withIdentity(command, header, ask.request()), ask.refusal()))
+                        ? reads.view(ReadOptions.getDefaultInstance()).thenApply(view -> validate(view, refusal, asked))
+                        : decide(withIdentity(command, header, ask.request()), refusal))
                 .thenApply(done -> ask.reply().apply(accepted(done)));
     }
 
@@ -110,15 +114,19 @@ public final class Mutations {
     private CompletableFuture<CommandOutcome> propose(
             Envelope command, Function<StateView, Optional<Refused>> refusal) {
         if (refusal.apply(reads.newest()).isEmpty()) {
-            return commit.submit(command);
+            return commit(command);
         }
         boolean onItsWay = commit.inFlight(command.getRequest());
         return reads.view(ReadOptions.getDefaultInstance()).thenCompose(view -> {
             boolean known =
                     onItsWay || view.state().outcome(command.getRequest()).isPresent();
             Optional<Refused> refused = known ? Optional.empty() : refusal.apply(view);
-            return refused.isPresent() ? CompletableFuture.failedFuture(refused.get()) : commit.submit(command);
+            return refused.isPresent() ? CompletableFuture.failedFuture(refused.get()) : commit(command);
         });
+    }
+
+    private CompletableFuture<CommandOutcome> commit(Envelope command) {
+        return memory.reserving(() -> reads.newest().state(), command, commit::submit);
     }
 
     private CommandOutcome validate(StateView view, Function<StateView, Optional<Refused>> refusal, Envelope command) {

@@ -5,14 +5,18 @@ import io.surestate.api.v1.Task;
 import io.surestate.statemachine.state.Change;
 import java.util.List;
 
-/** Encoded size of what a change carries. */
+/** Memory of a change: what it carries as encoded, and its objects. */
 final class ChangeBytes implements Change.Visitor<Integer> {
     private static final ChangeBytes EACH = new ChangeBytes();
+
+    private static final long OBJECT_BYTES = 160;
 
     private ChangeBytes() {}
 
     static long of(List<Change> changes) {
-        return changes.stream().mapToLong(change -> change.accept(EACH)).sum();
+        return changes.stream()
+                .mapToLong(change -> OBJECT_BYTES + change.accept(EACH))
+                .sum();
     }
 
     @Override

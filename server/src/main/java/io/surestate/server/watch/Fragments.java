@@ -39,7 +39,7 @@ final class Fragments {
         long bytes = 0;
         while (events.hasNext()
                 && message.getEventsCount() < Limits.WATCH_EVENTS_PER_MESSAGE_MAX
-                && bytes < Limits.PAGE_BYTES_MAX) {
+                && bytes < Limits.WATCH_MESSAGE_BYTES_MAX) {
             WatchEvent event = events.next();
             message.addEvents(event);
             bytes += event.getSerializedSize();

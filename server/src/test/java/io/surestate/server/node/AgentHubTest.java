@@ -32,6 +32,12 @@ class AgentHubTest {
         private final List<ServerMessage> messages = new ArrayList<>();
         private final List<Refused> refusals = new ArrayList<>();
         private long sequence;
+        private boolean reading = true;
+
+        @Override
+        public boolean ready() {
+            return reading;
+        }
 
         @Override
         public void send(ServerMessage message) {
@@ -444,5 +450,33 @@ class AgentHubTest {
         long started = link.timesPlaced();
         server.advance(Limits.DESIRED_RESEND_MILLIS_MAX);
         assertThat(link.timesPlaced()).isEqualTo(started);
+    }
+
+    @Test
+    void anAgentThatDoesNotReadGetsOnlyTheNewestDesiredStateLater() {
+        Heard link = register("n1", "a");
+        link.reading = false;
+        server.submit(LoneServer.job("first", 1, 100));
+        server.submit(LoneServer.job("second", 1, 100));
+        server.advance(500);
+        assertThat(link.timesPlaced()).isOne();
+
+        link.reading = true;
+        server.settle();
+        assertThat(link.timesPlaced()).isEqualTo(2);
+        assertThat(link.placed().getTasksCount()).isEqualTo(2);
+    }
+
+    @Test
+    void largeMessagesWaitWhileOtherAgentsHaveNotReadTheirs() {
+        SendWindow window = new SendWindow(1 << 20);
+        Heard stalled = new Heard();
+        assertThat(window.acquire(stalled, 2 << 20)).isTrue();
+        stalled.reading = false;
+
+        assertThat(window.acquire(new Heard(), 100_000)).isFalse();
+        assertThat(window.acquire(new Heard(), 1_000)).isTrue();
+        stalled.reading = true;
+        assertThat(window.acquire(new Heard(), 100_000)).isTrue();
     }
 }

@@ -19,7 +19,7 @@ public interface HistoryReader {
     /** The newest finished job that had this name. */
     Optional<Job> latest(String tenant, String name);
 
-    /** Finished jobs, the last submitted first, with a smaller uid than the given one; empty = from the newest on. */
+    /** Finished jobs, the last submitted first, with a smaller uid than the given one; empty = from the newest on. Large jobs come a few at a time: only an empty list is the end. */
     List<Job> jobsBefore(String uid, int limit);
 
     /**

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import io.surestate.api.Limits;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEvent;
@@ -46,7 +47,12 @@ public record StoredHistory(StateStore store, long revision) implements HistoryR
     public List<Job> jobsBefore(String uid, int limit) {
         List<Job> page = new ArrayList<>();
         ByteString before = uid.isEmpty() ? ByteString.EMPTY : HistoryRows.job(uid);
-        store.scanBack(Family.HISTORY, HistoryRows.jobs(), before, collect(page, Job.parser(), limit));
+        StateStore.RowVisitor collect = collect(page, Job.parser(), limit);
+        long[] bytes = {0};
+        store.scanBack(Family.HISTORY, HistoryRows.jobs(), before, (key, value) -> {
+            bytes[0] += visible(value) ? value.size() : 0;
+            return collect.row(key, value) && bytes[0] < Limits.PAGE_BYTES_MAX;
+        });
         return List.copyOf(page);
     }
 

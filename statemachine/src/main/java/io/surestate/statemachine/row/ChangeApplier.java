@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Turns the changes of each entry into rows of a batch and into the digest, so that neither can differ from the state. A live row
@@ -67,18 +68,19 @@ public final class ChangeApplier {
         if (now.isPresent()) {
             ByteString value = now.get().toByteString();
             live.add(key, value);
-            batch.put(Family.LIVE, key, value);
+            batch.put(Family.LIVE, key, value, now.get()::toByteString);
         } else {
             batch.delete(Family.LIVE, key);
         }
     }
 
-    private void writeHistory(Map<ByteString, ByteString> rows, long revision, StoreBatch batch) {
+    private void writeHistory(Map<ByteString, Supplier<ByteString>> rows, long revision, StoreBatch batch) {
         if (rows.isEmpty()) {
             return;
         }
-        rows.forEach((key, value) -> {
-            batch.put(Family.HISTORY, key, value);
+        rows.forEach((key, encoder) -> {
+            ByteString value = encoder.get();
+            batch.put(Family.HISTORY, key, value, encoder);
             history = history.plus(revision, sha.rowSum(key, value), sha);
         });
         batch.put(Family.DIGEST, StateRows.HISTORY_SUMS, history.bytes());

@@ -1,6 +1,7 @@
 package io.surestate.statemachine.row;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEvent;
@@ -13,11 +14,12 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** Which rows the changes of one entry touch: live rows by name, history rows with what is written. Used by one thread. */
 final class TouchedRows implements Change.Visitor<Integer> {
     private final Set<LiveRow> live = new LinkedHashSet<>();
-    private final Map<ByteString, ByteString> history = new LinkedHashMap<>();
+    private final Map<ByteString, Supplier<ByteString>> history = new LinkedHashMap<>();
     private final List<ByteString> deletedHistory = new ArrayList<>();
     private final long revision;
     private int allocationChanges;
@@ -30,7 +32,7 @@ final class TouchedRows implements Change.Visitor<Integer> {
         return Collections.unmodifiableSet(live);
     }
 
-    Map<ByteString, ByteString> history() {
+    Map<ByteString, Supplier<ByteString>> history() {
         return Collections.unmodifiableMap(history);
     }
 
@@ -59,10 +61,8 @@ final class TouchedRows implements Change.Visitor<Integer> {
     public Integer jobFinished(Change.JobFinished change) {
         Job job = change.job();
         touch(new LiveRow.JobRow(job.getUid()));
-        history.put(HistoryRows.job(job.getUid()), HistoryRows.value(revision, job));
-        history.put(
-                HistoryRows.named(job.getTenant(), job.getName(), job.getUid()),
-                HistoryRows.value(revision, job.getUid()));
+        history.put(HistoryRows.job(job.getUid()), encoder(revision, job));
+        history.put(HistoryRows.named(job.getTenant(), job.getName(), job.getUid()), encoder(revision, job.getUid()));
         for (Task task : change.tasks()) {
             touchTask(task);
             archive(task);
@@ -73,7 +73,7 @@ final class TouchedRows implements Change.Visitor<Integer> {
     @Override
     public Integer jobEvent(Change.JobEventAppended change) {
         JobEvent event = change.event();
-        history.put(HistoryRows.event(event.getJobUid(), change.ordinal()), HistoryRows.value(revision, event));
+        history.put(HistoryRows.event(event.getJobUid(), change.ordinal()), encoder(revision, event));
         return 1;
     }
 
@@ -108,7 +108,7 @@ final class TouchedRows implements Change.Visitor<Integer> {
 
     /** Where a new allocation can be found again. */
     private void listAllocation(Allocation allocation) {
-        ByteString id = HistoryRows.value(revision, allocation.getId());
+        Supplier<ByteString> id = encoder(revision, allocation.getId());
         history.put(HistoryRows.allocationOfNode(allocation.getNode(), allocation.getId()), id);
         if (allocation.hasTask()) {
             history.put(HistoryRows.allocationOfJob(allocation.getTask().getJobUid(), allocation.getId()), id);
@@ -152,14 +152,22 @@ final class TouchedRows implements Change.Visitor<Integer> {
     private int touchAllocation(Allocation allocation) {
         history.put(
                 HistoryRows.allocation(allocation.getId(), revision, allocationChanges++),
-                HistoryRows.value(revision, allocation));
+                encoder(revision, allocation));
         return touch(new LiveRow.AllocationRow(allocation.getNode(), allocation.getId()));
     }
 
     private int archive(Task task) {
         history.put(
                 HistoryRows.task(task.getJobUid(), task.getAttempt(), task.getGroup(), task.getIndex()),
-                HistoryRows.value(revision, task));
+                encoder(revision, task));
         return 1;
+    }
+
+    private static Supplier<ByteString> encoder(long revision, MessageLite message) {
+        return () -> HistoryRows.value(revision, message);
+    }
+
+    private static Supplier<ByteString> encoder(long revision, String text) {
+        return () -> HistoryRows.value(revision, text);
     }
 }

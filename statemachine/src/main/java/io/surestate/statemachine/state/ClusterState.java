@@ -266,10 +266,21 @@ public final class ClusterState {
                 jobs.stopping(),
                 jobs.nominated(),
                 jobs.tasks(),
-                jobs.bytes(),
                 nodes.byName().size(),
                 nodes.allocations(),
                 requests.byKey().size());
+    }
+
+    /** Estimated heap of this state, with the allocations that pending tasks will get. */
+    public long heapBytes() {
+        long tasks = (long) jobs.tasks() * HeapSize.TASK_BYTES;
+        long allocations = HeapSize.ofAllocations(Math.max(jobs.tasks(), nodes.allocations()));
+        return jobs.bytes() + tasks + allocations + nodes.bytes() + holds.bytes() + requests.bytes();
+    }
+
+    /** The part of {@link #heapBytes} that outcomes of requests take. */
+    public long outcomeHeapBytes() {
+        return requests.bytes();
     }
 
     /** The same state at a later revision. */

@@ -218,10 +218,8 @@ public final class Conservation {
                 "live tasks " + counts);
         expect(
                 found,
-                counts.liveJobBytes()
-                        == state.jobs().stream()
-                                .mapToLong(job -> job.job().getSerializedSize())
-                                .sum(),
+                state.jobTable().bytes()
+                        == state.jobs().stream().mapToLong(JobEntry::heapBytes).sum(),
                 "bytes of live jobs " + counts);
         expect(
                 found,

@@ -5,7 +5,6 @@ package io.surestate.statemachine.state;
  *
  * @param runningJobs phase RUNNING; {@code stoppingJobs} are RESTARTING, FAILING or CANCELLING
  * @param liveTasks tasks of live jobs, final ones included
- * @param liveJobBytes live jobs, encoded, without their tasks
  * @param nominatedJobs jobs whose places are still being emptied
  * @param allocations live allocations over all nodes
  */
@@ -15,7 +14,7 @@ public record Counts(
         int stoppingJobs,
         int nominatedJobs,
         int liveTasks,
-        long liveJobBytes,
+
         int nodes,
         int allocations,
         int outcomes) {

@@ -7,9 +7,14 @@ import java.util.Optional;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
-/** Active holds, and for a while those that ended. Immutable. */
-record HoldTable(TreePMap<String, Hold> byId, TreePSet<Due> due, TreePMap<String, OfTenant> perTenant, int standing) {
-    static final HoldTable EMPTY = new HoldTable(TreePMap.empty(), TreePSet.empty(), TreePMap.empty(), 0);
+/** Active holds, and for a while those that ended, with their estimated heap. Immutable. */
+record HoldTable(
+        TreePMap<String, Hold> byId,
+        TreePSet<Due> due,
+        TreePMap<String, OfTenant> perTenant,
+        int standing,
+        long bytes) {
+    static final HoldTable EMPTY = new HoldTable(TreePMap.empty(), TreePSet.empty(), TreePMap.empty(), 0, 0);
 
     /** When something is to be done about a hold: a standing one expires, an ended one is forgotten. */
     record Due(long millis, String id) implements Comparable<Due> {
@@ -66,7 +71,8 @@ record HoldTable(TreePMap<String, Hold> byId, TreePSet<Due> due, TreePMap<String
                 rest.byId.plus(hold.getId(), hold),
                 rest.due.plus(Due.of(hold)),
                 rest.perTenant.plus(hold.getTenant(), rest.of(hold.getTenant()).with(hold)),
-                rest.standing + standingOne(hold));
+                rest.standing + standingOne(hold),
+                rest.bytes + HeapSize.ofEntity(hold));
     }
 
     HoldTable without(String id) {
@@ -76,6 +82,7 @@ record HoldTable(TreePMap<String, Hold> byId, TreePSet<Due> due, TreePMap<String
                 byId.minus(id),
                 due.minus(Due.of(gone)),
                 left.all() == 0 ? perTenant.minus(gone.getTenant()) : perTenant.plus(gone.getTenant(), left),
-                standing - standingOne(gone));
+                standing - standingOne(gone),
+                bytes - HeapSize.ofEntity(gone));
     }
 }

@@ -22,11 +22,15 @@ public final class JobEntry {
     private final TaskTally tally;
     private final int wanted;
     private final int wantedSpares;
+
+    /** Estimated once: commands and environments never change. */
+    private final long heapBytes;
     /** Spare places that it keeps. */
     private final int spares;
 
-    private JobEntry(Job job, TaskLayout layout, PVector<Task> tasks, TaskTally tally, int spares) {
+    private JobEntry(Job job, TaskLayout layout, PVector<Task> tasks, TaskTally tally, int spares, long heapBytes) {
         this.job = job;
+        this.heapBytes = heapBytes;
         this.layout = layout;
         this.tasks = tasks;
         this.tally = tally;
@@ -41,6 +45,7 @@ public final class JobEntry {
 
     private JobEntry(JobEntry before, PVector<Task> tasks, TaskTally tally, int spares) {
         this.job = before.job;
+        this.heapBytes = before.heapBytes;
         this.layout = before.layout;
         this.tasks = tasks;
         this.tally = tally;
@@ -67,7 +72,7 @@ public final class JobEntry {
     }
 
     private static JobEntry of(Job job, TaskLayout layout, List<Task> tasks) {
-        return new JobEntry(job, layout, TreePVector.from(tasks), TaskTally.of(tasks), 0);
+        return new JobEntry(job, layout, TreePVector.from(tasks), TaskTally.of(tasks), 0, HeapSize.of(job.getSpec()));
     }
 
     public Job job() {
@@ -129,6 +134,11 @@ public final class JobEntry {
         return tasks.size() - openTasks() < wanted;
     }
 
+    /** Without its tasks. */
+    long heapBytes() {
+        return heapBytes;
+    }
+
     int spares() {
         return spares;
     }
@@ -149,7 +159,7 @@ public final class JobEntry {
     }
 
     JobEntry with(Job changed) {
-        return new JobEntry(changed, layout, tasks, tally, spares);
+        return new JobEntry(changed, layout, tasks, tally, spares, heapBytes);
     }
 
     JobEntry with(Task task) {

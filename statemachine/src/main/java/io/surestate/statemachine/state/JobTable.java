@@ -10,7 +10,7 @@ import org.pcollections.TreePSet;
 /**
  * All live jobs with the indexes that decisions need. Immutable.
  *
- * @param bytes of all jobs, encoded, without their tasks
+ * @param bytes estimated heap of all jobs, without their tasks
  */
 record JobTable(
         TreePMap<String, JobEntry> byUid,
@@ -82,7 +82,7 @@ record JobTable(
                 stopping + (Phases.stopping(phase) ? 1 : 0),
                 nominated + (phase == JobPhase.JOB_PHASE_NOMINATED ? 1 : 0),
                 tasks + entry.tasks().size(),
-                bytes + job.getSerializedSize());
+                bytes + entry.heapBytes());
     }
 
     JobTable without(JobEntry entry) {
@@ -97,7 +97,7 @@ record JobTable(
                 stopping - (Phases.stopping(phase) ? 1 : 0),
                 nominated - (phase == JobPhase.JOB_PHASE_NOMINATED ? 1 : 0),
                 tasks - entry.tasks().size(),
-                bytes - job.getSerializedSize());
+                bytes - entry.heapBytes());
     }
 
     /** Neither part may hold a slash. */

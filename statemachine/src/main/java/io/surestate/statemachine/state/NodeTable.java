@@ -14,6 +14,7 @@ import org.pcollections.TreePSet;
  * @param cordoned names of the nodes that are cordoned
  * @param probation names of the nodes that have devices on probation
  * @param ofCluster what the whole cluster has of countable things, and what is held of it
+ * @param bytes estimated heap of the nodes, without their allocations
  */
 record NodeTable(
         TreePMap<String, NodeEntry> byName,
@@ -22,7 +23,8 @@ record NodeTable(
         TreePSet<String> probation,
         AllocationIndex byOwner,
         ClusterCountables ofCluster,
-        int allocations) {
+        int allocations,
+        long bytes) {
     static final NodeTable EMPTY = new NodeTable(
             TreePMap.empty(),
             TreePMap.empty(),
@@ -30,6 +32,7 @@ record NodeTable(
             TreePSet.empty(),
             AllocationIndex.EMPTY,
             ClusterCountables.NONE,
+            0,
             0);
 
     Optional<NodeEntry> node(String name) {
@@ -43,7 +46,7 @@ record NodeTable(
     /** @param countables what the whole cluster has */
     NodeTable counting(List<Countable> countables) {
         ClusterCountables changed = ofCluster.counting(countables);
-        return new NodeTable(byName, nameById, cordoned, probation, byOwner, changed, allocations);
+        return new NodeTable(byName, nameById, cordoned, probation, byOwner, changed, allocations, bytes);
     }
 
     NodeTable with(Node node) {
@@ -58,7 +61,10 @@ record NodeTable(
                 with(probation, node.getName(), entry.probationEndsMillis() != Long.MAX_VALUE),
                 byOwner,
                 ofCluster,
-                allocations);
+                allocations,
+                bytes
+                        + HeapSize.ofEntity(node)
+                        - before.map(known -> HeapSize.ofEntity(known.node())).orElse(0L));
     }
 
     private static TreePSet<String> with(TreePSet<String> names, String name, boolean isOne) {
@@ -83,7 +89,8 @@ record NodeTable(
                 probation.minus(name),
                 byOwner,
                 ofCluster,
-                allocations);
+                allocations,
+                bytes - HeapSize.ofEntity(entry.node()));
     }
 
     NodeTable with(Allocation allocation) {
@@ -96,7 +103,8 @@ record NodeTable(
                 probation,
                 before.map(known -> byOwner.with(known, allocation)).orElseGet(() -> byOwner.with(allocation)),
                 before.map(ofCluster::minus).orElse(ofCluster).plus(allocation),
-                allocations + (before.isPresent() ? 0 : 1));
+                allocations + (before.isPresent() ? 0 : 1),
+                bytes);
     }
 
     NodeTable withLoaded(Allocation allocation) {
@@ -108,7 +116,8 @@ record NodeTable(
                 probation,
                 byOwner.with(allocation),
                 ofCluster.plus(allocation),
-                allocations + 1);
+                allocations + 1,
+                bytes);
     }
 
     NodeTable without(Allocation allocation) {
@@ -121,6 +130,7 @@ record NodeTable(
                 probation,
                 byOwner.without(live),
                 ofCluster.minus(live),
-                allocations - 1);
+                allocations - 1,
+                bytes);
     }
 }

@@ -7,14 +7,18 @@ import java.util.Optional;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
-/** Outcomes of client requests, by key and by expiry. Immutable. */
+/** Outcomes of client requests, by key and by expiry, with their estimated heap. Immutable. */
 record RequestTable(
-        TreePMap<RequestKey, RequestOutcome> byKey, TreePSet<Expiry> expiries, TreePMap<Owner, Count> perOwner) {
+        TreePMap<RequestKey, RequestOutcome> byKey,
+        TreePSet<Expiry> expiries,
+        TreePMap<Owner, Count> perOwner,
+        long bytes) {
     private static final Comparator<RequestKey> KEY_ORDER = Comparator.comparing(RequestKey::getRequestId)
             .thenComparing(RequestKey::getPrincipal)
             .thenComparing(RequestKey::getTenant);
 
-    static final RequestTable EMPTY = new RequestTable(TreePMap.empty(KEY_ORDER), TreePSet.empty(), TreePMap.empty());
+    static final RequestTable EMPTY =
+            new RequestTable(TreePMap.empty(KEY_ORDER), TreePSet.empty(), TreePMap.empty(), 0);
 
     /** When an outcome may be forgotten. */
     record Expiry(long millis, RequestKey key) implements Comparable<Expiry> {
@@ -61,7 +65,8 @@ record RequestTable(
         return new RequestTable(
                 rest.byKey.plus(key, outcome),
                 rest.expiries.plus(new Expiry(outcome.getExpiresMillis(), key)),
-                rest.perOwner.plus(Owner.of(key), rest.countOf(key).plus(outcome, 1)));
+                rest.perOwner.plus(Owner.of(key), rest.countOf(key).plus(outcome, 1)),
+                rest.bytes + HeapSize.of(outcome));
     }
 
     RequestTable without(RequestKey key) {
@@ -70,6 +75,7 @@ record RequestTable(
         return new RequestTable(
                 byKey.minus(key),
                 expiries.minus(new Expiry(gone.getExpiresMillis(), key)),
-                left.equals(Count.NONE) ? perOwner.minus(Owner.of(key)) : perOwner.plus(Owner.of(key), left));
+                left.equals(Count.NONE) ? perOwner.minus(Owner.of(key)) : perOwner.plus(Owner.of(key), left),
+                bytes - HeapSize.of(gone));
     }
 }

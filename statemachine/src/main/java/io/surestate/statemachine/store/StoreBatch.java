@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** Writes that take effect together, in their order. Built and used by one thread. */
 public final class StoreBatch {
@@ -14,14 +15,30 @@ public final class StoreBatch {
         ByteString key();
     }
 
-    public record Put(Family family, ByteString key, ByteString value) implements Write {}
+    public record Put(Family family, ByteString key, Supplier<ByteString> encoder) implements Write {
+        public ByteString value() {
+            return encoder.get();
+        }
+    }
 
     public record Delete(Family family, ByteString key) implements Write {}
 
+    private static final long ENCODED_BYTES_MAX = 2 << 20;
+
     private final List<Write> writes = new ArrayList<>();
+    private long bytes;
 
     public void put(Family family, ByteString key, ByteString value) {
-        writes.add(new Put(family, key, value));
+        writes.add(new Put(family, key, () -> value));
+    }
+
+    /**
+     * One small entry can change every job there is, and their encodings would double the heap. So a full batch drops the value and
+     * encodes it again when it is written.
+     */
+    public void put(Family family, ByteString key, ByteString value, Supplier<ByteString> encodeAgain) {
+        bytes += value.size();
+        writes.add(new Put(family, key, bytes <= ENCODED_BYTES_MAX ? () -> value : encodeAgain));
     }
 
     public void delete(Family family, ByteString key) {

@@ -45,7 +45,7 @@ class LargeJobsTest {
             assertThat(submitUntilRefused(api))
                     .allMatch(refused ->
                             refused.outcomeUnknown() || refused.code() == ErrorCode.ERROR_CODE_RESOURCE_EXHAUSTED)
-                    .anyMatch(refused -> refused.detail().getMessage().startsWith("live jobs: "));
+                    .anyMatch(refused -> refused.detail().getMessage().startsWith("server memory: "));
             assertThat(accepted).hasSizeGreaterThan(300);
             assertAllServersRun(cluster);
 
