@@ -280,13 +280,8 @@ class ExitCodesTest {
     }
 
     @Test
-    void exitsWithTwoForAnEmptyServerOption() {
-        CommandRun run = submit(JOB, "--server", "");
-
-        assertThat(run.code()).isEqualTo(2);
-        assertThat(run.err()).startsWith("ssctl: USAGE: --server: empty (expected: ");
-        assertThat(CommandRun.of(cluster, "--server", "", "job", "list").code()).isEqualTo(2);
-        assertThat(cluster.submitted).isEmpty();
+    void anEmptyServerOptionCountsAsNotGiven() {
+        assertThat(submit(JOB, "--server", "").code()).isZero();
     }
 
     @Test

@@ -1,14 +1,11 @@
 package io.surestate.cli.connect;
 
-import io.surestate.api.Names;
 import io.surestate.cli.CliContext;
-import io.surestate.cli.CliException;
 import io.surestate.cli.input.Durations;
 import io.surestate.client.ClusterClient;
 import io.surestate.client.Endpoint;
 import java.time.Duration;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
@@ -23,7 +20,7 @@ public final class Connection {
             order = 1_000,
             description = "Servers to ask, in any order. Else SSCTL_SERVER, else server: in "
                     + "~/.config/surestate/config.yaml, else 127.0.0.1:7300.")
-    private @Nullable String server;
+    private String server = "";
 
     @Option(
             names = "--tenant",
@@ -55,11 +52,7 @@ public final class Connection {
 
     /** Opens a session; no connection is made before the first call. */
     public Session open() {
-        if (server != null && server.isEmpty()) {
-            throw CliException.usage(Names.message("--server", server, "HOST:PORT[,...]"));
-        }
-        List<Endpoint> servers =
-                new ServerSetting(context.environment(), context.home()).servers(server == null ? "" : server);
+        List<Endpoint> servers = new ServerSetting(context.environment(), context.home()).servers(server);
         return new Session(new ClusterClient(servers, context.random()), timeout(), tenant, context.random());
     }
 
