@@ -44,3 +44,9 @@ http: "127.0.0.1:7302"
 # snapshotEveryEntries: 100000
 # Size of one file of the log; less where the heap is below 1 GiB.
 # logSegment: 32Mi
+
+# Scheduled backups; none without dir. Under systemd another folder needs ReadWritePaths= in the unit.
+# backup:
+#   dir: /var/backups/surestate
+#   every: 6h
+#   keep: 8

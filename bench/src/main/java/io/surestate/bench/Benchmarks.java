@@ -28,6 +28,7 @@ import picocli.CommandLine.Spec;
             DeviceRaceLoad.class,
             FailoverTime.class,
             JobLoad.class,
+            JoinLoad.class,
             NodeLossTime.class,
             ProcessLoad.class,
             RestartTime.class,

@@ -6,8 +6,10 @@ import io.surestate.client.ClusterClient;
 import io.surestate.testkit.cluster.ProcessCluster;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -23,22 +25,34 @@ final class RestartTime implements Callable<Integer> {
     private static final double NANOS_PER_SECOND = 1e9;
 
     @Parameters(
-            index = "0",
-            paramLabel = "SECONDS",
+            arity = "1..*",
+            paramLabel = "JOBS",
             converter = WholeNumber.Positive.class,
-            description = "How long jobs are submitted and cancelled before.")
-    private int seconds;
+            description = "Finished jobs at which the servers are killed under load, ascending.")
+    private List<Integer> marks = List.of();
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         BenchCluster.run((cluster, api, threads) -> {
-            SubmitCancelLoop loop = SubmitCancelLoop.atLeader(api.client());
-            System.out.println(loop.run(IN_FLIGHT, seconds, 0));
-            for (int server = 0; server < SERVERS; server++) {
-                cluster.killServer(server);
+            for (int jobs : marks) {
+                SubmitCancelLoop loop = SubmitCancelLoop.atLeader(api.client());
+                CountDownLatch ended = loop.start(IN_FLIGHT);
+                StallLimit.ORDINARY.awaitNone(
+                        () -> Math.max(0, jobs - api.status().getJobsFinished()),
+                        Duration.ofSeconds(1),
+                        () -> "no job finishes");
+                loop.stop();
+                for (int server = 0; server < SERVERS; server++) {
+                    cluster.killServer(server);
+                }
+                ended.await();
+                double took = restart(cluster, api.client());
+                System.out.printf(
+                        Locale.ROOT,
+                        "%d finished jobs: %.1f s to the first answer%n",
+                        api.status().getJobsFinished(),
+                        took);
             }
-            double took = restart(cluster, api.client());
-            System.out.printf(Locale.ROOT, "%d finished jobs: %.1f s to the first answer%n", loop.jobs(), took);
         });
         return CommandLine.ExitCode.OK;
     }

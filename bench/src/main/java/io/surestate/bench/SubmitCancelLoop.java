@@ -71,17 +71,22 @@ final class SubmitCancelLoop {
                 .orElseThrow(() -> new BenchmarkFailed("no leader among " + servers));
     }
 
-    /** Jobs that were submitted so far. */
-    long jobs() {
-        return names.get();
-    }
-
-    /** Rates and latencies, as text. */
-    String run(int inFlight, int seconds, int warmUpSeconds) throws InterruptedException {
+    /** Runs in the background until {@link #stop}; the latch counts the slots that have not ended. */
+    CountDownLatch start(int inFlight) {
         CountDownLatch ended = new CountDownLatch(inFlight);
         for (int slot = 0; slot < inFlight; slot++) {
             submit(ended);
         }
+        return ended;
+    }
+
+    void stop() {
+        stopping = true;
+    }
+
+    /** Rates and latencies, as text. */
+    String run(int inFlight, int seconds, int warmUpSeconds) throws InterruptedException {
+        CountDownLatch ended = start(inFlight);
         TimeUnit.SECONDS.sleep(warmUpSeconds);
         measuring = true;
         TimeUnit.SECONDS.sleep(seconds);

@@ -1,5 +1,6 @@
 package io.surestate.cli;
 
+import io.surestate.cli.cluster.Backup;
 import io.surestate.cli.cluster.FeatureLevel;
 import io.surestate.cli.cluster.Freeze;
 import io.surestate.cli.cluster.History;
@@ -146,6 +147,7 @@ public final class Ssctl {
         commands.put(
                 "server", () -> new Group("Look at the servers, take in others and let them go.", serverCommands()));
         commands.put("status", () -> new Status(context, connection));
+        commands.put("backup", () -> new Backup(context, connection));
         commands.put("export", () -> new Export(context, connection));
         commands.put("dev", () -> new Dev(context, connection));
         commands.put("quickstart", () -> new Quickstart(context, connection));

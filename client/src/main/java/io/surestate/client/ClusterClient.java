@@ -3,6 +3,7 @@ package io.surestate.client;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
 import io.surestate.api.Limits;
+import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ErrorDetail;
 import io.surestate.api.v1.ExecStart;
 import java.time.Duration;
@@ -21,6 +22,7 @@ public final class ClusterClient implements AutoCloseable {
     private final RequestIds requestIds;
     private final ClusterTime clusterTime;
     private final Acknowledgements acknowledgements;
+    private final KnownHistory history = new KnownHistory();
 
     /** A client on the machine's clock with one network thread. */
     public ClusterClient(List<Endpoint> servers, RandomGenerator random) {
@@ -44,7 +46,7 @@ public final class ClusterClient implements AutoCloseable {
      * acknowledged once their answers are here, so that they make room at the servers; under an id of the caller's own they are kept.
      *
      * @throws SurestateException if it was refused or no server answered; {@link SurestateException#outcomeUnknown} if it is a
-     *     mutation that may have taken effect
+     *     mutation that may have taken effect; HISTORY_CHANGED, once, if the cluster was restored from a backup since the last answer
      */
     public <Q, R> R call(MethodDescriptor<Q, R> method, Q request, Duration timeout) {
         Stamped<Q> stamped = Stamped.of(request, requestIds, clusterTime);
@@ -54,6 +56,10 @@ public final class ClusterClient implements AutoCloseable {
             acknowledgements.answered(stamped);
             return reply;
         } catch (SurestateException refused) {
+            if (refused.code() == ErrorCode.ERROR_CODE_HISTORY_CHANGED) {
+                history.forget();
+                clusterTime.forget();
+            }
             if (refused.detail().getRevision() > 0 && !refused.outcomeUnknown()) {
                 acknowledgements.answered(stamped);
             }
@@ -87,6 +93,10 @@ public final class ClusterClient implements AutoCloseable {
     /** The connection to {@code endpoint}; callbacks run on the network thread and must not block. */
     public Channel channel(Endpoint endpoint) {
         return channels.to(endpoint);
+    }
+
+    KnownHistory history() {
+        return history;
     }
 
     ClientClock clock() {

@@ -28,6 +28,11 @@ public final class ClusterTime {
         return known ? OptionalLong.of(carriedOn()) : OptionalLong.empty();
     }
 
+    /** A restored cluster goes on from the time of its backup. */
+    synchronized void forget() {
+        known = false;
+    }
+
     private long carriedOn() {
         return toldMillis + (clock.nanos() - toldNanos) / NANOS_PER_MILLI;
     }

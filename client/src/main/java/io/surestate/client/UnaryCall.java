@@ -51,11 +51,16 @@ final class UnaryCall<Q, R> {
     }
 
     R run() {
+        String history = client.history().id();
         while (true) {
             Endpoint endpoint = client.endpoints().current();
             AtomicBoolean sent = new AtomicBoolean();
             try {
-                return ClientCalls.blockingUnaryCall(client.channel(endpoint), method, options(sent), request);
+                return client.history()
+                        .call(
+                                client.channel(endpoint),
+                                history,
+                                channel -> ClientCalls.blockingUnaryCall(channel, method, options(sent), request));
             } catch (StatusRuntimeException e) {
                 ErrorDetail detail = ErrorDetails.of(e, endpoint);
                 heard(endpoint, ErrorDetails.attached(e), detail);
@@ -128,6 +133,7 @@ final class UnaryCall<Q, R> {
         return kind.repeatable()
                 && !detail.getRetryable()
                 && code != ErrorCode.ERROR_CODE_INTERNAL
+                && code != ErrorCode.ERROR_CODE_HISTORY_CHANGED
                 && code != ErrorCode.ERROR_CODE_REQUEST_EXPIRED;
     }
 

@@ -30,9 +30,7 @@ final class DataDir implements AutoCloseable {
     static DataDir open(ServerConfig config, FirstStart first) {
         Path folder = config.dataDir().toAbsolutePath();
         try {
-            FolderLock lock = FolderLock.take(folder, "lock")
-                    .orElseThrow(() -> new ConfigException(
-                            "dataDir: " + folder + " is in use by another process (expected: one server per folder)"));
+            FolderLock lock = lock(folder);
             try {
                 return new DataDir(folder, lock, claim(folder, config, first));
             } catch (ConfigException refused) {
@@ -42,6 +40,12 @@ final class DataDir implements AutoCloseable {
         } catch (IOException unusable) {
             throw new ConfigException(Diagnosis.explain(unusable, folder));
         }
+    }
+
+    static FolderLock lock(Path folder) throws IOException {
+        return FolderLock.take(folder, "lock")
+                .orElseThrow(() -> new ConfigException(
+                        "dataDir: " + folder + " is in use by another process (expected: one server per folder)"));
     }
 
     private static FolderIdentity claim(Path folder, ServerConfig config, FirstStart first) throws IOException {

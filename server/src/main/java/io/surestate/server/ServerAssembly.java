@@ -24,9 +24,14 @@ import io.surestate.server.api.MessageMemoryLimit;
 import io.surestate.server.api.Pages;
 import io.surestate.server.api.Reads;
 import io.surestate.server.api.Refused;
+import io.surestate.server.api.RestoreGuard;
 import io.surestate.server.api.ServerChannels;
 import io.surestate.server.apply.ApplyLoop;
 import io.surestate.server.apply.StateHome;
+import io.surestate.server.backup.BackupSchedule;
+import io.surestate.server.backup.BackupWriter;
+import io.surestate.server.backup.BackupsService;
+import io.surestate.server.backup.PeerSnapshots;
 import io.surestate.server.cluster.ClusterService;
 import io.surestate.server.cluster.PeersService;
 import io.surestate.server.cluster.ServerChanges;
@@ -52,6 +57,7 @@ import io.surestate.statemachine.decision.FeatureLevels;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -79,6 +85,7 @@ public final class ServerAssembly implements AutoCloseable {
     private static final MemoryLimits MEMORY = MemoryLimits.ofThisProcess();
     private static final long POLL_MILLIS = 50;
     private static final long WATCH_POLL_MILLIS = 1_000;
+    private static final long BACKUP_POLL_MILLIS = 3_000;
     private static final long LEADERSHIP_POLL_MILLIS = 100;
     private static final long STANDING_MILLIS = 1_000;
     private static final long NOTE_NANOS = 1_000_000_000;
@@ -110,6 +117,12 @@ public final class ServerAssembly implements AutoCloseable {
     private final ServerDirectory directory;
     private final VoteWatch vote;
     private final WatchService watch;
+    private final BackupWriter backups;
+
+    /** One for a client, one for the schedule. */
+    private final ScheduledExecutorService backupThreads =
+            Executors.newScheduledThreadPool(2, named("surestate-backup"));
+
     private final Server grpc;
     private final HttpEndpoint http;
     private final AtomicBoolean pollAsked = new AtomicBoolean();
@@ -155,7 +168,11 @@ public final class ServerAssembly implements AutoCloseable {
                         meters,
                         log -> notLeader(),
                         this::fault),
-                consumer -> new RatisLog(raft(config, dataDir), consumer, new GrpcPeers(channels)));
+                consumer -> new RatisLog(
+                        raft(config, dataDir),
+                        consumer,
+                        new GrpcPeers(channels),
+                        new PeerSnapshots(channels, config.clusterId(), config.serverId())));
         leaderCalls = new LeaderCalls(core.log(), config.serverId(), channels);
         meters.bind(core.log(), core.applyLoop(), core.commit());
         applyThread = named("surestate-apply").newThread(this::runApply);
@@ -171,6 +188,13 @@ public final class ServerAssembly implements AutoCloseable {
                 participation);
         vote = new VoteWatch(directory, dataDir::voted, this::fault);
         watch = watchService();
+        backups = new BackupWriter(
+                core.applyLoop(),
+                reads,
+                core.log(),
+                ratis()::newestSnapshot,
+                dataDir.folder().resolve("state/backup"),
+                Version.current());
         grpc = grpcServer();
         http = new HttpEndpoint(
                 new InetSocketAddress(ServerConfig.host(config.http()), ServerConfig.port(config.http())),
@@ -240,6 +264,7 @@ public final class ServerAssembly implements AutoCloseable {
                 .maxInboundMessageSize(Limits.MESSAGE_BYTES_MAX)
                 .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
                 .permitKeepAliveTime(KEEP_ALIVE_SECONDS_MIN, TimeUnit.SECONDS)
+                .intercept(new RestoreGuard(applyLoop.views()))
                 .intercept(LeaderCalls.recogniseForwarded());
         List<BindableService> services = List.of(
                 new JobsService(mutations, core.scheduling(), ServerCore.feasibility(), outputs, execs, api),
@@ -250,6 +275,7 @@ public final class ServerAssembly implements AutoCloseable {
                 new PeersService(config.serverId(), core.log(), core.readIndex(), leaderCalls, participation::welcome),
                 watch,
                 new AgentsService(core.agents(), outputs, execs, leaderCalls, authorizer),
+                new BackupsService(backups, backupThreads, authorizer),
                 health.getHealthService(),
                 ProtoReflectionServiceV1.newInstance());
         services.forEach(service ->
@@ -297,6 +323,20 @@ public final class ServerAssembly implements AutoCloseable {
                 STANDING_MILLIS);
         http.start();
         health.setStatus("", ServingStatus.SERVING);
+        if (!config.backup().dir().isEmpty()) {
+            scheduleBackups();
+        }
+    }
+
+    private void scheduleBackups() {
+        BackupSchedule schedule = new BackupSchedule(
+                config.backup(),
+                config.clusterId(),
+                config.serverId(),
+                out -> backups.write(ReadOptions.getDefaultInstance(), out));
+        meters.bindBackups(schedule::newest);
+        backupThreads.scheduleWithFixedDelay(
+                () -> schedule.poll(Instant.now()), BACKUP_POLL_MILLIS, BACKUP_POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** For people who ask the service manager. */
@@ -389,6 +429,7 @@ public final class ServerAssembly implements AutoCloseable {
         http.close();
         leaderLoop.shutdownNow();
         historyReader.shutdownNow();
+        backupThreads.shutdownNow();
         grpc.shutdownNow();
         closeLog();
         logClosed = true;

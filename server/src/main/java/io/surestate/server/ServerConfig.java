@@ -3,6 +3,7 @@ package io.surestate.server;
 import io.surestate.api.Limits;
 import io.surestate.api.Names;
 import io.surestate.manifest.Quantity;
+import io.surestate.server.backup.BackupConfig;
 import io.surestate.server.log.Voter;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param lease written into the cluster's settings when it is new; likewise leaseMargin, heartbeat, keepRoomAfter and holdDown
  * @param snapshotEveryEntries log entries between snapshots; the log behind one is dropped by whole segments, but for that many entries
  * @param logSegment size of one file of the log, such as 32Mi; 64Ki-1Gi
+ * @param backup the schedule of backups
  */
 public record ServerConfig(
         String clusterId,
@@ -38,7 +40,8 @@ public record ServerConfig(
         Duration keepRoomAfter,
         Duration holdDown,
         int snapshotEveryEntries,
-        String logSegment) {
+        String logSegment,
+        BackupConfig backup) {
     private static final String HTTP_DEFAULT = "127.0.0.1:7302";
     private static final Duration ELECTION_TIMEOUT_DEFAULT = Duration.ofSeconds(1);
     /** A shorter lease would end tasks each time a leader dies. */
@@ -84,7 +87,8 @@ public record ServerConfig(
             @Nullable Duration keepRoomAfter,
             @Nullable Duration holdDown,
             int snapshotEveryEntries,
-            @Nullable String logSegment) {
+            @Nullable String logSegment,
+            @Nullable BackupConfig backup) {
         this.clusterId = clusterId == null ? "" : clusterId;
         this.serverId = serverId == null ? "" : serverId;
         this.servers = servers == null ? List.of() : List.copyOf(servers);
@@ -99,6 +103,7 @@ public record ServerConfig(
         this.holdDown = or(holdDown, Duration.ofMillis(Limits.HOLD_DOWN_MILLIS_DEFAULT));
         this.snapshotEveryEntries = snapshotEveryEntries == 0 ? SNAPSHOT_EVERY_ENTRIES_DEFAULT : snapshotEveryEntries;
         this.logSegment = logSegment == null ? LOG_SEGMENT_DEFAULT : logSegment;
+        this.backup = backup == null ? BackupConfig.NONE : backup;
         check();
     }
 
@@ -166,7 +171,8 @@ public record ServerConfig(
                 keepRoomAfter,
                 holdDown,
                 snapshotEveryEntries,
-                Quantity.formatBytes(memory.logSegment()));
+                Quantity.formatBytes(memory.logSegment()),
+                backup);
     }
 
     long logSegmentBytes() {

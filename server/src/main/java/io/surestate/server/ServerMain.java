@@ -17,6 +17,7 @@ import picocli.CommandLine.Option;
 /** {@code surestated}: runs one server until it is told to stop. */
 @Command(
         name = "surestated",
+        subcommands = RestoreCommand.class,
         mixinStandardHelpOptions = true,
         versionProvider = ServerMain.BuildVersion.class,
         description = "Runs one server of a Surestate cluster.",
@@ -42,7 +43,12 @@ public final class ServerMain implements Callable<Integer> {
     private static final int EXIT_USAGE = 2;
     private static final Logger LOG = LoggerFactory.getLogger(ServerMain.class);
 
-    @Option(names = "--config", required = true, paramLabel = "FILE", description = "Configuration file (YAML).")
+    @Option(
+            names = "--config",
+            required = true,
+            scope = CommandLine.ScopeType.INHERIT,
+            paramLabel = "FILE",
+            description = "Configuration file (YAML).")
     private Path configFile = Path.of("");
 
     @Option(
@@ -79,8 +85,7 @@ public final class ServerMain implements Callable<Integer> {
             if (join && bootstrap) {
                 throw new ConfigException("--join: given with --bootstrap (expected: one of them)");
             }
-            ServerConfig config =
-                    ConfigFile.read(configFile, ServerConfig.class).within(MemoryLimits.ofThisProcess());
+            ServerConfig config = config();
             dataDir = config.dataDir();
             if (printConfig) {
                 System.out.print(ConfigFile.write(config));
@@ -105,6 +110,10 @@ public final class ServerMain implements Callable<Integer> {
             System.err.println("surestated: cannot start: " + Diagnosis.explain(cannotStart, dataDir));
             return EXIT_FAULT;
         }
+    }
+
+    ServerConfig config() {
+        return ConfigFile.read(configFile, ServerConfig.class).within(MemoryLimits.ofThisProcess());
     }
 
     private int run(ServerConfig config) throws InterruptedException {

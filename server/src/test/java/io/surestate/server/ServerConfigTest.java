@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.surestate.manifest.config.ConfigException;
 import io.surestate.manifest.config.ConfigFile;
 import io.surestate.server.ServerConfig.ServerAddress;
+import io.surestate.server.backup.BackupConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,6 +53,7 @@ class ServerConfigTest {
                 null,
                 null,
                 0,
+                null,
                 null);
     }
 
@@ -122,7 +124,7 @@ class ServerConfigTest {
 
     private static ServerConfig with(List<ServerAddress> servers) {
         return new ServerConfig(
-                "c", "s1", servers, Path.of("/d"), false, null, null, null, null, null, null, null, 0, null);
+                "c", "s1", servers, Path.of("/d"), false, null, null, null, null, null, null, null, 0, null, null);
     }
 
     @Test
@@ -130,5 +132,14 @@ class ServerConfigTest {
         ServerConfig config = read(WHOLE);
         assertThat(config.within(MemoryLimits.ofHeap(256L << 20))).isEqualTo(read(WHOLE + "logSegment: 8Mi"));
         assertThat(config.within(MemoryLimits.ofHeap(4L << 30))).isEqualTo(config);
+    }
+
+    @Test
+    void aBackupScheduleNeedsAFolderAndKeepsAtLeastOneFile() throws IOException {
+        assertThat(read(WHOLE + "backup: {dir: /b}").backup())
+                .isEqualTo(new BackupConfig("/b", Duration.ofHours(6), 8));
+        assertThatThrownBy(() -> read(WHOLE + "backup: {every: 1h}")).hasMessageContaining("backup.dir");
+        assertThatThrownBy(() -> read(WHOLE + "backup: {dir: /b, keep: 0}")).hasMessageContaining("backup.keep");
+        assertThatThrownBy(() -> read(WHOLE + "backup: {dir: /b, every: 1s}")).hasMessageContaining("backup.every");
     }
 }

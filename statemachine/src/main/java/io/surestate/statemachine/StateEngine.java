@@ -3,12 +3,16 @@ package io.surestate.statemachine;
 import com.google.protobuf.ByteString;
 import io.surestate.api.v1.StateDigest;
 import io.surestate.log.v1.SnapshotManifest;
+import io.surestate.statemachine.cluster.Restore;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.history.StoredHistory;
 import io.surestate.statemachine.row.ChangeApplier;
+import io.surestate.statemachine.row.StateRows;
 import io.surestate.statemachine.row.StoredState;
+import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.Conservation;
+import io.surestate.statemachine.store.Family;
 import io.surestate.statemachine.store.SnapshotFolder;
 import io.surestate.statemachine.store.StateStore;
 import io.surestate.statemachine.store.StoreBatch;
@@ -17,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -105,6 +110,25 @@ public final class StateEngine implements AutoCloseable {
             published = new Published(viewOf(store, state), digests);
         }
         return applied;
+    }
+
+    /** Makes this state, opened from a backup, the first of a new cluster, whose log begins with term 1. */
+    public void restoreAs(Restore restore) {
+        ClusterState before = published.view().state();
+        List<Change> changes = restore.changes(before);
+        ClusterState after = before.at(restore.revision(), 1).apply(changes);
+        check.check(after, changes);
+        StoreBatch batch = new StoreBatch();
+        published
+                .digests()
+                .byRevision()
+                .keySet()
+                .forEach(revision -> batch.delete(Family.DIGEST, StateRows.digest(revision)));
+        ByteString digest = applier.apply(before, after, changes, batch);
+        applier.finish(after, batch);
+        store.write(batch);
+        published = new Published(
+                viewOf(store, after), DigestLog.of(new TreeMap<>()).plus(after.revision(), digest));
     }
 
     /** The newest published view. */

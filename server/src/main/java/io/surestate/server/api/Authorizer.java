@@ -24,6 +24,7 @@ public interface Authorizer {
         SET_RULES,
         RAISE_FEATURE_LEVEL,
         SET_HISTORY_LIMITS,
+        BACKUP,
         READ_OUTPUT,
         EXEC,
         CONNECT_AGENT

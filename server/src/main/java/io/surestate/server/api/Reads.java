@@ -25,7 +25,11 @@ public final class Reads {
     public CompletableFuture<StateView> view(ReadOptions options) {
         return switch (options.getFreshnessCase()) {
             case STALE -> CompletableFuture.completedFuture(views.newest());
-            case MIN_REVISION -> views.atLeast(options.getMinRevision());
+            case MIN_REVISION ->
+                views.atLeast(options.getMinRevision()).thenApply(view -> {
+                    RestoreGuard.checkRevision(view, "read.minRevision", options.getMinRevision());
+                    return view;
+                });
             case FRESHNESS_NOT_SET -> linearizable();
         };
     }

@@ -16,7 +16,9 @@ import io.surestate.server.log.ReplicatedLog;
 import io.surestate.statemachine.AppliedEntry;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.state.Counts;
+import java.time.Instant;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
 /** What a server measures about itself. No meter has a label that grows with users, jobs or nodes. */
@@ -61,6 +63,19 @@ public final class Meters implements ApplyListeners, AutoCloseable {
         count(views, "surestate.nodes", "Registered nodes", Counts::nodes);
         count(views, "surestate.allocations", "Live allocations", Counts::allocations);
         count(views, "surestate.request.outcomes", "Request outcomes kept", Counts::outcomes);
+        gauge(
+                "surestate.state.bytes",
+                "Estimated heap of the live state; jobs are refused at half of the heap",
+                views,
+                v -> v.newest().state().heapBytes());
+    }
+
+    public void bindBackups(Supplier<Instant> newest) {
+        gauge(
+                "surestate.backup.timestamp.seconds",
+                "Time of this server's newest scheduled backup; 0 = none",
+                newest,
+                time -> time.get().getEpochSecond());
     }
 
     private void count(Views views, String name, String description, ToDoubleFunction<Counts> what) {

@@ -1,5 +1,6 @@
 package io.surestate.server.raft;
 
+import io.surestate.server.disk.Folders;
 import io.surestate.server.log.DamagedLogException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -53,6 +54,61 @@ final class LogFiles {
             last = Math.max(last, mended(segment));
         }
         requireNoneMissing(last, noted());
+    }
+
+    /** Whether the log has the entries that lead from one snapshot (-1 = none) to a later one. */
+    boolean leadsFrom(long olderIndex, long newerIndex) throws IOException {
+        List<Segment> segments = segments();
+        return !segments.isEmpty()
+                && segments.get(0).first() <= olderIndex + 1
+                && mended(segments.get(segments.size() - 1)) >= newerIndex;
+    }
+
+    /**
+     * Deletes a log that a snapshot from another server has superseded: one that ends before it, or has an entry of another term in its
+     * place (Raft paper, section 7). Newest file first, so that a crash meanwhile leaves such a log again.
+     */
+    void discardIfSuperseded(long snapshotTerm, long snapshotIndex) throws IOException {
+        List<Segment> segments = segments();
+        Optional<Segment> around = segments.stream()
+                .filter(segment -> segment.first() <= snapshotIndex)
+                .reduce((earlier, later) -> later);
+        if (around.isEmpty()) {
+            return;
+        }
+        SegmentFile file = SegmentFile.read(around.get().path());
+        boolean endsBefore = around.get().first() + file.entries() <= snapshotIndex;
+        if (!endsBefore && file.term() == snapshotTerm) {
+            return;
+        }
+        LOG.warn("Log discarded: superseded by the snapshot of revision {}", snapshotIndex);
+        int position = segments.indexOf(around.get());
+        boolean continued =
+                position + 1 < segments.size() && continues(segments.get(position + 1), snapshotTerm, snapshotIndex);
+        int newest = continued ? position : segments.size() - 1;
+        for (int i = newest; i >= 0; i--) {
+            Files.delete(segments.get(i).path());
+            Folders.sync(folder);
+        }
+    }
+
+    /** Whether a file was begun right behind an installed snapshot: it and all later ones stay. */
+    private static boolean continues(Segment segment, long snapshotTerm, long snapshotIndex) throws IOException {
+        SegmentFile file = SegmentFile.read(segment.path());
+        return segment.first() == snapshotIndex + 1 && file.entries() > 0 && file.term() >= snapshotTerm;
+    }
+
+    /** Last index of the files that are beyond so many bytes, counted from the newest; -1 = none. */
+    long lastIndexBeyond(long bytes) throws IOException {
+        List<Segment> segments = segments();
+        long newer = 0;
+        for (int i = segments.size() - 1; i > 0; i--) {
+            newer += segments.get(i).path().toFile().length();
+            if (newer >= bytes) {
+                return segments.get(i).first() - 1;
+            }
+        }
+        return -1;
     }
 
     private List<Segment> segments() throws IOException {

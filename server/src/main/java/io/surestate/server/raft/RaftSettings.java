@@ -49,7 +49,6 @@ public record RaftSettings(
     private static final TimeDuration ANSWERS_KEPT = TimeDuration.valueOf(1, TimeUnit.SECONDS);
 
     private static final long PREALLOCATED_BYTES = 4 << 20;
-    private static final long ENTRIES_KEPT_FOR_FOLLOWERS = 20_000;
 
     public RaftSettings {
         configured = List.copyOf(configured);
@@ -98,10 +97,9 @@ public record RaftSettings(
         RaftServerConfigKeys.RetryCache.setExpiryTime(p, ANSWERS_KEPT);
         RaftServerConfigKeys.Log.setPreallocatedSize(
                 p, SizeInBytes.valueOf(Math.min(segmentBytes, PREALLOCATED_BYTES)));
-        RaftServerConfigKeys.Log.setPurgeGap(p, (int) Math.min(1024, snapshotEveryEntries));
+        RaftServerConfigKeys.Log.setPurgeGap(p, 1);
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(p, true);
-        RaftServerConfigKeys.Log.setPurgePreservationLogNum(
-                p, Math.min(ENTRIES_KEPT_FOR_FOLLOWERS, snapshotEveryEntries));
+
         RaftServerConfigKeys.Log.setWriteBufferSize(p, SizeInBytes.valueOf(Limits.MESSAGE_BYTES_MAX + FRAME_BYTES));
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(p, message);
         p.set(RaftServerConfigKeys.Log.Appender.RETRY_POLICY_KEY, APPENDER_RETRY);

@@ -2,20 +2,25 @@ package io.surestate.server.raft;
 
 import com.google.protobuf.CodedOutputStream;
 import io.surestate.log.v1.LogEntry;
+import io.surestate.server.disk.Folders;
 import io.surestate.server.log.DamagedLogException;
 import io.surestate.server.log.LeaderConfirmation;
 import io.surestate.server.log.Leadership;
 import io.surestate.server.log.LogConsumer;
+import io.surestate.server.log.LogConsumer.SnapshotPosition;
 import io.surestate.server.log.Membership;
 import io.surestate.server.log.Peers;
 import io.surestate.server.log.ProposalFailedException;
 import io.surestate.server.log.ReplicatedLog;
+import io.surestate.server.log.SnapshotSource;
 import io.surestate.server.log.Voter;
 import io.surestate.server.raft.PendingProposals.Proposal;
 import io.surestate.statemachine.AppliedEntry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -58,6 +63,7 @@ public final class RatisLog implements ReplicatedLog {
     private final Peers peerCalls;
     private final RatisStateMachine stateMachine;
     private final RatisMembers members;
+    private final SnapshotShelf snapshots;
     private final RaftServer server;
     private final RaftPeerId self;
     private final RaftGroupId groupId;
@@ -68,7 +74,9 @@ public final class RatisLog implements ReplicatedLog {
     private volatile boolean closing;
 
     /** Opens the server's state through the consumer; takes part only after {@link #start()}. */
-    public RatisLog(RaftSettings settings, LogConsumer consumer, Peers peerCalls) {
+    public RatisLog(RaftSettings settings, LogConsumer consumer, Peers peerCalls, SnapshotSource snapshotSource) {
+        this.snapshots =
+                new SnapshotShelf(settings.folder(), new TransferPace(settings.transferBytes(), System.nanoTime()));
         this.settings = settings;
         this.peerCalls = peerCalls;
         this.consumer = consumer;
@@ -80,7 +88,8 @@ public final class RatisLog implements ReplicatedLog {
         this.stateMachine = new RatisStateMachine(
                 consumer,
                 proposals,
-                new SnapshotShelf(settings.folder(), new TransferPace(settings.transferBytes(), System.nanoTime())),
+                snapshots,
+                snapshotSource,
                 settings.folder().resolve("reached"),
                 this::refreshLeadership,
                 settings.snapshotEveryEntries(),
@@ -320,6 +329,18 @@ public final class RatisLog implements ReplicatedLog {
     @Override
     public Set<String> reachable() {
         return members.reachable();
+    }
+
+    public Optional<Path> newestSnapshot() {
+        return snapshots.newestFolder();
+    }
+
+    /** Moves a snapshot into the empty folder of a log, which will begin behind it. */
+    public static void beginWith(Path logFolder, Path snapshot, SnapshotPosition position) throws IOException {
+        SnapshotShelf snapshots = new SnapshotShelf(logFolder, new TransferPace(0, 0));
+        Files.createDirectories(snapshots.getSnapshotDir().toPath());
+        snapshots.publish(snapshot, position);
+        Folders.sync(logFolder);
     }
 
     /** How it is changed who votes. */

@@ -6,12 +6,14 @@ import io.surestate.log.v1.LogEntry;
 import io.surestate.server.disk.Folders;
 import io.surestate.server.log.LogConsumer;
 import io.surestate.server.log.RemovedException;
+import io.surestate.server.log.SnapshotSource;
 import io.surestate.server.raft.SnapshotWriter.Written;
 import io.surestate.statemachine.AppliedEntry;
 import io.surestate.statemachine.CommittedEntry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -41,10 +43,17 @@ import org.jspecify.annotations.Nullable;
  * {@link SnapshotWriter} and published here.
  */
 final class RatisStateMachine extends BaseStateMachine {
+    /** Log that is kept for followers that lag, beyond what the snapshots need: the smaller of both. */
+    private static final long ENTRIES_KEPT_MAX = 20_000;
+
+    private static final long BYTES_KEPT_MAX = 64L << 20;
+
     private final LogConsumer consumer;
     private final PendingProposals proposals;
     private final SnapshotShelf shelf;
     private final Path reached;
+    private final SnapshotSource peers;
+    private final long entriesKept;
     private final Runnable leadershipChanged;
     private final Consumer<Throwable> failed;
     private final SnapshotSchedule schedule;
@@ -60,11 +69,15 @@ final class RatisStateMachine extends BaseStateMachine {
     private long noted = RaftLog.INVALID_LOG_INDEX;
     private volatile boolean stopping;
 
+    /** What Ratis takes for the snapshot index; it closes the log when that goes down. Updater thread. */
+    private long reportedIndex;
+
     /** @param snapshotWritten told when a snapshot waits for {@link #takeSnapshot} */
     RatisStateMachine(
             LogConsumer consumer,
             PendingProposals proposals,
             SnapshotShelf shelf,
+            SnapshotSource peers,
             Path reached,
             Runnable leadershipChanged,
             long snapshotEveryEntries,
@@ -74,6 +87,8 @@ final class RatisStateMachine extends BaseStateMachine {
         this.proposals = proposals;
         this.shelf = shelf;
         this.reached = reached;
+        this.peers = peers;
+        this.entriesKept = Math.min(ENTRIES_KEPT_MAX, snapshotEveryEntries);
         this.leadershipChanged = leadershipChanged;
         this.failed = failed;
         this.schedule = new SnapshotSchedule(snapshotEveryEntries, System.nanoTime());
@@ -84,9 +99,9 @@ final class RatisStateMachine extends BaseStateMachine {
     public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage storage) throws IOException {
         super.initialize(server, groupId, storage);
         shelf.init(storage);
-        LogFiles opened = new LogFiles(storage.getStorageDir().getCurrentDir().toPath(), reached);
-        SnapshotInfo snapshot = shelf.getLatestSnapshot();
-        opened.mend(snapshot == null ? RaftLog.INVALID_LOG_INDEX : snapshot.getIndex());
+        Path logFolder = storage.getStorageDir().getCurrentDir().toPath();
+        LogFiles opened = new LogFiles(logFolder, reached);
+        new StorageRecovery(shelf, opened, logFolder, peers).run();
         files = opened;
         open();
         getLifeCycle().startAndTransition(() -> {});
@@ -150,6 +165,7 @@ final class RatisStateMachine extends BaseStateMachine {
     private void open() {
         handed = consumer.restore(shelf.newestFolder());
         finished(handed);
+        reportedIndex = shelf.newestIndex();
         SnapshotInfo snapshot = shelf.getLatestSnapshot();
         setLastAppliedTermIndex(
                 snapshot == null ? TermIndex.valueOf(0, RaftLog.INVALID_LOG_INDEX) : snapshot.getTermIndex());
@@ -205,7 +221,18 @@ final class RatisStateMachine extends BaseStateMachine {
                 publish(written.get());
             }
         }
-        return shelf.purgeableIndex();
+        long purgeable = purgeableIndex();
+        if (purgeable < reportedIndex) {
+            return RaftLog.INVALID_LOG_INDEX;
+        }
+        reportedIndex = purgeable;
+        return purgeable;
+    }
+
+    private long purgeableIndex() throws IOException {
+        long forFollowers =
+                Math.max(handed - entriesKept, Objects.requireNonNull(files).lastIndexBeyond(BYTES_KEPT_MAX));
+        return Math.min(forFollowers, Math.min(shelf.purgeableIndex(), shelf.oldestIndexBeingSent()));
     }
 
     private void publish(Written written) throws IOException {

@@ -1,5 +1,6 @@
 package io.surestate.server.raft;
 
+import com.google.protobuf.CodedInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -61,6 +62,12 @@ final class SegmentFile {
 
     int entries() {
         return entries;
+    }
+
+    /** Of all its entries, of which there must be one: Ratis begins a new file with each term. */
+    long term() throws IOException {
+        int start = body(HEADER.length) + 1;
+        return CodedInputStream.newInstance(file.slice(start, end - start)).readInt64();
     }
 
     int end() {

@@ -97,6 +97,23 @@ final class SnapshotShelf implements StateMachineStorage {
                 .orElse(RaftLog.INVALID_LOG_INDEX);
     }
 
+    /** -1 = none is. */
+    long newestDamagedIndex() {
+        return damaged.stream()
+                .mapToLong(folder -> position(folder).index())
+                .max()
+                .orElse(RaftLog.INVALID_LOG_INDEX);
+    }
+
+    /** The follower that receives a snapshot needs the log from there on; {@link Long#MAX_VALUE} = none is being sent. */
+    long oldestIndexBeingSent() {
+        return sendable.values().stream()
+                .filter(SendableSnapshot::isBeingSent)
+                .mapToLong(SendableSnapshot::getIndex)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
     Optional<Path> newestFolder() {
         return latest.map(info -> folder(new SnapshotPosition(info.getTerm(), info.getIndex())));
     }
@@ -119,6 +136,12 @@ final class SnapshotShelf implements StateMachineStorage {
         Files.move(folder, target, StandardCopyOption.ATOMIC_MOVE);
         Folders.sync(shelf);
         latest = Optional.of(describe(target));
+        for (Path replaced : damaged.stream()
+                .filter(old -> position(old).index() < position.index())
+                .toList()) {
+            Folders.delete(replaced);
+            damaged.remove(replaced);
+        }
     }
 
     private boolean isBeingSent(Path folder) {
@@ -246,9 +269,7 @@ final class SnapshotShelf implements StateMachineStorage {
         boolean intact = SnapshotFolder.verify(folder).isPresent();
         if (!intact) {
             damaged.add(folder);
-            LOG.error(
-                    "snapshot ignored folder={} reason=\"not whole, or a file differs from the manifest\"; an older one and the log are used",
-                    folder);
+            LOG.error("snapshot ignored folder={} reason=\"not whole, or a file differs from the manifest\"", folder);
         }
         return intact;
     }

@@ -6,6 +6,7 @@ import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.surestate.api.Limits;
 import io.surestate.api.Names;
+import io.surestate.api.v1.Plan;
 import io.surestate.api.v1.ReadOptions;
 import io.surestate.api.v1.RequestHeader;
 import io.surestate.log.v1.Envelope;
@@ -16,6 +17,7 @@ import io.surestate.server.api.LeaderCalls;
 import io.surestate.server.api.Problems;
 import io.surestate.server.api.Reads;
 import io.surestate.server.api.Refused;
+import io.surestate.server.api.RestoreGuard;
 import io.surestate.server.commit.ClusterClock;
 import io.surestate.server.commit.CommandOutcome;
 import io.surestate.server.commit.GroupCommit;
@@ -86,6 +88,10 @@ public final class Mutations {
         }
         Envelope.Builder command = ask.command().setTenant(ask.tenant()).setPrincipal(Authorizer.ANONYMOUS);
         Envelope asked = command.build();
+        Plan plan = asked.hasHoldPlan()
+                ? asked.getHoldPlan().getPlan()
+                : asked.getCommitPlan().getPlan();
+        RestoreGuard.checkRevision(reads.newest(), "plan.seenRevision", plan.getSeenRevision());
         Function<StateView, Optional<Refused>> refusal = view ->
                 memory.refusal(view.state(), asked).or(() -> ask.refusal().apply(view));
         return (header.getValidateOnly()

@@ -6,6 +6,7 @@ import io.surestate.api.v1.WatchRequest;
 import io.surestate.server.api.Problems;
 import io.surestate.server.api.Reads;
 import io.surestate.server.api.Refused;
+import io.surestate.server.api.RestoreGuard;
 import io.surestate.server.apply.Views;
 import io.surestate.statemachine.StateView;
 import java.util.Optional;
@@ -41,6 +42,7 @@ public final class WatchOpening {
         return reached(from).thenApply(view -> {
             String historyId = initialised(view).state().meta().getHistoryId();
             token.ifPresent(given -> checkHistory(given, historyId));
+            RestoreGuard.checkRevision(view, "fromRevision", from);
             return Watcher.after(feed, scope, historyId, place(view, from, token.isPresent()));
         });
     }

@@ -41,6 +41,10 @@ class LogFilesTest {
     }
 
     private Path write(String name) throws IOException {
+        return write(name, 1);
+    }
+
+    private Path write(String name, long term) throws IOException {
         Path file = current.resolve(name);
         Random random = new Random(1);
         offsets.clear();
@@ -51,7 +55,7 @@ class LogFilesTest {
                 byte[] content = new byte[ENTRY_BYTES + random.nextInt(ENTRY_BYTES)];
                 random.nextBytes(content);
                 LogEntryProto entry = LogEntryProto.newBuilder()
-                        .setTerm(1)
+                        .setTerm(term)
                         .setIndex(index)
                         .setStateMachineLogEntry(
                                 StateMachineLogEntryProto.newBuilder().setLogData(ByteString.copyFrom(content)))
@@ -177,5 +181,42 @@ class LogFilesTest {
         files.mend(40);
         Files.write(folder.resolve("reached"), new byte[3]);
         files.mend(0);
+    }
+
+    @Test
+    void aLogIsDiscardedWhereItContradictsTheSnapshotOrEndsBeforeIt() throws IOException {
+        write("log_1-40");
+        write("log_inprogress_41");
+        files.discardIfSuperseded(1, 40);
+        files.discardIfSuperseded(1, 80);
+        assertThat(current.toFile().list()).hasSize(2);
+
+        files.discardIfSuperseded(2, 40);
+        assertThat(current).isEmptyDirectory();
+
+        write("log_inprogress_1");
+        files.discardIfSuperseded(1, 41);
+        assertThat(current).isEmptyDirectory();
+    }
+
+    @Test
+    void entriesAppendedBehindAnInstalledSnapshotAreNeverDiscarded() throws IOException {
+        write("log_1-40");
+        write("log_inprogress_41", 300);
+
+        files.discardIfSuperseded(300, 40);
+
+        assertThat(current.toFile().list()).containsExactly("log_inprogress_41");
+    }
+
+    @Test
+    void findsTheFilesBeyondASize() throws IOException {
+        long each = Files.size(write("log_1-40"));
+        write("log_41-80");
+        write("log_inprogress_81");
+
+        assertThat(files.lastIndexBeyond(each)).isEqualTo(80);
+        assertThat(files.lastIndexBeyond(each + 1)).isEqualTo(40);
+        assertThat(files.lastIndexBeyond(2 * each + 1)).isEqualTo(-1);
     }
 }

@@ -18,7 +18,7 @@ public final class StateRows {
         return new KeyWriter(DIGEST).done();
     }
 
-    static ByteString digest(long revision) {
+    public static ByteString digest(long revision) {
         return new KeyWriter(DIGEST).number(revision).done();
     }
 

@@ -33,6 +33,11 @@ public final class SnapshotFolder {
 
     private SnapshotFolder() {}
 
+    /** Whether a snapshot may have a file of this name; no such name leads out of its folder. */
+    public static boolean isFileName(String name) {
+        return FILE_NAME.matcher(name).matches();
+    }
+
     /** Reads the manifest and checks every file's size and SHA-256. Empty = not a whole snapshot. */
     public static Optional<SnapshotManifest> verify(Path folder) {
         return checked(folder, file -> sized(folder, file) && sameContent(folder, file));
@@ -158,9 +163,7 @@ public final class SnapshotFolder {
     private static boolean sized(Path folder, SnapshotFile file) {
         Path path = folder.resolve(file.getName());
         try {
-            return FILE_NAME.matcher(file.getName()).matches()
-                    && Files.isRegularFile(path)
-                    && Files.size(path) == file.getBytes();
+            return isFileName(file.getName()) && Files.isRegularFile(path) && Files.size(path) == file.getBytes();
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);
         }

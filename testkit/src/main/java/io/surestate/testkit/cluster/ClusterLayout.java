@@ -4,6 +4,7 @@ import io.surestate.api.Limits;
 import io.surestate.client.Endpoint;
 import io.surestate.server.ServerConfig;
 import io.surestate.server.ServerConfig.ServerAddress;
+import io.surestate.server.backup.BackupConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -98,7 +99,8 @@ public record ClusterLayout(
                 Duration.ofMillis(Limits.KEEP_ROOM_AFTER_MILLIS_DEFAULT),
                 Duration.ofMillis(Limits.HOLD_DOWN_MILLIS_DEFAULT),
                 snapshotEveryEntries,
-                logSegment);
+                logSegment,
+                BackupConfig.NONE);
     }
 
     public Endpoint endpoint(int server) {

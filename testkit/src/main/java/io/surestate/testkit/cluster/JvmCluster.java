@@ -28,6 +28,13 @@ public final class JvmCluster implements AutoCloseable {
         return cluster;
     }
 
+    /** Of servers that are yet to be restarted on their folders. */
+    public static JvmCluster stopped(ClusterLayout layout) {
+        JvmCluster cluster = new JvmCluster(layout);
+        layout.servers().forEach(server -> cluster.servers.add(null));
+        return cluster;
+    }
+
     private ServerAssembly open(int server, FirstStart first) {
         ServerAssembly assembly = new ServerAssembly(layout.config(server), first, faults::add);
         assembly.start(ServiceManager.ofThisProcess());

@@ -34,6 +34,7 @@ public final class ProcessCluster implements AutoCloseable {
     private final Map<String, String> agentConfigs = new LinkedHashMap<>();
     private final Map<String, Host> hosts = new HashMap<>();
     private final Map<String, String> classPaths = new HashMap<>();
+    private final Map<String, Map<String, String>> environments = new HashMap<>();
 
     private ProcessCluster(ClusterLayout layout) {
         this.layout = layout;
@@ -57,6 +58,11 @@ public final class ProcessCluster implements AutoCloseable {
     /** From its next start on, a server or agent runs the programs of this version again. */
     public void useOwnClassPath(String name) {
         classPaths.remove(name);
+    }
+
+    /** From its next start on, a server or agent has these variables too. */
+    public void useEnvironment(String name, Map<String, String> variables) {
+        environments.put(name, variables);
     }
 
     /** Of servers that are yet to be started. */
@@ -290,6 +296,7 @@ public final class ProcessCluster implements AutoCloseable {
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log(name).toFile()));
+        builder.environment().putAll(environments.getOrDefault(name, Map.of()));
         try {
             processes.put(name, builder.start());
         } catch (IOException cannotStart) {

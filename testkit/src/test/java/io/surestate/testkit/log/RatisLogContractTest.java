@@ -3,6 +3,7 @@ package io.surestate.testkit.log;
 import io.surestate.server.log.Peers;
 import io.surestate.server.log.ProposalFailedException;
 import io.surestate.server.log.ReplicatedLog;
+import io.surestate.server.log.SnapshotSource;
 import io.surestate.server.log.Voter;
 import io.surestate.server.raft.RaftSettings;
 import io.surestate.server.raft.RatisLog;
@@ -56,7 +57,8 @@ class RatisLogContractTest extends ReplicatedLogContract {
                             1 << 20,
                             64 << 20),
                     state,
-                    new DirectPeers());
+                    new DirectPeers(),
+                    SnapshotSource.NONE);
             states.put(id, state);
             logs.put(id, log);
             running.put(id, true);

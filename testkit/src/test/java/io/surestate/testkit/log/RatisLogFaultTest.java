@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.surestate.log.v1.LogEntry;
 import io.surestate.server.log.Leadership;
 import io.surestate.server.log.LogConsumer;
+import io.surestate.server.log.SnapshotSource;
 import io.surestate.server.log.Voter;
 import io.surestate.server.raft.RaftSettings;
 import io.surestate.server.raft.RatisLog;
@@ -91,7 +92,7 @@ class RatisLogFaultTest {
                 SNAPSHOT_EVERY_ENTRIES,
                 1 << 20,
                 64 << 20);
-        try (RatisLog log = new RatisLog(settings, state, new AlonePeers())) {
+        try (RatisLog log = new RatisLog(settings, state, new AlonePeers(), SnapshotSource.NONE)) {
             log.start();
             await().atMost(SOON).until(() -> {
                 log.poll();

@@ -3,6 +3,7 @@ package io.surestate.testkit.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.surestate.server.log.SnapshotSource;
 import io.surestate.server.log.Voter;
 import io.surestate.server.raft.RaftSettings;
 import io.surestate.server.raft.RatisLog;
@@ -42,7 +43,8 @@ class SnapshotRecoveryTest {
                         2048,
                         64 << 20),
                 state,
-                new AlonePeers());
+                new AlonePeers(),
+                SnapshotSource.NONE);
         log.start();
         await().atMost(SOON).until(() -> {
             log.poll();

@@ -1,0 +1,133 @@
+package io.surestate.cli.cluster;
+
+import io.surestate.api.BackupChecksum;
+import io.surestate.api.Names;
+import io.surestate.api.v1.BackupInfo;
+import io.surestate.api.v1.BackupsGrpc;
+import io.surestate.api.v1.CreateBackupRequest;
+import io.surestate.api.v1.CreateBackupResponse;
+import io.surestate.cli.CliContext;
+import io.surestate.cli.CliException;
+import io.surestate.cli.ExitCode;
+import io.surestate.cli.connect.Connection;
+import io.surestate.cli.connect.Session;
+import io.surestate.cli.output.OutputOption;
+import io.surestate.cli.output.Printer;
+import io.surestate.cli.output.Resource;
+import io.surestate.cli.output.Sizes;
+import io.surestate.client.AnswerStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code ssctl backup}. */
+@Command(
+        description = "Save the cluster's state and history to a file.",
+        footer = {
+            "",
+            "Any server gives it, while the cluster runs. FILE is replaced only by a complete backup. It holds the",
+            "commands and environments of all jobs, so only you may read it. To restore it: surestated restore --help",
+            "",
+            "Examples:",
+            "  ssctl backup cluster.backup",
+            "  ssctl backup --stale --server server-3:7300 last.backup"
+        })
+public final class Backup implements Callable<Integer> {
+    private final CliContext context;
+    private final Connection connection;
+
+    @Parameters(paramLabel = "FILE", description = "Where to write it.")
+    private Path file = Path.of("");
+
+    @Option(
+            names = "--stale",
+            description = "Save what the asked server has, also without a quorum; the newest changes may be missing.")
+    private boolean stale;
+
+    @Mixin
+    private final OutputOption output = new OutputOption();
+
+    public Backup(CliContext context, Connection connection) {
+        this.context = context;
+        this.connection = connection;
+    }
+
+    @Override
+    public Integer call() {
+        try (Session session = connection.open()) {
+            BackupInfo info = save(session, target());
+            String summary = "Saved cluster " + info.getClusterId() + " at revision " + info.getRevision() + " to "
+                    + file + " (" + Sizes.about(Files.size(file)) + ")\n";
+            new Printer(context.out(), output.format()).one(Resource.of(file.toString(), info), () -> summary);
+            return ExitCode.DONE;
+        } catch (IOException failed) {
+            throw CliException.refused(file + ": not written: " + failed.getMessage());
+        }
+    }
+
+    /** A symbolic link is followed; a device or pipe is never replaced. */
+    private Path target() throws IOException {
+        if (file.toString().equals("-") || (Files.exists(file) && !Files.isRegularFile(file))) {
+            throw CliException.usage(Names.message("FILE", file.toString(), "the name of a regular file"));
+        }
+        return Files.exists(file) ? file.toRealPath() : file.toAbsolutePath();
+    }
+
+    private BackupInfo save(Session session, Path target) throws IOException {
+        Path folder = target.resolveSibling(".");
+        if (!Files.isDirectory(folder) || !Files.isWritable(folder)) {
+            throw CliException.usage(
+                    Names.message("FILE", file.toString(), "in a folder that exists and that you may write to"));
+        }
+        Path partial = Files.createTempFile(folder, ".backup", ".partial");
+        partial.toFile().deleteOnExit();
+        try {
+            BackupInfo info = download(session, partial);
+            sync(partial);
+            Files.move(partial, target, StandardCopyOption.ATOMIC_MOVE);
+            sync(folder);
+            return info;
+        } finally {
+            Files.deleteIfExists(partial);
+        }
+    }
+
+    private BackupInfo download(Session session, Path partial) throws IOException {
+        CreateBackupRequest.Builder request = CreateBackupRequest.newBuilder();
+        if (stale) {
+            request.getReadBuilder().setStale(true);
+        }
+        MessageDigest checksum = BackupChecksum.create();
+        CreateBackupResponse last = CreateBackupResponse.getDefaultInstance();
+        try (OutputStream out = Files.newOutputStream(partial);
+                AnswerStream<CreateBackupResponse> chunks =
+                        session.stream(BackupsGrpc.getCreateBackupMethod(), request.build())) {
+            while (chunks.hasNext()) {
+                last = chunks.next();
+                last.getData().writeTo(out);
+                checksum.update(last.getData().asReadOnlyByteBuffer());
+            }
+        }
+        if (!Arrays.equals(checksum.digest(), last.getChecksum().toByteArray())) {
+            throw new IOException("what arrived differs from the server's checksum; try again");
+        }
+        return last.getInfo();
+    }
+
+    private static void sync(Path path) throws IOException {
+        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+            channel.force(true);
+        }
+    }
+}

@@ -1,0 +1,15 @@
+package io.surestate.api;
+
+import io.grpc.Metadata;
+
+/** gRPC metadata of the API. */
+public final class Headers {
+    /**
+     * In replies: the cluster's history id. In requests, optional: the one that the client saw last; a cluster that was restored since
+     * refuses with HISTORY_CHANGED.
+     */
+    public static final Metadata.Key<String> HISTORY_ID =
+            Metadata.Key.of("surestate-history-id", Metadata.ASCII_STRING_MARSHALLER);
+
+    private Headers() {}
+}

@@ -1,0 +1,39 @@
+package io.surestate.server.backup;
+
+import io.surestate.api.Names;
+import io.surestate.manifest.Quantity;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The section {@code backup} of a server's configuration.
+ *
+ * @param dir where scheduled backups are written; empty = none are
+ * @param keep older backups of this server are deleted
+ */
+public record BackupConfig(String dir, Duration every, Integer keep) {
+    private static final Duration EVERY_DEFAULT = Duration.ofHours(6);
+    private static final Duration EVERY_MIN = Duration.ofMinutes(1);
+    private static final Duration EVERY_MAX = Duration.ofDays(365);
+    private static final int KEEP_DEFAULT = 8;
+
+    public static final BackupConfig NONE = new BackupConfig(null, null, null);
+
+    public BackupConfig(@Nullable String dir, @Nullable Duration every, @Nullable Integer keep) {
+        this.dir = dir == null ? "" : dir;
+        this.every = every == null ? EVERY_DEFAULT : every;
+        this.keep = keep == null ? KEEP_DEFAULT : keep;
+        boolean off = "".equals(dir) || (dir == null && every == null && keep == null);
+        if (!off && !Path.of(this.dir).isAbsolute()) {
+            throw new IllegalArgumentException(Names.message("backup.dir", this.dir, "an absolute path"));
+        }
+        if (this.every.compareTo(EVERY_MIN) < 0 || this.every.compareTo(EVERY_MAX) > 0) {
+            throw new IllegalArgumentException(
+                    Names.message("backup.every", Quantity.formatDuration(this.every.toMillis()), "1m to 365d"));
+        }
+        if (this.keep < 1) {
+            throw new IllegalArgumentException(Names.message("backup.keep", this.keep.toString(), "1 or more"));
+        }
+    }
+}

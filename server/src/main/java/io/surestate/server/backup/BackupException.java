@@ -1,0 +1,16 @@
+package io.surestate.server.backup;
+
+import java.io.IOException;
+
+/** A backup cannot be written or used; the message says why, for the operator. */
+public final class BackupException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    BackupException(String message) {
+        super(message);
+    }
+
+    BackupException(String message, Throwable cause) {
+        super(message, cause);
+    }
+}

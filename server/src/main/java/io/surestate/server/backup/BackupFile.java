@@ -1,0 +1,133 @@
+package io.surestate.server.backup;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.surestate.api.BackupChecksum;
+import io.surestate.api.v1.BackupInfo;
+import io.surestate.log.v1.SnapshotFile;
+import io.surestate.log.v1.SnapshotManifest;
+import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.store.SnapshotFolder;
+import java.io.BufferedInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.DigestInputStream;
+import java.util.Arrays;
+import java.util.zip.Deflater;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipException;
+import java.util.zip.ZipInputStream;
+import java.util.zip.ZipOutputStream;
+
+/** The format of a backup: a ZIP archive of a {@link BackupInfo}, then a snapshot, whose manifest has the SHA-256 of every file. */
+public final class BackupFile implements AutoCloseable {
+    static final int FORMAT = 1;
+
+    private static final String INFO_NAME = "backup-info.bin";
+    private static final int INFO_BYTES_MAX = 64 << 10;
+
+    private final ZipInputStream zip;
+
+    /** Reads from the stream, and closes it with itself. */
+    public BackupFile(InputStream in) {
+        zip = new ZipInputStream(new BufferedInputStream(in));
+    }
+
+    /** Closes the stream. Fails where a file no longer matches the manifest, so that a damaged disk yields no backup. */
+    static void write(BackupInfo info, Path snapshot, SnapshotManifest manifest, OutputStream out) throws IOException {
+        try (ZipOutputStream zip = new ZipOutputStream(out)) {
+            // RocksDB has compressed its files already.
+            zip.setLevel(Deflater.NO_COMPRESSION);
+            zip.putNextEntry(new ZipEntry(INFO_NAME));
+            info.writeTo(zip);
+            for (SnapshotFile file : manifest.getFilesList()) {
+                if (!add(zip, snapshot, file.getName()).equals(file.getChecksum())) {
+                    throw new BackupException(file.getName()
+                            + " is damaged on this server's disk (expected: a backup from another server)");
+                }
+            }
+            add(zip, snapshot, SnapshotFolder.MANIFEST_NAME);
+        }
+    }
+
+    /** Returns the file's SHA-256. */
+    private static ByteString add(ZipOutputStream zip, Path folder, String name) throws IOException {
+        zip.putNextEntry(new ZipEntry(name));
+        try (DigestInputStream in =
+                new DigestInputStream(Files.newInputStream(folder.resolve(name)), BackupChecksum.create())) {
+            in.transferTo(zip);
+            return ByteString.copyFrom(in.getMessageDigest().digest());
+        }
+    }
+
+    /** The first step of reading. */
+    public BackupInfo readInfo() throws IOException {
+        try {
+            ZipEntry first = zip.getNextEntry();
+            if (first == null || !first.getName().equals(INFO_NAME)) {
+                throw new BackupException(
+                        "not a Surestate backup (expected: a file as ssctl backup writes it, not compressed again)");
+            }
+            return BackupInfo.parseFrom(zip.readNBytes(INFO_BYTES_MAX));
+        } catch (ZipException | EOFException | InvalidProtocolBufferException | IllegalArgumentException unreadable) {
+            throw damaged(unreadable);
+        }
+    }
+
+    /** The second step: writes the snapshot into a new folder and verifies it. */
+    public SnapshotManifest unpack(Path folder) throws IOException {
+        Files.createDirectories(folder);
+        try {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                if (!SnapshotFolder.isFileName(entry.getName())) {
+                    throw new ZipException("an entry is no file of a snapshot");
+                }
+                Files.copy(zip, folder.resolve(entry.getName()));
+            }
+            return SnapshotFolder.verify(folder)
+                    .orElseThrow(() -> new ZipException("a file is missing or differs from its checksum"));
+        } catch (ZipException | EOFException | FileAlreadyExistsException | IllegalArgumentException unreadable) {
+            throw damaged(unreadable);
+        }
+    }
+
+    private static BackupException damaged(Exception cause) {
+        String what = cause instanceof EOFException ? "it ends early" : cause.getMessage();
+        return new BackupException(
+                "damaged or incomplete: " + what + " (expected: another copy, or an older backup)", cause);
+    }
+
+    /** Refuses what a later version wrote: it may hold data that this one would drop. */
+    public static void requireNotNewer(BackupInfo info, String ownVersion) throws BackupException {
+        if (info.getFormat() > FORMAT
+                || info.getNewestFeatureLevel() > FeatureLevels.NEWEST
+                || isLater(info.getVersion(), ownVersion)) {
+            throw new BackupException("written by a newer version, " + info.getVersion() + " with feature level "
+                    + info.getNewestFeatureLevel() + " (expected: that version or a later one; this is " + ownVersion
+                    + " with level " + FeatureLevels.NEWEST + ")");
+        }
+    }
+
+    /** A build without a version number is neither earlier nor later. */
+    private static boolean isLater(String version, String than) {
+        int[] own = numbers(than);
+        return own.length > 0 && Arrays.compare(numbers(version), own) > 0;
+    }
+
+    private static int[] numbers(String version) {
+        return Arrays.stream(version.split("[.-]", -1))
+                .takeWhile(part -> part.matches("\\d{1,9}"))
+                .mapToInt(Integer::parseInt)
+                .toArray();
+    }
+
+    @Override
+    public void close() throws IOException {
+        zip.close();
+    }
+}

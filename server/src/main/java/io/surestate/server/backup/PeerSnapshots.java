@@ -1,0 +1,83 @@
+package io.surestate.server.backup;
+
+import io.grpc.StatusRuntimeException;
+import io.surestate.api.v1.BackupInfo;
+import io.surestate.api.v1.BackupsGrpc;
+import io.surestate.api.v1.CreateBackupRequest;
+import io.surestate.api.v1.CreateBackupResponse;
+import io.surestate.log.v1.SnapshotManifest;
+import io.surestate.server.api.ServerChannels;
+import io.surestate.server.disk.Folders;
+import io.surestate.server.log.DamagedLogException;
+import io.surestate.server.log.LogConsumer.SnapshotPosition;
+import io.surestate.server.log.SnapshotSource;
+import io.surestate.server.log.Voter;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Fetches a snapshot as a backup from the first other server that a quorum confirms to be up to date. */
+public final class PeerSnapshots implements SnapshotSource {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerSnapshots.class);
+
+    private final ServerChannels channels;
+    private final String clusterId;
+    private final String self;
+
+    public PeerSnapshots(ServerChannels channels, String clusterId, String self) {
+        this.channels = channels;
+        this.clusterId = clusterId;
+        this.self = self;
+    }
+
+    @Override
+    public Optional<SnapshotPosition> fetch(List<Voter> voters, Path folder) throws IOException {
+        Path file = folder.resolveSibling(folder.getFileName() + ".backup");
+        for (Voter peer : voters.stream()
+                .filter(voter ->
+                        !voter.id().equals(self) && !voter.clientAddress().isEmpty())
+                .toList()) {
+            try {
+                download(peer, file);
+                SnapshotManifest manifest = unpack(file, voters, folder);
+                LOG.warn("Snapshot fetched from server {}: revision {}", peer.id(), manifest.getIndex());
+                return Optional.of(new SnapshotPosition(manifest.getTerm(), manifest.getIndex()));
+            } catch (StatusRuntimeException | BackupException failed) {
+                LOG.warn("No snapshot from server {}: {}", peer.id(), failed.getMessage());
+                Folders.delete(folder);
+            } finally {
+                Files.deleteIfExists(file);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private void download(Voter peer, Path file) throws IOException {
+        Iterator<CreateBackupResponse> chunks = BackupsGrpc.newBlockingStub(channels.toAddress(peer.clientAddress()))
+                .createBackup(CreateBackupRequest.getDefaultInstance());
+        try (OutputStream out = Files.newOutputStream(file)) {
+            while (chunks.hasNext()) {
+                chunks.next().getData().writeTo(out);
+            }
+        }
+    }
+
+    private SnapshotManifest unpack(Path file, List<Voter> voters, Path folder) throws IOException {
+        try (BackupFile backup = new BackupFile(Files.newInputStream(file))) {
+            BackupInfo info = backup.readInfo();
+            List<String> known = BackupWriter.describe(voters);
+            if (!info.getClusterId().equals(clusterId) || !info.getVotersList().equals(known)) {
+                throw new DamagedLogException("snapshots: damaged, and the cluster is now " + info.getClusterId()
+                        + " of " + info.getVotersList() + " (expected: " + clusterId + " of " + known
+                        + ", to fetch one)");
+            }
+            return backup.unpack(folder);
+        }
+    }
+}

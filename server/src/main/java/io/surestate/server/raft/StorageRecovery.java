@@ -1,0 +1,75 @@
+package io.surestate.server.raft;
+
+import io.surestate.server.disk.Folders;
+import io.surestate.server.log.DamagedLogException;
+import io.surestate.server.log.LogConsumer.SnapshotPosition;
+import io.surestate.server.log.LogStoppedException;
+import io.surestate.server.log.SnapshotSource;
+import io.surestate.server.log.Voter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.statemachine.SnapshotInfo;
+
+/** At start, before Ratis opens them: brings snapshots and log into a state from which all committed entries follow. One thread. */
+final class StorageRecovery {
+    private final SnapshotShelf snapshots;
+    private final LogFiles log;
+    private final Path configuration;
+    private final SnapshotSource peers;
+
+    /** @param logFolder where Ratis keeps the log and, in {@code raft-meta.conf}, the last configuration that it applied */
+    StorageRecovery(SnapshotShelf snapshots, LogFiles log, Path logFolder, SnapshotSource peers) {
+        this.snapshots = snapshots;
+        this.log = log;
+        this.configuration = logFolder.resolve("raft-meta.conf");
+        this.peers = peers;
+    }
+
+    void run() throws IOException {
+        long usable = snapshots.newestIndex();
+        long damaged = snapshots.newestDamagedIndex();
+        log.mend(Math.max(usable, damaged));
+        if (damaged > usable) {
+            if (log.leadsFrom(usable, damaged)) {
+                log.mend(usable);
+            } else {
+                fetch();
+            }
+        }
+        SnapshotInfo newest = snapshots.getLatestSnapshot();
+        if (newest != null) {
+            log.discardIfSuperseded(newest.getTerm(), newest.getIndex());
+        }
+    }
+
+    /** Snapshots share most files by hard links, so one damaged file often ruins both. Term and vote are intact: the server stays a voter. */
+    private void fetch() throws IOException {
+        List<Voter> voters = voters();
+        if (voters.size() < 2) {
+            throw new DamagedLogException("snapshots: damaged, and no other server is known to fetch one from"
+                    + " (expected: surestated restore with a backup, if this is the only server)");
+        }
+        Path folder = snapshots.newFolder();
+        SnapshotPosition position = peers.fetch(voters, folder)
+                .orElseThrow(
+                        () -> new LogStoppedException(
+                                "snapshots: damaged, and no other server gave one (expected: a quorum of the others; then start again)"));
+        Folders.syncAll(folder);
+        snapshots.publish(folder, position);
+    }
+
+    private List<Voter> voters() throws IOException {
+        if (!Files.exists(configuration)) {
+            return List.of();
+        }
+        return LogEntryProto.parseFrom(Files.readAllBytes(configuration))
+                .getConfigurationEntry()
+                .getPeersList()
+                .stream()
+                .map(peer -> new Voter(peer.getId().toStringUtf8(), peer.getAddress(), peer.getClientAddress()))
+                .toList();
+    }
+}
