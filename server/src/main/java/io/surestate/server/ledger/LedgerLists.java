@@ -137,11 +137,15 @@ final class LedgerLists {
             case DEVICE -> history.allocationsOfNode(request.getDevice().getNode(), after, limit);
             case NODE -> history.allocationsOfNode(request.getNode(), after, limit);
             case JOB_UID -> history.allocationsOfJob(request.getJobUid(), after, limit);
+            case WITHOUT_JOB -> history.allocations(after, limit);
             case SUBJECT_NOT_SET -> List.of();
         };
     }
 
     private static boolean meant(ListHistoryRequest request, List<Allocation> changes) {
+        if (request.hasWithoutJob()) {
+            return changes.stream().noneMatch(Allocation::hasTask);
+        }
         return !request.hasDevice()
                 || changes.stream()
                         .flatMap(change -> change.getClaim().getDevicesList().stream())

@@ -166,8 +166,9 @@ public final class LedgerService extends LedgerGrpc.LedgerImplBase {
     public void listHistory(ListHistoryRequest request, StreamObserver<ListHistoryResponse> caller) {
         Replies.read(caller, () -> {
             authorizer.check(Authorizer.ANONYMOUS, "", Action.READ);
-            if (request.getSubjectCase() == ListHistoryRequest.SubjectCase.SUBJECT_NOT_SET) {
-                throw Problems.invalid("subject: empty (expected: allocation, device, node or jobUid)");
+            if (request.getSubjectCase() == ListHistoryRequest.SubjectCase.SUBJECT_NOT_SET
+                    || (request.hasWithoutJob() && !request.getWithoutJob())) {
+                throw Problems.invalid("subject: empty (expected: allocation, device, node, jobUid or withoutJob)");
             }
             return pages.start(request.getRead(), request.getPage()).thenApply(start -> lists.history(request, start));
         });

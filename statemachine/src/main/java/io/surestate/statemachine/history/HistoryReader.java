@@ -38,6 +38,9 @@ public interface HistoryReader {
     /** Ids of the allocations that ever were on a node, the older first, greater than the given one; empty = from the first on. */
     List<String> allocationsOfNode(String node, String after, int limit);
 
+    /** As {@link #allocationsOfNode}, of all nodes, removed ones included. */
+    List<String> allocations(String after, int limit);
+
     /** The same history in units that are deleted whole. */
     HistoryRecords records();
 

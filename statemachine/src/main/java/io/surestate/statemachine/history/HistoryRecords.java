@@ -204,7 +204,7 @@ public final class HistoryRecords {
     }
 
     /** Greater than every key that begins so. */
-    private static ByteString afterAll(ByteString prefix) {
+    static ByteString afterAll(ByteString prefix) {
         return prefix.concat(ByteString.copyFrom(new byte[] {(byte) 0xFF}));
     }
 

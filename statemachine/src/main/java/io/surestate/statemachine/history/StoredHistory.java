@@ -17,6 +17,7 @@ import io.surestate.statemachine.store.StateStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 
 /**
  * History as a store holds it, at one revision.
@@ -102,6 +103,19 @@ public record StoredHistory(StateStore store, long revision) implements HistoryR
                 HistoryRows.allocationsOfJob(uid),
                 after.isEmpty() ? ByteString.EMPTY : HistoryRows.allocationOfJob(uid, after),
                 limit);
+    }
+
+    @Override
+    public List<String> allocations(String after, int limit) {
+        TreeSet<String> ids = new TreeSet<>();
+        ByteString from = after.isEmpty() ? ByteString.EMPTY : HistoryRecords.afterAll(HistoryRows.allocation(after));
+        store.scan(Family.HISTORY, HistoryRows.allocations(), from, (key, value) -> {
+            if (ids.size() < limit && visible(value)) {
+                ids.add(parse(Allocation.parser(), value).getId());
+            }
+            return ids.size() < limit;
+        });
+        return List.copyOf(ids);
     }
 
     @Override

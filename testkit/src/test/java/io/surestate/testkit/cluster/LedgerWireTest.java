@@ -216,6 +216,15 @@ class LedgerWireTest {
         assertThat(told.get(0).getRevision()).isEqualTo(first.getRevision());
         assertThat(told.get(1).getEpoch()).isEqualTo(first.getRevision());
         assertThat(told.get(0).getScheduler()).isEqualTo("mine");
+
+        List<Allocation> withoutJob = new ArrayList<>();
+        request.setWithoutJob(true);
+        do {
+            var page = call(LedgerGrpc.getListHistoryMethod(), request.build());
+            withoutJob.addAll(page.getChangesList());
+            request.getPageBuilder().setToken(page.getPage().getNextPageToken());
+        } while (!request.getPage().getToken().isEmpty());
+        assertThat(withoutJob).containsSubsequence(told).doesNotHaveDuplicates().noneMatch(Allocation::hasTask);
     }
 
     private void release(String name) {
