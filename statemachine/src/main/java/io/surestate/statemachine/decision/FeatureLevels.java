@@ -8,8 +8,14 @@ public final class FeatureLevels {
     public static final int ONLY_ACTIVE_HOLDS_COUNT = 2;
     /** History is counted, and deleted beyond its limits. */
     public static final int HISTORY_LIMITS = 2;
+    /** Timestamps follow the leader's wall clock instead of cluster time. */
+    public static final int WALL_CLOCK_TIMESTAMPS = 3;
+
+    /** Every conflict has a revision to wait for, or is marked permanent. */
+    public static final int CONFLICT_ADVICE = 3;
+
     /** Highest level whose entries this build applies; of new clusters. */
-    public static final int NEWEST = 2;
+    public static final int NEWEST = 3;
 
     private FeatureLevels() {}
 }

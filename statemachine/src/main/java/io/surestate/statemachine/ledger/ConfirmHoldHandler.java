@@ -46,7 +46,7 @@ public final class ConfirmHoldHandler {
             return Outcomes.plan(PlanResult.newBuilder()
                     .setRevision(draft.index())
                     .setHold(hold)
-                    .addAllConflicts(conflicts)
+                    .addAllConflicts(new ConflictAdvice(draft).ofHold(conflicts))
                     .build());
         }
         for (HeldGang gang : hold.getGangsList()) {

@@ -17,6 +17,8 @@ import java.util.function.Predicate;
 
 /** Whether everything that a claim takes can be had; names the present holder where it cannot. */
 final class FitCheck {
+    static final String BEING_RELEASED = " (being released)";
+
     private final Conflicts conflicts;
     private final String firstOwnId;
 
@@ -105,7 +107,7 @@ final class FitCheck {
     private boolean taken(NodeEntry node, String what, long asked, long free, Predicate<Allocation> holds) {
         Allocation holder = newest(node.allocations(), holds);
         long since = holder.getEpoch() == 0 ? node.node().getRevision() : holder.getEpoch();
-        String mark = holder.getState() == AllocationState.ALLOCATION_STATE_RELEASING ? " (being released)" : "";
+        String mark = holder.getState() == AllocationState.ALLOCATION_STATE_RELEASING ? BEING_RELEASED : "";
         conflicts.taken(node.node().getName(), what + mark, new Conflicts.Amount(asked, free), holder, since);
         return false;
     }

@@ -61,6 +61,7 @@ final class PlanCommit {
         } else {
             result.clearCommitted();
         }
-        return result.build();
+        return new ConflictAdvice(draft)
+                .ofPlan(result.build(), plan, terms.caller().tenant());
     }
 }
