@@ -98,6 +98,11 @@ public final class ClusterPicture {
         return onNode == null ? List.of() : onNode.values();
     }
 
+    /** What is free on a node. Right only where the view's filter lets nodes and the allocations of all tenants and jobs through. */
+    public Optional<FreeResources> free(String node) {
+        return node(node).map(found -> FreeResources.of(found, allocations(node)));
+    }
+
     /** Holds that stand, oldest first. */
     public Collection<Hold> holds() {
         return holds.values();
