@@ -131,7 +131,8 @@ public final class ResumingWatch implements AutoCloseable {
     }
 
     private static WatchBatch batch(WatchResponse message, List<WatchEvent> events, WatchBatch.Kind kind) {
-        return new WatchBatch(message.getRevision(), message.getTimeMillis(), events, kind);
+        return new WatchBatch(
+                message.getRevision(), message.getTimeMillis(), events, kind, message.getWallOffsetMillis());
     }
 
     private void resumeFrom(String token) {

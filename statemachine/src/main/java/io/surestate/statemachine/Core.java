@@ -5,6 +5,7 @@ import io.surestate.api.v1.ErrorCode;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.LogEntry;
 import io.surestate.log.v1.Outcome;
+import io.surestate.statemachine.cluster.WallOffset;
 import io.surestate.statemachine.decision.ApplyContext;
 import io.surestate.statemachine.decision.Draft;
 import io.surestate.statemachine.decision.FeatureLevels;
@@ -47,7 +48,7 @@ public final class Core {
         if (committed.entry().isPresent()) {
             LogEntry entry = committed.entry().get();
             checkLevel(entry, committed.index());
-            next = advanceTime(next, entry.getTimeMillis(), changes);
+            next = advanceTime(next, entry, changes);
             int ordinal = 0;
             for (Envelope envelope : entry.getCommandsList()) {
                 long time = next.meta().getTimeMillis();
@@ -125,13 +126,14 @@ public final class Core {
         return state.apply(count);
     }
 
-    private static ClusterState advanceTime(ClusterState state, long timeMillis, List<Change> changes) {
+    private static ClusterState advanceTime(ClusterState state, LogEntry entry, List<Change> changes) {
         ClusterMeta meta = state.meta();
-        if (timeMillis <= meta.getTimeMillis()) {
+        long time = Math.max(meta.getTimeMillis(), entry.getTimeMillis());
+        if (time == meta.getTimeMillis() && !WallOffset.isOutdated(meta, time, entry.getWallMillis())) {
             return state;
         }
-        Change advance =
-                new Change.MetaPut(meta.toBuilder().setTimeMillis(timeMillis).build());
+        Change advance = new Change.MetaPut(
+                WallOffset.measured(meta.toBuilder().setTimeMillis(time).build(), time, entry.getWallMillis()));
         changes.add(advance);
         return state.apply(advance);
     }

@@ -50,8 +50,10 @@ public final class Freeze implements Callable<Integer> {
                             .setForMillis(millis)
                             .build());
             context.out()
-                    .println("frozen until " + Ages.clock(reply.getMeta().getFrozenUntilMillis())
-                            + " UTC of cluster time; ssctl cluster unfreeze ends it early");
+                    .println("frozen until "
+                            + Ages.clock(reply.getMeta().getFrozenUntilMillis()
+                                    + reply.getMeta().getWallOffsetMillis())
+                            + " UTC; ssctl cluster unfreeze ends it early");
         }
         return ExitCode.DONE;
     }

@@ -121,7 +121,7 @@ public final class Status implements Callable<Integer> {
         long now = ClusterTime.of(status);
         return until <= now
                 ? ""
-                : "until " + Ages.clock(until) + " UTC of cluster time, " + Ages.length(until - now)
-                        + " left; no node is given up";
+                : "until " + Ages.clock(until + status.getMeta().getWallOffsetMillis()) + " UTC, "
+                        + Ages.length(until - now) + " left; no node is given up";
     }
 }

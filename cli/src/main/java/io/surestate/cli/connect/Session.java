@@ -5,12 +5,12 @@ import io.surestate.api.Limits;
 import io.surestate.api.v1.ClusterGrpc;
 import io.surestate.api.v1.ExecStart;
 import io.surestate.api.v1.GetStatusRequest;
+import io.surestate.api.v1.GetStatusResponse;
 import io.surestate.api.v1.ReadOptions;
 import io.surestate.api.v1.RequestHeader;
 import io.surestate.api.v1.WatchRequest;
 import io.surestate.client.AnswerStream;
 import io.surestate.client.ClusterClient;
-import io.surestate.client.ClusterTime;
 import io.surestate.client.ExecCall;
 import io.surestate.client.RequestIds;
 import io.surestate.client.ResumingWatch;
@@ -73,12 +73,12 @@ public final class Session implements AutoCloseable {
                 .build();
     }
 
-    /** Cluster time in milliseconds: ages are counted in it, because it stands still while no server runs. */
-    public long clusterTimeMillis() {
+    /** The status as any server knows it, even without a quorum. */
+    public GetStatusResponse status() {
         GetStatusRequest stale = GetStatusRequest.newBuilder()
                 .setRead(ReadOptions.newBuilder().setStale(true))
                 .build();
-        return ClusterTime.of(call(ClusterGrpc.getGetStatusMethod(), stale));
+        return call(ClusterGrpc.getGetStatusMethod(), stale);
     }
 
     @Override

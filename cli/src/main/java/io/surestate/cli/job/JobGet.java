@@ -56,7 +56,7 @@ public final class JobGet implements Callable<Integer> {
             new Printer(context.out(), output.format())
                     .one(
                             new Resource(reply.getJob().getName(), (writer, out) -> fields(reply, writer, out)),
-                            () -> new JobView(new Ages(session.clusterTimeMillis())).show(reply));
+                            () -> new JobView(Ages.of(session.status())).show(reply));
         }
         return ExitCode.DONE;
     }

@@ -91,8 +91,7 @@ public final class JobList implements Callable<Integer> {
                 printer.many(
                         "jobs",
                         listed.jobs().stream().map(JobRow::resource).toList(),
-                        () -> table(listed.jobs(), new Ages(session.clusterTimeMillis()))
-                                .toString());
+                        () -> table(listed.jobs(), Ages.of(session.status())).toString());
             }
         }
         return ExitCode.DONE;
@@ -125,7 +124,7 @@ public final class JobList implements Callable<Integer> {
     }
 
     private void follow(Session session, Listed listed, JobFilter filter, Printer printer) {
-        Table table = table(listed.jobs(), new Ages(session.clusterTimeMillis()));
+        Table table = table(listed.jobs(), Ages.of(session.status()));
         if (output.format() == OutputFormat.TABLE) {
             context.out().print(table);
             context.out().flush();
@@ -148,7 +147,7 @@ public final class JobList implements Callable<Integer> {
                 listed.jobs(),
                 () -> following.insist(() -> list(session, filter, false)).jobs());
         following.each(request, batch -> {
-            Ages ages = new Ages(batch.timeMillis());
+            Ages ages = new Ages(batch.timeMillis(), batch.wallOffsetMillis());
             changes.after(batch.events(), job -> fits(job, filter))
                     .forEach(row -> printer.next(
                             row.resource(),

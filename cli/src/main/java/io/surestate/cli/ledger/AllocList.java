@@ -96,7 +96,7 @@ public final class AllocList implements Callable<Integer> {
                             held.stream()
                                     .map(allocation -> Resource.of(allocation.getId(), allocation))
                                     .toList(),
-                            () -> table(held, owners, expiries(session, held), new Ages(session.clusterTimeMillis())));
+                            () -> table(held, owners, expiries(session, held), Ages.of(session.status())));
         }
         return ExitCode.DONE;
     }

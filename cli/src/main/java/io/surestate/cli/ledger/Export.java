@@ -21,6 +21,7 @@ import io.surestate.cli.connect.Session;
 import io.surestate.cli.input.Durations;
 import io.surestate.cli.job.JobEvents;
 import io.surestate.cli.job.JobGet;
+import io.surestate.cli.output.Ages;
 import io.surestate.cli.output.OutputFormat;
 import io.surestate.cli.output.Printer;
 import io.surestate.cli.output.Resource;
@@ -34,10 +35,11 @@ import picocli.CommandLine.Option;
 
 /** {@code ssctl export}. */
 @Command(
-        description = "Write finished jobs as JSON, one a line, with their tasks, events and allocations.",
+        description =
+                "Write history as JSON lines: finished jobs with their tasks, events and allocations, then released allocations without a job.",
         footer = {
             "",
-            "The last submitted comes first. To keep what the cluster deletes, run it more often than that happens (ssctl cluster history).",
+            "The last submitted job comes first. To keep what the cluster deletes, run it more often than that happens (ssctl cluster history).",
             "",
             "Examples:",
             "  ssctl export > history.jsonl",
@@ -66,7 +68,8 @@ public final class Export implements Callable<Integer> {
                 since == null ? Long.MAX_VALUE : Durations.of("--since", since).toMillis();
         Printer printer = new Printer(context.out(), OutputFormat.JSON);
         try (Session session = connection.open()) {
-            long endedAfter = age == Long.MAX_VALUE ? 1 : session.clusterTimeMillis() - age;
+            long endedAfter =
+                    age == Long.MAX_VALUE ? 1 : Ages.of(session.status()).nowMillis() - age;
             String token = "";
             do {
                 ListJobsResponse page = session.call(
@@ -86,8 +89,20 @@ public final class Export implements Callable<Integer> {
                         .forEach(job -> printer.next(whole(session, job), job::getUid));
                 token = page.getPage().getNextPageToken();
             } while (!token.isEmpty());
+            if (!ReleasedAllocations.each(
+                    session, endedAfter, changes -> printer.next(allocation(changes), changes.get(0)::getId))) {
+                context.err().println("Allocations without a job were not exported: upgrade the servers to list them.");
+            }
         }
         return ExitCode.DONE;
+    }
+
+    private static Resource allocation(List<Allocation> changes) {
+        String id = changes.get(0).getId();
+        return new Resource(id, (writer, out) -> {
+            out.writeStringField("allocation", id);
+            list("allocations", changes, writer, out);
+        });
     }
 
     private static Resource whole(Session session, Job job) {

@@ -60,7 +60,7 @@ public final class HoldList implements Callable<Integer> {
                             holds.stream()
                                     .map(hold -> Resource.of(hold.getId(), hold))
                                     .toList(),
-                            () -> table(holds, new Ages(session.clusterTimeMillis())));
+                            () -> table(holds, Ages.of(session.status())));
         }
         return ExitCode.DONE;
     }

@@ -60,8 +60,7 @@ public final class NodeGet implements Callable<Integer> {
             new Printer(context.out(), output.format())
                     .one(
                             resource(entry, refused),
-                            () -> view(
-                                    entry, reply.getDrainWaitsList(), refused, new Ages(session.clusterTimeMillis())));
+                            () -> view(entry, reply.getDrainWaitsList(), refused, Ages.of(session.status())));
         }
         return ExitCode.DONE;
     }

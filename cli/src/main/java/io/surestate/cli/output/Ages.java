@@ -1,7 +1,9 @@
 package io.surestate.cli.output;
 
 import io.surestate.api.EffectiveTime;
+import io.surestate.api.v1.GetStatusResponse;
 import io.surestate.api.v1.JobStatus;
+import io.surestate.client.ClusterTime;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -17,10 +19,22 @@ public final class Ages {
     private static final long DAY = 86_400;
 
     private final long nowMillis;
+    private final long clusterMillis;
 
-    /** @param nowMillis cluster time */
-    public Ages(long nowMillis) {
-        this.nowMillis = nowMillis;
+    /** Deadlines are compared with cluster time, timestamps with cluster time plus the offset. */
+    public Ages(long clusterMillis, long wallOffsetMillis) {
+        this.clusterMillis = clusterMillis;
+        this.nowMillis = clusterMillis + wallOffsetMillis;
+    }
+
+    /** As of a server's answer. */
+    public static Ages of(GetStatusResponse status) {
+        return new Ages(ClusterTime.of(status), status.getMeta().getWallOffsetMillis());
+    }
+
+    /** Now, as a timestamp. */
+    public long nowMillis() {
+        return nowMillis;
     }
 
     /** How long ago; empty for 0. */
@@ -28,12 +42,12 @@ public final class Ages {
         return millis == 0 ? "" : length(nowMillis - millis);
     }
 
-    /** How long until then: {@code in 5s}, {@code over}; empty for 0. */
+    /** How long until a deadline: {@code in 5s}, {@code over}; empty for 0. */
     public String until(long millis) {
         if (millis == 0) {
             return "";
         }
-        return millis <= nowMillis ? "over" : "in " + length(millis - nowMillis);
+        return millis <= clusterMillis ? "over" : "in " + length(millis - clusterMillis);
     }
 
     /** From {@code start} to {@code end}, or to now if that is 0; empty if it never started. */

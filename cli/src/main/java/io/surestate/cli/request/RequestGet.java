@@ -61,7 +61,7 @@ public final class RequestGet implements Callable<Integer> {
                             .setSeal(seal)
                             .build());
             new Printer(context.out(), output.format())
-                    .one(Resource.of(id, reply), () -> view(reply, new Ages(session.clusterTimeMillis())));
+                    .one(Resource.of(id, reply), () -> view(reply, Ages.of(session.status())));
         }
         return ExitCode.DONE;
     }

@@ -113,7 +113,7 @@ public final class WatchChanges implements Callable<Integer> {
     }
 
     private static String line(WatchBatch batch, EventText.Words words) {
-        String time = batch.timeMillis() == 0 ? "" : Ages.clock(batch.timeMillis());
+        String time = batch.timestampMillis() == 0 ? "" : Ages.clock(batch.timestampMillis());
         return String.format(
                         "%-12s  %-8s  %-5s  %-32s  %s",
                         time, batch.revision(), words.kind(), words.name(), words.what())
@@ -123,9 +123,9 @@ public final class WatchChanges implements Callable<Integer> {
     private static Resource document(WatchBatch batch, WatchEvent event, EventText.Words words) {
         return new Resource(words.name(), (writer, out) -> {
             out.writeStringField("revision", Long.toString(batch.revision()));
-            if (batch.timeMillis() != 0) {
+            if (batch.timestampMillis() != 0) {
                 out.writeStringField(
-                        "time", Instant.ofEpochMilli(batch.timeMillis()).toString());
+                        "time", Instant.ofEpochMilli(batch.timestampMillis()).toString());
             }
             out.writeBooleanField("initial", batch.kind() != WatchBatch.Kind.CHANGES);
             writer.fields(event, out);

@@ -2,6 +2,7 @@ package io.surestate.cli.output;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -19,5 +20,12 @@ class AgesTest {
     })
     void writesTheTwoLargestUnits(long millis, String text) {
         assertThat(Ages.length(millis)).isEqualTo(text);
+    }
+
+    @Test
+    void anOutageCountsTowardsAgesButNotTowardsDeadlines() {
+        Ages ages = new Ages(1_000, 86_400_000);
+        assertThat(ages.since(1_000)).isEqualTo("1d");
+        assertThat(ages.until(6_000)).isEqualTo("in 5s");
     }
 }

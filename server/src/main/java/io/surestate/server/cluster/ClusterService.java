@@ -56,6 +56,7 @@ import io.surestate.server.log.Voter;
 import io.surestate.server.request.Mutations;
 import io.surestate.statemachine.StateEngine;
 import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.cluster.WallOffset;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.state.Counts;
 import io.surestate.statemachine.state.NodeEntry;
@@ -274,7 +275,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
         List<Voter> voters = log.voters();
         Set<String> reachable = log.reachable();
         return GetStatusResponse.newBuilder()
-                .setMeta(view.state().meta())
+                .setMeta(WallOffset.measured(view.state().meta(), clock.millis(), clock.wallMillis()))
                 .setLeaderId(leadership.leaderId().orElse(""))
                 .setTerm(leadership.term())
                 .setRevision(view.revision())

@@ -1,6 +1,7 @@
 package io.surestate.server.job;
 
 import io.surestate.api.Words;
+import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.Countable;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
@@ -108,10 +109,13 @@ final class KeptRoom {
         return view.state().node(name).filter(NodeEntry::schedulable).isPresent();
     }
 
-    /** Cluster time at which a pending job has waited long. */
+    /** Cluster time at which a pending job has waited long; an outage counts as waiting. */
     static long longAtMillis(StateView view, PendingJob next) {
         Job job = view.state().job(next.uid()).orElseThrow().job();
-        return job.getCreatedMillis() + view.state().meta().getSettings().getKeepRoomAfterMillis();
+        ClusterMeta meta = view.state().meta();
+        return job.getCreatedMillis()
+                - meta.getWallOffsetMillis()
+                + meta.getSettings().getKeepRoomAfterMillis();
     }
 
     /** Whether a job of the server's own scheduler has waited so long, and may start now. */

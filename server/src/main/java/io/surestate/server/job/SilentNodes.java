@@ -78,7 +78,7 @@ final class SilentNodes {
         return !nodes.isEmpty();
     }
 
-    /** Cluster time at which the first of them fell silent. */
+    /** When the first of them fell silent. */
     long sinceMillis() {
         return nodes.stream()
                 .mapToLong(held -> held.node().getStatus().getSuspectedMillis())

@@ -6,13 +6,15 @@ import io.surestate.log.v1.Tick;
 import io.surestate.server.apply.Views;
 import io.surestate.server.commit.ClusterClock;
 import io.surestate.server.commit.GroupCommit;
+import io.surestate.statemachine.cluster.WallOffset;
 import io.surestate.statemachine.ledger.Drains;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.OptionalLong;
 
 /**
  * Makes time pass in the log: a Tick when something expires, and, while a freeze runs, a hold stands, a drain has a deadline, a device is on probation, a node is suspected or a job
- * waits out its backoff, a mark each second, so that whoever leads next starts at most that far behind. Idle clusters write nothing.
+ * waits out its backoff, a mark each second, so that whoever leads next starts at most that far behind. Idle clusters write
+ * nothing but one mark when the wall clock has moved against cluster time.
  */
 public final class Deadlines implements LeaderDuty {
     private static final long MARK_MILLIS = 1_000;
@@ -53,7 +55,8 @@ public final class Deadlines implements LeaderDuty {
             lastTickMillis = now;
             proposals.propose(
                     Envelope.newBuilder().setTick(Tick.getDefaultInstance()), (outcome, failure) -> inFlight = false);
-        } else if (now - state.meta().getTimeMillis() >= MARK_MILLIS && deadlinePending(state, now)) {
+        } else if (now - state.meta().getTimeMillis() >= MARK_MILLIS
+                && (deadlinePending(state, now) || WallOffset.isOutdated(state.meta(), now, clock.wallMillis()))) {
             inFlight = true;
             long term = proposals.term();
             commit.markTime().whenComplete((revision, failure) -> markDone(term));

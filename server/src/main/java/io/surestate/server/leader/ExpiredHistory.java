@@ -4,6 +4,7 @@ import io.surestate.api.Limits;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.log.v1.DeleteHistory;
 import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.cluster.WallOffset;
 import io.surestate.statemachine.history.HistoryRecord;
 import io.surestate.statemachine.history.HistoryRecords;
 import java.util.Comparator;
@@ -47,13 +48,15 @@ final class ExpiredHistory {
     private static Found choose(
             ClusterMeta meta, long nowMillis, String after, List<HistoryRecord> inOrder, String end) {
         long age = meta.getHistoryLimits().getAgeMillis();
-        long endedBefore = age == 0 ? 0 : nowMillis - age;
+        long endedBefore = age == 0 ? 0 : nowMillis + WallOffset.forRetention(meta, nowMillis) - age;
         long most = meta.getHistoryLimits().getBytes();
         long excess = most == 0 ? 0 : meta.getHistoryBytes() - most;
         DeleteHistory.Builder command = DeleteHistory.newBuilder().setDeletionsBefore(meta.getHistoryDeletions());
         String reached = after;
         for (HistoryRecord record : inOrder) {
-            if (excess <= 0 && record.createdMillis() >= endedBefore) {
+            // A record that a wrong clock dated in the future says nothing about those after it.
+            boolean misdated = age != 0 && record.createdMillis() > nowMillis + meta.getWallOffsetMillis();
+            if (excess <= 0 && record.createdMillis() >= endedBefore && !misdated) {
                 return new Found(command.build(), false, reached);
             }
             if (record.endedMillis() != 0 && (excess > 0 || record.endedMillis() < endedBefore)) {

@@ -35,6 +35,7 @@ final class Fragments {
         WatchResponse.Builder message = WatchResponse.newBuilder()
                 .setRevision(mark.revision())
                 .setTimeMillis(mark.timeMillis())
+                .setWallOffsetMillis(mark.wallOffsetMillis())
                 .setInitial(initial);
         long bytes = 0;
         while (events.hasNext()

@@ -1,9 +1,11 @@
 package io.surestate.server.watch;
 
 import io.surestate.api.Limits;
+import io.surestate.api.v1.ClusterMeta;
 import io.surestate.server.apply.ApplyListeners;
 import io.surestate.statemachine.AppliedEntry;
 import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.state.Change;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -31,11 +33,32 @@ public final class WatchFeed implements ApplyListeners {
      * A revision and its cluster time.
      *
      * @param timeMillis 0 = no longer known
+     * @param wallOffsetMillis as of the revision; only marks that are sent with events need it
      */
-    record Mark(long revision, long timeMillis) {}
+    record Mark(long revision, long timeMillis, long wallOffsetMillis) {
+        Mark(long revision, long timeMillis) {
+            this(revision, timeMillis, 0);
+        }
+
+        static Mark of(StateView view) {
+            ClusterMeta meta = view.state().meta();
+            return new Mark(view.revision(), meta.getTimeMillis(), meta.getWallOffsetMillis());
+        }
+
+        /** The mark of the entry that follows this one. */
+        Mark next(AppliedEntry entry) {
+            long offset = wallOffsetMillis;
+            for (Change change : entry.changes()) {
+                if (change instanceof Change.MetaPut put) {
+                    offset = put.meta().getWallOffsetMillis();
+                }
+            }
+            return new Mark(entry.revision(), entry.timeMillis(), offset);
+        }
+    }
 
     /** An entry with the bytes of its changes. */
-    private record Kept(AppliedEntry entry, long bytes) {}
+    private record Kept(AppliedEntry entry, long bytes, Mark mark) {}
 
     public WatchFeed(long bytesMax) {
         this(Limits.WATCH_REVISIONS_KEPT, Limits.WATCH_CHANGES_KEPT, bytesMax);
@@ -87,11 +110,11 @@ public final class WatchFeed implements ApplyListeners {
     @Override
     public void applied(List<AppliedEntry> entries) {
         for (AppliedEntry entry : entries) {
-            Kept added = new Kept(entry, ChangeBytes.of(entry.changes()));
+            Kept added = new Kept(entry, ChangeBytes.of(entry.changes()), newest.next(entry));
             kept.put(entry.revision(), added);
             whole.add(added);
             safe.add(added);
-            newest = new Mark(entry.revision(), entry.timeMillis());
+            newest = added.mark();
         }
         while (safe.tooWide()) {
             Kept oldest = kept.higherEntry(edge).getValue();
@@ -111,7 +134,7 @@ public final class WatchFeed implements ApplyListeners {
     public void restored(StateView view) {
         forgotten = view.revision();
         edge = view.revision();
-        newest = new Mark(view.revision(), view.state().meta().getTimeMillis());
+        newest = Mark.of(view);
         kept.clear();
         whole.clear();
         safe.clear();
@@ -134,7 +157,7 @@ public final class WatchFeed implements ApplyListeners {
             return last;
         }
         Kept found = kept.get(revision);
-        return new Mark(revision, found == null ? 0 : found.entry().timeMillis());
+        return found == null ? new Mark(revision, 0) : found.mark();
     }
 
     /** The oldest revision after which everything is still here. */

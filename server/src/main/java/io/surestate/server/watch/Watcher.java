@@ -70,8 +70,7 @@ public final class Watcher {
     /** Everything in the view, then the changes after it. */
     static Watcher listing(WatchFeed feed, WatchScope scope, StateView view) {
         String historyId = view.state().meta().getHistoryId();
-        WatchFeed.Mark at =
-                new WatchFeed.Mark(view.revision(), view.state().meta().getTimeMillis());
+        WatchFeed.Mark at = WatchFeed.Mark.of(view);
         Watcher watcher = new Watcher(feed, scope, historyId, at);
         watcher.current = new Fragments(at, watcher.token(at.revision()), true, WatchEvents.of(view, scope));
         return watcher;
@@ -148,7 +147,7 @@ public final class Watcher {
         if (entry == null) {
             return false;
         }
-        WatchFeed.Mark at = new WatchFeed.Mark(entry.revision(), entry.timeMillis());
+        WatchFeed.Mark at = feed.markOf(entry.revision());
         Iterator<WatchEvent> events = WatchEvents.of(entry.changes(), scope);
         if (events.hasNext()) {
             current = new Fragments(at, token(at.revision()), false, events);

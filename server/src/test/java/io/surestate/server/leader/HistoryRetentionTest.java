@@ -44,8 +44,12 @@ class HistoryRetentionTest {
     }
 
     private void raiseLevel() {
+        raiseLevel(2);
+    }
+
+    private void raiseLevel(int level) {
         run(Envelope.newBuilder()
-                .setRaiseFeatureLevel(RaiseFeatureLevel.newBuilder().setLevel(2)));
+                .setRaiseFeatureLevel(RaiseFeatureLevel.newBuilder().setLevel(level)));
         server.settle();
     }
 
@@ -134,5 +138,37 @@ class HistoryRetentionTest {
         assertThat(finished()).containsExactly("new");
         assertThat(meta().getHistoryDeletions()).isGreaterThan(1);
         assertCountIsTrue();
+    }
+
+    @Test
+    void anOutageCountsTowardsTheAgeADayAfterIt() {
+        raiseLevel(3);
+        finish("old");
+        limit(100 * HOUR, 0);
+        server.jumpWall(200 * HOUR);
+        server.advance(60_000);
+        assertThat(meta().getWallOffsetMillis())
+                .as("recorded in an idle cluster")
+                .isEqualTo(200 * HOUR);
+        finish("new");
+        assertThat(finished()).containsExactly("new", "old");
+
+        server.stall(24 * HOUR);
+        assertThat(finished()).containsExactly("new");
+    }
+
+    @Test
+    void aClockThatIsWrongForAWhileNeitherDeletesHistoryNorBlocksDeletion() {
+        raiseLevel(3);
+        finish("before");
+        server.jumpWall(100_000 * HOUR);
+        finish("misdated");
+        limit(HOUR, 0);
+        server.jumpWall(-100_000 * HOUR);
+        finish("after");
+        assertThat(finished()).hasSize(3);
+
+        server.stall(2 * HOUR);
+        assertThat(finished()).containsExactly("misdated");
     }
 }

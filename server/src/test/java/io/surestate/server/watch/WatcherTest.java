@@ -416,4 +416,18 @@ class WatcherTest {
                 .extracting(WatchEvent::getChangeCase)
                 .containsExactly(WatchEvent.ChangeCase.JOB, WatchEvent.ChangeCase.JOB_REMOVED);
     }
+
+    @Test
+    void eventsCarryTheWallOffsetOfTheirRevision() {
+        apply(node("a"));
+        apply(new Change.MetaPut(
+                state.meta().toBuilder().setWallOffsetMillis(5_000).build()));
+        apply(node("b"));
+        run(after(0, EVERYTHING));
+        run(listing(EVERYTHING));
+        assertThat(sink.got)
+                .filteredOn(message -> message.getEventsCount() > 0)
+                .extracting(WatchResponse::getWallOffsetMillis)
+                .containsExactly(0L, 5_000L, 5_000L);
+    }
 }

@@ -48,6 +48,16 @@ public final class Draft {
         return context.timeMillis();
     }
 
+    /** What is recorded as "created", "finished" and the like. It follows the wall clock: never count a deadline from it. */
+    public long timestampMillis() {
+        return timeMillis() + wallOffsetMillis();
+    }
+
+    /** A timestamp minus cluster time; 0 below {@link FeatureLevels#WALL_CLOCK_TIMESTAMPS}. */
+    public long wallOffsetMillis() {
+        return state.meta().getWallOffsetMillis();
+    }
+
     /** Whether the cluster's feature level was raised to this one. */
     public boolean hasLevel(int level) {
         return state.meta().getFeatureLevel() >= level;

@@ -8,8 +8,8 @@ import java.util.List;
  * job.
  *
  * @param id of the job or allocation; ids made later are greater
- * @param createdMillis cluster time
- * @param endedMillis cluster time; 0 = it, or an allocation of it, is not over
+ * @param createdMillis timestamp
+ * @param endedMillis timestamp; 0 = it, or an allocation of it, is not over
  * @param rows keys of its rows
  * @param bytes what they take of the history's size
  * @param whole these are all its rows; otherwise the first, and what is left is a record again

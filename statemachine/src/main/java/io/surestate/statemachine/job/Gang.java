@@ -57,7 +57,7 @@ public final class Gang {
         JobPlaces.release(draft, uid, "job cancelled");
         for (Task task : entry(draft, uid).tasks()) {
             if (task.getState() == TaskState.TASK_STATE_PENDING) {
-                draft.put(Tasks.move(task, TaskState.TASK_STATE_CANCELLED).setFinishedMillis(draft.timeMillis()));
+                draft.put(Tasks.move(task, TaskState.TASK_STATE_CANCELLED).setFinishedMillis(draft.timestampMillis()));
             }
         }
         stop(draft, uid, "job cancelled");
@@ -71,7 +71,7 @@ public final class Gang {
             if (!TaskTransitions.isFinal(task.getState())) {
                 Tasks.releasing(draft, task, "job removed by force; its tasks may still run");
                 draft.put(Tasks.move(task, TaskState.TASK_STATE_CANCELLED)
-                        .setFinishedMillis(draft.timeMillis())
+                        .setFinishedMillis(draft.timestampMillis())
                         .setReason("removed by force; it may still run"));
             }
         }
@@ -191,7 +191,7 @@ public final class Gang {
         edit.status()
                 .setCheckpoint(Checkpoint.newBuilder()
                         .setStep(step)
-                        .setCommittedMillis(draft.timeMillis())
+                        .setCommittedMillis(draft.timestampMillis())
                         .setAttempt(job.getStatus().getAttempt()));
         edit.event(JobEventKind.JOB_EVENT_KIND_CHECKPOINT_COMMITTED, "step " + step);
         edit.commit();
@@ -200,11 +200,11 @@ public final class Gang {
     private static void started(Draft draft, Job job) {
         JobEdit edit = new JobEdit(draft, job);
         if (job.getStatus().getStartedMillis() == 0) {
-            edit.status().setStartedMillis(draft.timeMillis());
+            edit.status().setStartedMillis(draft.timestampMillis());
         }
         if (job.getStatus().getRunStartedMillis() == 0) {
             // Tasks that join later do not begin another run.
-            edit.status().setRunStartedMillis(Math.max(1, draft.timeMillis()));
+            edit.status().setRunStartedMillis(Math.max(1, draft.timestampMillis()));
         }
         edit.event(JobEventKind.JOB_EVENT_KIND_STARTED, "all tasks run");
         edit.commit();

@@ -20,17 +20,17 @@ final class GangEnd {
         for (Task task : entry.tasks()) {
             if (task.getState() == TaskState.TASK_STATE_PENDING) {
                 draft.put(Tasks.move(task, TaskState.TASK_STATE_CANCELLED)
-                        .setFinishedMillis(draft.timeMillis())
+                        .setFinishedMillis(draft.timestampMillis())
                         .setReason(task.getReason().isEmpty() ? "never joined" : task.getReason()));
             }
         }
         JobEdit edit = new JobEdit(draft, entry.job());
-        endRun(edit, phase == JobPhase.JOB_PHASE_SUCCEEDED, draft.timeMillis());
+        endRun(edit, phase == JobPhase.JOB_PHASE_SUCCEEDED, draft.timestampMillis());
         edit.status()
                 .setPhase(phase)
                 .setPlannedStop(false)
                 .setNotBeforeMillis(0)
-                .setFinishedMillis(draft.timeMillis());
+                .setFinishedMillis(draft.timestampMillis());
         if (phase == JobPhase.JOB_PHASE_SUCCEEDED) {
             edit.status().setReason("");
         }
@@ -58,7 +58,7 @@ final class GangEnd {
             JobPlaces.releaseSpares(draft, job.getUid(), "the gang starts again elsewhere");
         }
         JobEdit edit = new JobEdit(draft, job);
-        endRun(edit, false, draft.timeMillis());
+        endRun(edit, false, draft.timestampMillis());
         edit.status()
                 .setPhase(promised ? JobPhase.JOB_PHASE_NOMINATED : JobPhase.JOB_PHASE_PENDING)
                 .setAttempt(attempt)

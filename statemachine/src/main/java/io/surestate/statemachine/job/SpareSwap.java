@@ -158,7 +158,7 @@ final class SpareSwap {
                         .setIndex(task.getIndex())
                         .setAttempt(attempt))
                 .setEpoch(draft.index())
-                .setCreatedMillis(draft.timeMillis())
+                .setCreatedMillis(draft.timestampMillis())
                 .setChangedMillis(draft.wallMillis())
                 .clearHold()
                 .clearReason();

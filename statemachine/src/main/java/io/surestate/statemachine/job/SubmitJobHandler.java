@@ -88,7 +88,7 @@ public final class SubmitJobHandler {
                 .setSpec(asked.getSpec())
                 .setUid(draft.nextId())
                 .setGeneration(1)
-                .setCreatedMillis(draft.timeMillis())
+                .setCreatedMillis(draft.timestampMillis())
                 .setStatus(JobStatus.newBuilder()
                         .setPhase(JobPhase.JOB_PHASE_PENDING)
                         .setAttempt(1))

@@ -107,7 +107,7 @@ public final class TaskReports {
         }
         boolean ran = to == TaskState.TASK_STATE_RUNNING || to == TaskState.TASK_STATE_SUCCEEDED;
         if (ran && task.getStartedMillis() == 0) {
-            task.setStartedMillis(Math.max(1, draft.timeMillis()));
+            task.setStartedMillis(Math.max(1, draft.timestampMillis()));
         }
         if (TaskTransitions.isFinal(to)) {
             task.setExitCode(report.getExitCode()).setSignal(report.getSignal());

@@ -66,7 +66,7 @@ public final class Tasks {
 
     /** Ends a placed task and frees its allocation. */
     public static Task end(Draft draft, Task.Builder ended, Allocation allocation) {
-        Task done = draft.put(ended.setFinishedMillis(draft.timeMillis()));
+        Task done = draft.put(ended.setFinishedMillis(draft.timestampMillis()));
         draft.release(allocation, done.getReason());
         return done;
     }

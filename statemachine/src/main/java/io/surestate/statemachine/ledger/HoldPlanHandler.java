@@ -92,7 +92,7 @@ public final class HoldPlanHandler {
                 .setScheduler(plan.getScheduler())
                 .setState(HoldState.HOLD_STATE_STANDING)
                 .setExpiresMillis(draft.timeMillis() + command.getTtlMillis())
-                .setCreatedMillis(draft.timeMillis());
+                .setCreatedMillis(draft.timestampMillis());
         int allocations = 0;
         for (GangPlacement gang : plan.getGangsList()) {
             allocations += gang.getPlacementsCount();

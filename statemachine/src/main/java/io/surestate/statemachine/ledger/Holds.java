@@ -62,8 +62,11 @@ public final class Holds {
     /** Ends a hold that keeps nothing any more. An expired one ended when its time was over, whenever that was found out. */
     static Hold end(Draft draft, Hold hold, HoldState how) {
         boolean expired = how == HoldState.HOLD_STATE_EXPIRED;
-        return draft.put(
-                hold.toBuilder().setState(how).setEndedMillis(expired ? hold.getExpiresMillis() : draft.timeMillis()));
+        long ended = expired ? hold.getExpiresMillis() : draft.timeMillis();
+        return draft.put(hold.toBuilder()
+                .setState(how)
+                .setEndedMillis(ended + draft.wallOffsetMillis())
+                .setEndedOffsetMillis(draft.wallOffsetMillis()));
     }
 
     static Outcome over(Hold hold) {
@@ -72,7 +75,8 @@ public final class Holds {
                 ErrorCode.ERROR_CODE_HOLD_OVER,
                 "hold",
                 hold.getId(),
-                "one that stands; this one was " + how + " at cluster time " + hold.getEndedMillis() + ", "
+                "one that stands; this one was " + how + " at cluster time "
+                        + (hold.getEndedMillis() - hold.getEndedOffsetMillis()) + ", "
                         + Instant.ofEpochMilli(hold.getEndedMillis()));
     }
 }

@@ -160,7 +160,7 @@ final class Placer {
                 .setState(state)
                 .setEpoch(draft.index())
                 .setClaim(placement.getClaim())
-                .setCreatedMillis(draft.timeMillis())
+                .setCreatedMillis(draft.timestampMillis())
                 .setChangedMillis(draft.wallMillis())
                 .setScheduler(terms.scheduler())
                 .setPrincipal(terms.caller().principal())

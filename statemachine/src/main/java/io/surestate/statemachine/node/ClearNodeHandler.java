@@ -23,6 +23,7 @@ public final class ClearNodeHandler {
                 cleared.getStatusBuilder()
                         .setState(NodeState.NODE_STATE_READY)
                         .setSuspectedMillis(0)
+                        .setSuspectedOffsetMillis(0)
                         .setReason("");
                 draft.put(cleared);
                 yield Outcomes.accepted();

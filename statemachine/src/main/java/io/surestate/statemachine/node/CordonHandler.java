@@ -42,7 +42,7 @@ public final class CordonHandler {
                 .setPrincipal(caller.principal())
                 .setReason(command.getReason())
                 .setSinceMillis(
-                        Math.max(1, node.getStatus().hasCordon() ? before.getSinceMillis() : draft.timeMillis()))
+                        Math.max(1, node.getStatus().hasCordon() ? before.getSinceMillis() : draft.timestampMillis()))
                 .setDrain(command.getDrain())
                 .setDeadlineMillis(after == 0 ? 0 : draft.timeMillis() + after);
         return put(draft, node, Optional.of(cordon.build()));

@@ -61,7 +61,7 @@ public final class FenceNodeHandler {
                 .setState(NodeState.NODE_STATE_LOST)
                 .setEpoch(draft.index())
                 .setReportSequence(0)
-                .setFencedMillis(Math.max(1, draft.timeMillis()))
+                .setFencedMillis(Math.max(1, draft.timestampMillis()))
                 .setReason("fenced as powered off" + (command.getReason().isEmpty() ? "" : ": " + command.getReason()));
         Node done = draft.put(fenced);
         List<Allocation> dead =

@@ -22,7 +22,8 @@ public final class Leases {
 
     /** When a suspected node's last lease is over for sure. */
     public static long lossDueMillis(ClusterMeta meta, NodeStatus suspected) {
-        return Math.max(suspected.getSuspectedMillis(), meta.getLeasesReachMillis())
+        long suspectedAt = suspected.getSuspectedMillis() - suspected.getSuspectedOffsetMillis();
+        return Math.max(suspectedAt, meta.getLeasesReachMillis())
                 + meta.getSettings().getLeaseMillis()
                 + meta.getSettings().getLeaseMarginMillis();
     }

@@ -49,7 +49,7 @@ public final class NodeConditions {
     }
 
     static Quarantines quarantinesOf(Draft draft, Node node) {
-        return new Quarantines(node.getStatus(), draft.state().meta().getSettings(), draft.timeMillis());
+        return new Quarantines(node.getStatus(), draft.state().meta(), draft.timeMillis());
     }
 
     private static Quarantines quarantines(Draft draft, NodeEntry entry) {

@@ -49,7 +49,7 @@ public final class PlannedNodesHandler {
                 .setSpec(command.getSpec())
                 .setStatus(NodeStatus.newBuilder()
                         .setState(NodeState.NODE_STATE_PLANNED)
-                        .setRegisteredMillis(draft.timeMillis()))));
+                        .setRegisteredMillis(draft.timestampMillis()))));
     }
 
     public Outcome remove(Draft draft, RemoveNode command) {

@@ -1,6 +1,7 @@
 package io.surestate.statemachine.node;
 
 import io.surestate.api.Limits;
+import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.DeviceFalls;
 import io.surestate.api.v1.NodeStatus;
 import io.surestate.api.v1.Quarantine;
@@ -19,11 +20,13 @@ final class Quarantines {
 
     private final Settings settings;
     private final long nowMillis;
+    private final long wallOffsetMillis;
     private final TreeMap<Integer, Quarantine> all = new TreeMap<>();
     private final TreeMap<Integer, DeviceFalls> falls = new TreeMap<>();
 
-    Quarantines(NodeStatus status, Settings settings, long nowMillis) {
-        this.settings = settings;
+    Quarantines(NodeStatus status, ClusterMeta meta, long nowMillis) {
+        this.settings = meta.getSettings();
+        this.wallOffsetMillis = meta.getWallOffsetMillis();
         this.nowMillis = nowMillis;
         status.getQuarantinedList().forEach(quarantine -> all.put(quarantine.getOrdinal(), quarantine));
         status.getDeviceFallsList().forEach(fallen -> falls.put(fallen.getOrdinal(), fallen));
@@ -44,7 +47,7 @@ final class Quarantines {
                     Quarantine.newBuilder()
                             .setOrdinal(ordinal)
                             .setReason(reason.isEmpty() ? "reported unhealthy" : reason)
-                            .setSinceMillis(nowMillis)
+                            .setSinceMillis(nowMillis + wallOffsetMillis)
                             .build());
         } else {
             all.put(ordinal, before.toBuilder().clearUntilMillis().clearServed().build());
@@ -77,7 +80,8 @@ final class Quarantines {
             falls.computeIfPresent(
                     ordinal,
                     (same, fallen) -> fallen.toBuilder()
-                            .setUsableSinceMillis(Math.max(1, nowMillis))
+                            .setUsableSinceMillis(Math.max(1, nowMillis + wallOffsetMillis))
+                            .setUsableSinceOffsetMillis(wallOffsetMillis)
                             .build());
         }
     }
@@ -102,7 +106,8 @@ final class Quarantines {
 
     private boolean isForgotten(DeviceFalls fallen) {
         return fallen.getUsableSinceMillis() != 0
-                && nowMillis - fallen.getUsableSinceMillis() >= Limits.DEVICE_FALLS_REMEMBERED_MILLIS;
+                && nowMillis - (fallen.getUsableSinceMillis() - fallen.getUsableSinceOffsetMillis())
+                        >= Limits.DEVICE_FALLS_REMEMBERED_MILLIS;
     }
 
     /** Puts them where they were taken from. */

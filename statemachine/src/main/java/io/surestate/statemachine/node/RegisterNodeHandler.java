@@ -132,7 +132,7 @@ public final class RegisterNodeHandler {
                 .setEpoch(draft.index())
                 .setBootId(hello.getBootId())
                 .setIncarnation(hello.getIncarnation())
-                .setRegisteredMillis(draft.timeMillis())
+                .setRegisteredMillis(draft.timestampMillis())
                 .setAgentVersion(hello.getAgentVersion());
         before.ifPresent(last -> {
             status.addAllQuarantined(last.getQuarantinedList())
@@ -142,7 +142,7 @@ public final class RegisterNodeHandler {
                 status.setCordon(last.getCordon());
             }
         });
-        ToldConditions.replace(status, hello.getConditions(), draft.timeMillis());
+        ToldConditions.replace(status, hello.getConditions(), draft.timestampMillis());
         return status.build();
     }
 }

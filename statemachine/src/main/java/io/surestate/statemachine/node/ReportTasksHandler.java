@@ -32,7 +32,7 @@ public final class ReportTasksHandler {
         heard.getStatusBuilder().setReportSequence(report.getSequence());
         report.getDevicesList().forEach(device -> health(draft, heard, device));
         if (report.hasConditions()) {
-            ToldConditions.replace(heard.getStatusBuilder(), report.getConditions(), draft.timeMillis());
+            ToldConditions.replace(heard.getStatusBuilder(), report.getConditions(), draft.timestampMillis());
         }
         draft.put(heard);
         List<String> stale = reports.apply(draft, name, report.getTasksList());

@@ -24,7 +24,8 @@ public final class SuspectNodeHandler {
                 suspected
                         .getStatusBuilder()
                         .setState(NodeState.NODE_STATE_SUSPECTED)
-                        .setSuspectedMillis(draft.timeMillis())
+                        .setSuspectedMillis(draft.timestampMillis())
+                        .setSuspectedOffsetMillis(draft.wallOffsetMillis())
                         .setReason(reason.substring(0, Math.min(reason.length(), Limits.REASON_CHARS_MAX)));
                 draft.put(suspected);
                 yield Outcomes.accepted();

@@ -21,7 +21,9 @@ record HoldTable(
         static Due of(Hold hold) {
             boolean stands = hold.getState() == HoldState.HOLD_STATE_STANDING;
             return new Due(
-                    stands ? hold.getExpiresMillis() : hold.getEndedMillis() + Limits.HOLD_REMEMBERED_MILLIS,
+                    stands
+                            ? hold.getExpiresMillis()
+                            : hold.getEndedMillis() - hold.getEndedOffsetMillis() + Limits.HOLD_REMEMBERED_MILLIS,
                     hold.getId());
         }
 
