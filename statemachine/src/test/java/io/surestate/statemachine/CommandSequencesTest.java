@@ -2,10 +2,14 @@ package io.surestate.statemachine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.surestate.api.v1.ClusterMeta;
+import io.surestate.log.v1.DeleteHistory;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.LogEntry;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.fixture.Commands;
 import io.surestate.statemachine.fixture.RandomCommands;
+import io.surestate.statemachine.history.HistoryRecords;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.Conservation;
 import io.surestate.statemachine.store.InMemoryStateStore;
@@ -33,6 +37,7 @@ import net.jqwik.api.statistics.Statistics;
  */
 class CommandSequencesTest {
     private static final int NUMBERS = 16 * 1_000;
+    private static final long DAY_MILLIS = 86_400_000;
 
     @Property(tries = 120, shrinking = ShrinkingMode.BOUNDED)
     void replicasAgreeInMemory(@ForAll @Size(60) List<@IntRange(max = NUMBERS) Integer> numbers) throws IOException {
@@ -60,6 +65,12 @@ class CommandSequencesTest {
             for (int i = 0; i < numbers.size(); i++) {
                 ClusterState state = steady.view().state();
                 run(steady, follower, commands, List.of(commands.next(state, numbers.get(i))));
+                if (i == numbers.get(0) % numbers.size()) {
+                    run(steady, follower, commands, List.of(Commands.raiseLevel(FeatureLevels.NEWEST)));
+                }
+                if (numbers.get(i) % 7 == 0) {
+                    deleteHistory(steady, follower, commands);
+                }
                 if (i % restartEvery == restartEvery - 1) {
                     follower.restart();
                 }
@@ -70,11 +81,36 @@ class CommandSequencesTest {
             run(steady, follower, commands, commands.boot(steady.view().state()));
             assertThat(steady.view().state().counts().liveJobs()).isZero();
             assertThat(steady.view().state().counts().allocations()).isZero();
+            deleteHistory(steady, follower, commands);
+            assertThat(steady.view().state().meta().getFinishedJobs()).isZero();
+            assertThat(steady.view().history().records().bytesBefore(Long.MAX_VALUE))
+                    .isZero();
             follower.catchUp();
             assertThat(follower.engine.digest(0)).isEqualTo(steady.digest(0));
         } finally {
             delete(folder);
         }
+    }
+
+    /** Deletes everything that has ended, where the feature level allows it. */
+    private static void deleteHistory(StateEngine steady, Follower follower, RandomCommands commands) {
+        ClusterMeta meta = steady.view().state().meta();
+        if (meta.getFeatureLevel() < FeatureLevels.HISTORY_LIMITS) {
+            return;
+        }
+        HistoryRecords records = steady.view().history().records();
+        DeleteHistory.Builder command = DeleteHistory.newBuilder().setDeletionsBefore(meta.getHistoryDeletions());
+        Stream.of(records.jobsAfter("", Integer.MAX_VALUE), records.allocationsAfter("", Integer.MAX_VALUE))
+                .flatMap(page -> page.records().stream())
+                .filter(record -> record.endedMillis() != 0)
+                .forEach(record -> command.addAllRows(record.rows())
+                        .setBytes(command.getBytes() + record.bytes())
+                        .setJobs(command.getJobs() + (record.isJob() ? 1 : 0)));
+        run(
+                steady,
+                follower,
+                commands,
+                List.of(Envelope.newBuilder().setDeleteHistory(command).build()));
     }
 
     private static void run(StateEngine steady, Follower follower, RandomCommands commands, List<Envelope> envelopes) {
@@ -85,6 +121,7 @@ class CommandSequencesTest {
                 LogEntry.newBuilder()
                         .setFeatureLevel(1)
                         .setTimeMillis(commands.timeMillis())
+                        .setWallMillis(commands.timeMillis() + index % 3 * DAY_MILLIS)
                         .addAllCommands(envelopes)
                         .build());
         steady.apply(List.of(entry));
