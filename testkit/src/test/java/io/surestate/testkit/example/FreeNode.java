@@ -1,101 +1,85 @@
 package io.surestate.testkit.example;
 
-import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.Claim;
-import io.surestate.api.v1.CoreShare;
 import io.surestate.api.v1.Device;
-import io.surestate.api.v1.DeviceHealth;
 import io.surestate.api.v1.DeviceRequest;
-import io.surestate.api.v1.DeviceShare;
-import io.surestate.api.v1.Node;
-import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.Placement;
-import io.surestate.api.v1.Quarantine;
 import io.surestate.api.v1.Resources;
 import io.surestate.client.ClusterPicture;
+import io.surestate.client.FreeResources;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
 
-/** What is left of a node while a plan is made: what it has, less every allocation on it. One thread. */
+/** Picks cores, memory and devices on one node while a plan is made, first fit. One thread. */
 final class FreeNode {
     private static final int WHOLE = 1_000;
 
-    private final Node node;
-    private final TreeMap<Integer, Integer> coreMilli = new TreeMap<>();
-    private final TreeMap<Integer, Device> devices = new TreeMap<>();
-    private long memoryBytes;
+    private FreeResources free;
 
-    private FreeNode(Node node, Iterable<Allocation> held) {
-        this.node = node;
-        memoryBytes = node.getSpec().getMemoryBytes();
-        node.getSpec().getNumaList().forEach(numa -> numa.getCoreIdsList().forEach(core -> coreMilli.put(core, WHOLE)));
-        for (Device device : node.getSpec().getDevicesList()) {
-            if (device.getHealth() == DeviceHealth.DEVICE_HEALTH_HEALTHY) {
-                devices.put(device.getOrdinal(), device);
-            }
-        }
-        for (Quarantine quarantined : node.getStatus().getQuarantinedList()) {
-            devices.remove(quarantined.getOrdinal());
-        }
-        held.forEach(allocation -> subtract(allocation.getClaim()));
+    private FreeNode(FreeResources free) {
+        this.free = free;
     }
 
-    /** Every node that takes something new. */
+    /** Every node that accepts placements: none that is cordoned or draining. */
     static List<FreeNode> all(ClusterPicture now) {
         return now.nodes().stream()
-                .filter(node -> node.getStatus().getState() == NodeState.NODE_STATE_READY)
-                .map(node -> new FreeNode(node, now.allocations(node.getName())))
+                .flatMap(node -> now.free(node.getName()).stream())
+                .filter(FreeResources::schedulable)
+                .map(FreeNode::new)
                 .toList();
     }
 
-    /** Takes a place for one task; empty = it does not fit. */
+    /** Takes what one task asks for; empty = it does not fit. */
     Optional<Placement.Builder> take(Resources asked) {
-        Optional<Claim> claim = claim(asked);
-        claim.ifPresent(this::subtract);
-        return claim.map(taken -> Placement.newBuilder()
-                .setNode(node.getName())
-                .setNodeEpoch(node.getStatus().getEpoch())
-                .setClaim(taken));
+        Claim.Builder claim = Claim.newBuilder().setMemoryBytes(asked.getMemoryBytes());
+        if (asked.getMemoryBytes() > free.memoryBytes() || !addCores(claim, asked) || !addDevices(claim, asked)) {
+            return Optional.empty();
+        }
+        free = free.minus(claim.build());
+        return Optional.of(Placement.newBuilder()
+                .setNode(free.node().getName())
+                .setNodeEpoch(free.node().getStatus().getEpoch())
+                .setClaim(claim));
     }
 
-    private void subtract(Claim claim) {
-        memoryBytes -= claim.getMemoryBytes();
-        claim.getCoresList().forEach(core -> coreMilli.merge(core.getCoreId(), -core.getMilli(), Integer::sum));
-        claim.getDevicesList().forEach(share -> devices.remove(share.getOrdinal()));
-    }
-
-    private Optional<Claim> claim(Resources asked) {
-        TreeMap<Integer, CoreShare> cores = new TreeMap<>();
+    private boolean addCores(Claim.Builder claim, Resources asked) {
+        List<Integer> unused = new ArrayList<>();
+        free.node().getSpec().getNumaList().forEach(numa -> unused.addAll(numa.getCoreIdsList()));
         for (long left = asked.getCpuMillicores(); left > 0; left -= WHOLE) {
             int milli = (int) Math.min(left, WHOLE);
-            Optional<Integer> core = coreMilli.entrySet().stream()
-                    .filter(free -> free.getValue() >= milli && !cores.containsKey(free.getKey()))
-                    .map(free -> free.getKey())
-                    .findFirst();
+            Optional<Integer> core =
+                    unused.stream().filter(id -> free.coreMilli(id) >= milli).findFirst();
             if (core.isEmpty()) {
-                return Optional.empty();
+                return false;
             }
-            cores.put(
-                    core.get(),
-                    CoreShare.newBuilder().setCoreId(core.get()).setMilli(milli).build());
+            unused.remove(core.get());
+            claim.addCoresBuilder().setCoreId(core.get()).setMilli(milli);
         }
-        Claim.Builder claim = Claim.newBuilder().addAllCores(cores.values()).setMemoryBytes(asked.getMemoryBytes());
-        TreeMap<Integer, Device> left = new TreeMap<>(devices);
+        return true;
+    }
+
+    private boolean addDevices(Claim.Builder claim, Resources asked) {
+        List<Device> unused = new ArrayList<>(free.node().getSpec().getDevicesList());
         for (DeviceRequest request : asked.getDevicesList()) {
-            List<Integer> fitting = left.values().stream()
-                    .filter(device -> device.getKind() == request.getKind())
-                    .map(Device::getOrdinal)
+            int milli = request.getShareMilli() == 0 ? WHOLE : request.getShareMilli();
+            List<Device> chosen = unused.stream()
+                    .filter(device -> matches(device, request) && free.deviceMilli(device.getOrdinal()) >= milli)
                     .limit(request.getCount())
-                    .collect(Collectors.toList());
-            if (fitting.size() < request.getCount()) {
-                return Optional.empty();
+                    .toList();
+            if (chosen.size() < request.getCount()) {
+                return false;
             }
-            left.keySet().removeAll(fitting);
-            fitting.forEach(ordinal -> claim.addDevices(
-                    DeviceShare.newBuilder().setOrdinal(ordinal).setMilli(WHOLE)));
+            unused.removeAll(chosen);
+            chosen.forEach(device ->
+                    claim.addDevicesBuilder().setOrdinal(device.getOrdinal()).setMilli(milli));
         }
-        return asked.getMemoryBytes() <= memoryBytes ? Optional.of(claim.build()) : Optional.empty();
+        return true;
+    }
+
+    private static boolean matches(Device device, DeviceRequest request) {
+        return device.getKind() == request.getKind()
+                && device.getPartition().equals(request.getPartition())
+                && (request.getModel().isEmpty() || request.getModel().equals(device.getModel()));
     }
 }

@@ -1,14 +1,15 @@
 package io.surestate.testkit.example;
 
+import io.surestate.api.GroupSize;
+import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.CommitPlanRequest;
 import io.surestate.api.v1.CommitPlanResponse;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
-import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.LedgerGrpc;
 import io.surestate.api.v1.Placement;
 import io.surestate.api.v1.Plan;
-import io.surestate.api.v1.PlanConflict;
+import io.surestate.api.v1.RequestHeader;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.client.ClusterClient;
 import io.surestate.client.ClusterPicture;
@@ -23,10 +24,10 @@ public final class OwnScheduler {
     public static final String NAME = "mine";
     private static final Duration CALL_MAX = Duration.ofSeconds(10);
     private static final Duration LOOK_EVERY = Duration.ofSeconds(2);
-    private static final int TRIES_MAX = 10;
 
     private final ClusterClient client;
     private final ClusterView view;
+    private final SentPlans sent = new SentPlans(System::nanoTime);
 
     public OwnScheduler(ClusterClient client, ClusterView view) {
         this.client = client;
@@ -37,60 +38,77 @@ public final class OwnScheduler {
     public void run() throws InterruptedException {
         long seen = 0;
         while (true) {
-            Optional<ClusterPicture> newer = view.awaitRevision(seen + 1, LOOK_EVERY);
-            seen = newer.map(ClusterPicture::revision).orElse(seen);
-            for (Job job : newer.orElse(view.picture()).jobs()) {
-                if (waits(job)) {
-                    place(job.getUid());
+            seen = view.awaitRevision(seen + 1, LOOK_EVERY)
+                    .map(ClusterPicture::revision)
+                    .orElse(seen);
+            pass();
+        }
+    }
+
+    /** Sends at most one plan for each job. */
+    void pass() throws InterruptedException {
+        sent.retain(view.picture().jobs());
+        for (Job listed : view.picture().jobs()) {
+            ClusterPicture now = view.picture();
+            Optional<Job> job = now.job(listed.getUid())
+                    .filter(it -> it.getSpec().getScheduler().equals(NAME) && sent.mayPlan(it, now.revision()));
+            Optional<Plan> plan = job.flatMap(it ->
+                    wanted(now, it).flatMap(gang -> plan(now, gang, it.getSpec().getGroupsList())));
+            if (plan.isPresent()) {
+                CommitPlanResponse answer = commit(job.get(), plan.get());
+                sent.answered(job.get(), answer);
+                if (answer.getCommitted()) {
+                    view.awaitRevision(answer.getRevision(), CALL_MAX); // The next plan must see what this one took.
                 }
             }
         }
     }
 
-    private static boolean waits(Job job) {
-        return job.getSpec().getScheduler().equals(NAME) && job.getStatus().getPhase() == JobPhase.JOB_PHASE_PENDING;
+    /** The gang of a pending job whose backoff is over, or of a running one that must leave a draining node. */
+    private Optional<GangPlacement.Builder> wanted(ClusterPicture now, Job job) {
+        return switch (job.getStatus().getPhase()) {
+            case JOB_PHASE_PENDING ->
+                job.getStatus().getNotBeforeMillis()
+                                <= client.clusterTime().nowMillis().orElse(0)
+                        ? Optional.of(gang(job))
+                        : Optional.empty();
+            case JOB_PHASE_RUNNING -> move(now, job);
+            default -> Optional.empty();
+        };
     }
 
-    /** Commits a plan for the job. Others commit too: a plan that met a conflict took nothing, so look again and decide again. */
-    private void place(String jobUid) throws InterruptedException {
-        for (int tries = 0; tries < TRIES_MAX; tries++) {
-            ClusterPicture now = view.picture();
-            Optional<Plan> plan = now.job(jobUid)
-                    .filter(OwnScheduler::waits)
-                    .flatMap(job -> plan(now, gang(job), job.getSpec().getGroupsList()));
-            if (plan.isEmpty()) {
-                return; // It does not fit now, or does not wait any more.
-            }
-            Optional<CommitPlanResponse> answered = commit(plan.get());
-            if (answered.isEmpty()) {
-                return; // The next picture shows whether the job still waits.
-            }
-            CommitPlanResponse answer = answered.get();
-            view.awaitRevision(
-                    answer.getCommitted() ? answer.getRevision() : newest(answer.getConflictsList()), CALL_MAX);
-            if (answer.getCommitted()) {
-                return;
-            }
-        }
+    private static Optional<GangPlacement.Builder> move(ClusterPicture now, Job job) {
+        GangPlacement.Builder gang = gang(job).setMove("node is draining");
+        now.nodes().stream()
+                .filter(node -> node.getStatus().getCordon().getDrain())
+                .flatMap(node -> now.allocations(node.getName()).stream())
+                .filter(held -> held.getTask().getJobUid().equals(job.getUid())
+                        && held.getState() == AllocationState.ALLOCATION_STATE_BOUND)
+                .forEach(held -> gang.addEvictionsBuilder()
+                        .getAllocationBuilder()
+                        .setNode(held.getNode())
+                        .setId(held.getId())
+                        .setEpoch(held.getEpoch()));
+        return gang.getEvictionsCount() == 0 ? Optional.empty() : Optional.of(gang);
     }
 
-    /** Empty = no answer. The client has repeated the call for as long as it may; an outage must not end the scheduler. */
-    private Optional<CommitPlanResponse> commit(Plan plan) {
-        CommitPlanRequest request = CommitPlanRequest.newBuilder().setPlan(plan).build();
+    /** Commits as the job's tenant. The client retries for as long as it may; an outage must not end the scheduler. */
+    private CommitPlanResponse commit(Job job, Plan plan) {
+        CommitPlanRequest request = CommitPlanRequest.newBuilder()
+                .setHeader(RequestHeader.newBuilder().setTenant(job.getTenant()))
+                .setPlan(plan)
+                .build();
         try {
-            return Optional.of(client.call(LedgerGrpc.getCommitPlanMethod(), request, CALL_MAX));
+            CommitPlanResponse answer = client.call(LedgerGrpc.getCommitPlanMethod(), request, CALL_MAX);
+            if (!answer.getCommitted()) {
+                System.err.println(
+                        job.getName() + " not placed: " + answer.getConflicts(0).getMessage());
+            }
+            return answer;
         } catch (SurestateException failed) {
-            System.err.println("plan not committed: " + failed.getMessage());
-            return Optional.empty();
+            System.err.println(job.getName() + ": " + failed.getMessage());
+            return CommitPlanResponse.getDefaultInstance();
         }
-    }
-
-    /** What stood in the way is as it is since then: a view of that revision shows it. */
-    private static long newest(List<PlanConflict> conflicts) {
-        return conflicts.stream()
-                .mapToLong(PlanConflict::getSinceRevision)
-                .max()
-                .orElse(0);
     }
 
     private static GangPlacement.Builder gang(Job job) {
@@ -104,7 +122,7 @@ public final class OwnScheduler {
     static Optional<Plan> plan(ClusterPicture now, GangPlacement.Builder gang, List<TaskGroup> groups) {
         List<FreeNode> nodes = FreeNode.all(now);
         for (TaskGroup group : groups) {
-            for (int index = 0; index < group.getCount(); index++) {
+            for (int index = 0; index < GroupSize.target(group); index++) {
                 Optional<Placement.Builder> place = nodes.stream()
                         .flatMap(node -> node.take(group.getResources()).stream())
                         .findFirst();

@@ -13,8 +13,13 @@ import io.surestate.api.v1.HoldState;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.JobsGrpc;
+import io.surestate.api.v1.RequestHeader;
 import io.surestate.api.v1.Resources;
+import io.surestate.api.v1.SubmitJobRequest;
+import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskGroup;
+import io.surestate.api.v1.TaskState;
 import io.surestate.api.v1.WatchEvent;
 import io.surestate.api.v1.WatchFilter;
 import io.surestate.client.ClusterPicture;
@@ -31,6 +36,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -104,7 +110,10 @@ class OwnSchedulerTest {
                         ClusterView.open(api.client(), WatchFilter.getDefaultInstance(), threads, List.of(checker))) {
             cluster.startFakeNodes("fakes", NODES + "x8");
             await().atMost(SOON).until(() -> view.picture().nodes().size() == NODES);
+            String drained = view.picture().nodes().iterator().next().getName();
+            api.drain(drained, 0);
             OwnScheduler scheduler = new OwnScheduler(api.client(), view);
+            sendsOnePlanForAJobThatItCannotPlace(api, view, scheduler);
             threads.execute(() -> {
                 try {
                     scheduler.run();
@@ -112,11 +121,11 @@ class OwnSchedulerTest {
                     Thread.currentThread().interrupt();
                 }
             });
-            // Four gangs of each scheduler; two at a time fit.
+            // Four gangs of each scheduler; one at a time fits.
             List<String> names = new ArrayList<>();
             for (int i = 0; i < 4; i++) {
-                api.submit(job("ours-" + i, OwnScheduler.NAME, group(2, 8, 300)));
-                api.submit(job("theirs-" + i, "", group(2, 8, 300)));
+                api.submit(job("ours-" + i, OwnScheduler.NAME, group(2, 8, 100)));
+                api.submit(job("theirs-" + i, "", group(2, 8, 100)));
                 names.addAll(List.of("ours-" + i, "theirs-" + i));
             }
             for (String name : names) {
@@ -127,8 +136,45 @@ class OwnSchedulerTest {
                                 .isEqualTo(JobPhase.JOB_PHASE_SUCCEEDED));
             }
             await().atMost(SOON).until(() -> view.picture().jobs().isEmpty());
+            api.undrain(drained);
+            placesAJobOfAnotherTenantAndMovesItOffADrainingNode(api, view);
             assertThat(checker.problems).isEmpty();
         }
+    }
+
+    /** The example claims no storage, so the ledger refuses its plan. */
+    private static void sendsOnePlanForAJobThatItCannotPlace(Api api, ClusterView view, OwnScheduler scheduler)
+            throws InterruptedException {
+        TaskGroup.Builder group = group(1, 1, 0).toBuilder();
+        group.getResourcesBuilder().setStorageBytes(1);
+        long submitted =
+                api.submit(job("refused", OwnScheduler.NAME, group.build())).getRevision();
+        view.awaitRevision(submitted, SOON).orElseThrow();
+        for (int pass = 0; pass < 100; pass++) {
+            scheduler.pass();
+        }
+        // On a busy machine suspected nodes add a few entries.
+        assertThat(api.status().getRevision() - submitted).isLessThan(30);
+        api.cancel("refused");
+    }
+
+    private static void placesAJobOfAnotherTenantAndMovesItOffADrainingNode(Api api, ClusterView view) {
+        SubmitJobRequest request = SubmitJobRequest.newBuilder()
+                .setHeader(RequestHeader.newBuilder().setTenant("physics"))
+                .setJob(job("long", OwnScheduler.NAME, group(1, 8, 3_600_000)))
+                .build();
+        String uid = api.client()
+                .call(JobsGrpc.getSubmitJobMethod(), request, SOON)
+                .getJob()
+                .getUid();
+        Callable<List<String>> runsOn = () -> view.picture().tasks(uid).stream()
+                .filter(task -> task.getState() == TaskState.TASK_STATE_RUNNING)
+                .map(Task::getNode)
+                .toList();
+        String first =
+                await().atMost(SOON).until(runsOn, nodes -> !nodes.isEmpty()).get(0);
+        api.drain(first, 0);
+        await().atMost(SOON).until(runsOn, nodes -> !nodes.isEmpty() && !nodes.contains(first));
     }
 
     @Test
@@ -168,7 +214,7 @@ class OwnSchedulerTest {
     @Test
     void theDocumentationShowsTheProgramAsItIs() throws Exception {
         String documentation = Files.readString(Repository.file("docs/embedding.md"));
-        for (String program : List.of("OwnScheduler.java", "FreeNode.java", "OwnReservation.java")) {
+        for (String program : List.of("OwnScheduler.java", "SentPlans.java", "FreeNode.java", "OwnReservation.java")) {
             String source =
                     Files.readString(Repository.file("testkit/src/test/java/io/surestate/testkit/example/" + program));
             assertThat(documentation).contains("```java\n" + source.substring(source.indexOf("import ")) + "```\n");

@@ -81,13 +81,15 @@ class PythonExampleTest {
                 Api api = Api.of(layout)) {
             cluster.startFakeNodes("fakes", "2x8");
             await().atMost(Duration.ofSeconds(60)).until(() -> api.nodes().getNodesCount() == 2);
+            api.drain(api.nodes().getNodes(0).getName(), 0);
             Ran program = run(
                     Map.of("PYTHONPATH", stubs.toString()),
                     List.of(
                             PYTHON,
                             Repository.file("testkit/src/test/python/own_scheduler.py")
                                     .toString(),
-                            layout.endpoint(0).toString()));
+                            layout.endpoint(0).toString(),
+                            "physics"));
             assertThat(program.exit()).as(program.output()).isZero();
             assertThat(program.output())
                     .contains(
@@ -98,7 +100,8 @@ class PythonExampleTest {
                             "job is JOB_PHASE_RUNNING",
                             "job is JOB_PHASE_SUCCEEDED",
                             "job is over",
-                            "released 1");
+                            "released 1",
+                            "acknowledged ");
         }
     }
 }
