@@ -1,5 +1,6 @@
 package io.surestate.statemachine.cluster;
 
+import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.NodeStatus;
@@ -35,21 +36,21 @@ public record Restore(String clusterId, String historyId, long revision) {
                 .build()));
         for (NodeEntry entry : state.nodes()) {
             if (entry.registered()) {
-                changes.add(new Change.NodePut(
-                        awaitingAgent(entry.node(), state.meta().getTimeMillis())));
+                changes.add(new Change.NodePut(awaitingAgent(entry.node(), state.meta())));
             }
         }
         return changes;
     }
 
     /** Nothing is placed there until its agent registers. The new epoch fences old plans and reports; an old lease gets time to expire. */
-    private Node awaitingAgent(Node node, long nowMillis) {
+    private Node awaitingAgent(Node node, ClusterMeta meta) {
         Node.Builder changed = node.toBuilder().setRevision(revision);
         NodeStatus.Builder status =
                 changed.getStatusBuilder().setEpoch(revision).setReportSequence(0);
         if (status.getState() != NodeState.NODE_STATE_LOST) {
             status.setState(NodeState.NODE_STATE_SUSPECTED)
-                    .setSuspectedMillis(nowMillis)
+                    .setSuspectedMillis(meta.getTimeMillis() + meta.getWallOffsetMillis())
+                    .setSuspectedOffsetMillis(meta.getWallOffsetMillis())
                     .setReason("cluster restored from a backup; its agent needs clusterId: " + clusterId);
         }
         return changed.build();

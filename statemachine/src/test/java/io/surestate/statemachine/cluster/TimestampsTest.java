@@ -21,6 +21,8 @@ import io.surestate.log.v1.FenceNode;
 import io.surestate.statemachine.fixture.Commands;
 import io.surestate.statemachine.fixture.Plans;
 import io.surestate.statemachine.fixture.TestCluster;
+import io.surestate.statemachine.node.Leases;
+import io.surestate.statemachine.state.ClusterState;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -140,5 +142,18 @@ class TimestampsTest {
         cluster.advance(30_000);
         cluster.run(Commands.tick());
         assertThat(cluster.state().earliestHoldMillis()).hasValue(cluster.timeMillis() + Limits.HOLD_REMEMBERED_MILLIS);
+    }
+
+    @Test
+    void aRestoreGivesANodeThatWasSuspectedAWholeLease() {
+        long now = outage(3, DAY);
+        cluster.run(Commands.suspect("n1", cluster.epoch("n1")));
+        long due = Leases.lossDueMillis(cluster.state().meta(), status("n1"));
+
+        ClusterState restored = cluster.state().apply(new Restore("c2", "h2", 1_000).changes(cluster.state()));
+
+        NodeStatus node = restored.node("n1").orElseThrow().node().getStatus();
+        assertThat(Leases.lossDueMillis(restored.meta(), node)).isEqualTo(due);
+        assertThat(node.getSuspectedMillis()).isEqualTo(now);
     }
 }
