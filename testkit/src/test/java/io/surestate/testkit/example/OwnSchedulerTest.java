@@ -149,7 +149,7 @@ class OwnSchedulerTest {
         group.getResourcesBuilder().setStorageBytes(1);
         long submitted =
                 api.submit(job("refused", OwnScheduler.NAME, group.build())).getRevision();
-        view.awaitRevision(submitted, SOON).orElseThrow();
+        assertThat(view.awaitRevision(submitted, SOON)).isPresent();
         for (int pass = 0; pass < 100; pass++) {
             scheduler.pass();
         }
