@@ -20,7 +20,6 @@ import io.surestate.server.api.Authorizer;
 import io.surestate.server.api.GrpcPeers;
 import io.surestate.server.api.LeaderCalls;
 import io.surestate.server.api.MalformedRequests;
-import io.surestate.server.api.MessageMemoryLimit;
 import io.surestate.server.api.Pages;
 import io.surestate.server.api.Reads;
 import io.surestate.server.api.Refused;
@@ -53,6 +52,7 @@ import io.surestate.server.request.RequestsService;
 import io.surestate.server.request.StateMemoryLimit;
 import io.surestate.server.watch.WatchOpening;
 import io.surestate.server.watch.WatchService;
+import io.surestate.server.wire.MessageMemoryLimit;
 import io.surestate.statemachine.decision.FeatureLevels;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -261,6 +261,8 @@ public final class ServerAssembly implements AutoCloseable {
         NettyServerBuilder builder = NettyServerBuilder.forAddress(
                         new InetSocketAddress(ServerConfig.host(address), ServerConfig.port(address)))
                 .executor(requests)
+                .flowControlWindow(MessageMemoryLimit.WINDOW_BYTES)
+                .addStreamTracerFactory(messages)
                 .maxInboundMessageSize(Limits.MESSAGE_BYTES_MAX)
                 .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
                 .permitKeepAliveTime(KEEP_ALIVE_SECONDS_MIN, TimeUnit.SECONDS)

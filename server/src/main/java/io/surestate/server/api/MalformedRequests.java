@@ -3,6 +3,7 @@ package io.surestate.server.api;
 import io.grpc.BindableService;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
@@ -43,7 +44,7 @@ public final class MalformedRequests implements ServerInterceptor {
                         throw failed;
                     }
                     refused = true;
-                    refuse(call);
+                    refusal(call.getMethodDescriptor()).close(call);
                 }
             }
 
@@ -56,13 +57,10 @@ public final class MalformedRequests implements ServerInterceptor {
         };
     }
 
-    private static void refuse(ServerCall<?, ?> call) {
-        StatusRuntimeException refusal = Refused.of(
-                        ErrorCode.ERROR_CODE_INVALID_ARGUMENT,
-                        "request: bytes that are no message of "
-                                + call.getMethodDescriptor().getFullMethodName() + " (expected: its protobuf encoding)")
-                .toGrpc();
-        Metadata trailers = refusal.getTrailers();
-        call.close(refusal.getStatus(), trailers == null ? new Metadata() : trailers);
+    public static Refused refusal(MethodDescriptor<?, ?> method) {
+        return Refused.of(
+                ErrorCode.ERROR_CODE_INVALID_ARGUMENT,
+                "request: bytes that are no message of " + method.getFullMethodName()
+                        + " (expected: its protobuf encoding)");
     }
 }

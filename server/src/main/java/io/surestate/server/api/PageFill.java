@@ -28,7 +28,11 @@ public final class PageFill {
     }
 
     public void add(Message item) {
+        add(item.getSerializedSize());
+    }
+
+    public void add(long itemBytes) {
         count++;
-        bytes += item.getSerializedSize();
+        bytes += itemBytes;
     }
 }

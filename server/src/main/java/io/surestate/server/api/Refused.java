@@ -2,11 +2,14 @@ package io.surestate.server.api;
 
 import com.google.protobuf.Any;
 import com.google.rpc.Status;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import io.surestate.api.ErrorCodes;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ErrorDetail;
+import java.util.Objects;
 
 /** A request that is not carried out, with all that the caller is told. Carries no stack: it is an answer, not a defect. */
 public final class Refused extends RuntimeException {
@@ -66,5 +69,11 @@ public final class Refused extends RuntimeException {
                         .setMessage(HeaderText.cut(detail.getMessage(), DETAIL_BYTES_MAX))
                         .build()))
                 .build());
+    }
+
+    /** Ends a call that no service has seen. */
+    public void close(ServerCall<?, ?> call) {
+        StatusRuntimeException refusal = toGrpc();
+        call.close(refusal.getStatus(), Objects.requireNonNullElseGet(refusal.getTrailers(), Metadata::new));
     }
 }

@@ -5,13 +5,11 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.grpc.StatusRuntimeException;
 import io.surestate.api.Headers;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.server.apply.Views;
 import io.surestate.statemachine.StateView;
-import java.util.Objects;
 
 /** In a restored cluster, refuses requests that build on the old one: by {@link Headers#HISTORY_ID}, or by one of its revisions. */
 public final class RestoreGuard implements ServerInterceptor {
@@ -35,9 +33,7 @@ public final class RestoreGuard implements ServerInterceptor {
         ClusterMeta cluster = views.newest().state().meta();
         String seen = headers.get(Headers.HISTORY_ID);
         if (cluster.getRestoredRevision() > 0 && seen != null && !seen.equals(cluster.getHistoryId())) {
-            StatusRuntimeException refusal = refusal("history id: of another cluster", cluster.getHistoryId())
-                    .toGrpc();
-            call.close(refusal.getStatus(), Objects.requireNonNullElseGet(refusal.getTrailers(), Metadata::new));
+            refusal("history id: of another cluster", cluster.getHistoryId()).close(call);
             return new ServerCall.Listener<>() {};
         }
         return next.startCall(

@@ -9,6 +9,7 @@ import io.surestate.statemachine.StateEngine;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.store.InMemoryStateStore;
 import io.surestate.statemachine.store.SnapshotFolder;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -38,6 +39,9 @@ public final class ApplyLoop implements LogConsumer {
 
     private final Views views;
     private volatile @Nullable StateEngine engine;
+
+    /** Id of the thread that applies a group now; 0 = none does. */
+    private volatile long applyingThread;
 
     /**
      * @param waitingBytesMax of entries that are committed and not applied yet
@@ -110,12 +114,14 @@ public final class ApplyLoop implements LogConsumer {
             return;
         }
         engineLock.lock();
+        applyingThread = Thread.currentThread().getId();
         try {
             apply(group);
         } catch (Throwable fault) {
             group.forEach(item -> item.applied().completeExceptionally(fault));
             onFault.accept(fault);
         } finally {
+            applyingThread = 0;
             engineLock.unlock();
             queue.release(group);
         }
@@ -204,6 +210,12 @@ public final class ApplyLoop implements LogConsumer {
         } finally {
             engineLock.unlock();
         }
+    }
+
+    @Override
+    public long applyCpuNanos() {
+        long thread = applyingThread;
+        return thread == 0 ? 0 : ManagementFactory.getThreadMXBean().getThreadCpuTime(thread);
     }
 
     @Override

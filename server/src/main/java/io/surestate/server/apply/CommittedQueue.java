@@ -1,8 +1,10 @@
 package io.surestate.server.apply;
 
+import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.LogEntry;
 import io.surestate.statemachine.AppliedEntry;
 import io.surestate.statemachine.CommittedEntry;
+import io.surestate.statemachine.state.HeapSize;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -39,11 +41,21 @@ final class CommittedQueue {
     }
 
     CompletableFuture<AppliedEntry> put(CommittedEntry entry) throws InterruptedException {
-        int size = entry.entry().map(data -> data.getSerializedSize()).orElse(0);
-        Item item = new Item(entry, Math.min(size, bytesMax), new CompletableFuture<>());
+        long size = entry.entry().map(CommittedQueue::size).orElse(0L);
+        Item item = new Item(entry, (int) Math.min(size, bytesMax), new CompletableFuture<>());
         freeBytes.acquire(item.bytes());
         queue.put(item);
         return item.applied();
+    }
+
+    /** A job of many short texts is far larger parsed than encoded. */
+    private static long size(LogEntry entry) {
+        long bytes = 0;
+        for (Envelope command : entry.getCommandsList()) {
+            bytes +=
+                    command.hasSubmitJob() ? HeapSize.of(command.getSubmitJob().getJob()) : command.getSerializedSize();
+        }
+        return bytes;
     }
 
     /** Up to so many entries, the first of which may be waited for; none if none came. */

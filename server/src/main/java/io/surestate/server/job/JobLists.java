@@ -9,6 +9,7 @@ import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.PageInfo;
 import io.surestate.server.api.PageFill;
 import io.surestate.server.api.Pages;
+import io.surestate.statemachine.state.HeapSize;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.List;
 import java.util.Map;
@@ -81,7 +82,8 @@ final class JobLists {
                         return;
                     }
                     reply.addJobs(job).addNodeStates(NodeState.NODE_STATE_UNSPECIFIED);
-                    fill.add(job);
+                    // Read from disk, so it takes heap of its own.
+                    fill.add(HeapSize.of(job));
                 }
                 before = job.getUid();
                 bytes += job.getSerializedSize();

@@ -32,6 +32,11 @@ public interface LogConsumer {
     /** Closes the state until {@link #restore}; a snapshot is about to be installed. */
     void suspend();
 
+    /** Changes between two calls if entries were computed on meanwhile, however slowly; not while waiting for a disk. Any thread. */
+    default long applyCpuNanos() {
+        return 0;
+    }
+
     /** The log cannot go on; the server must stop. */
     void failed(Throwable cause);
 

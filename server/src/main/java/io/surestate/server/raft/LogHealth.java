@@ -54,7 +54,7 @@ final class LogHealth {
 
     private void lookAtState(long committed, Leadership leadership) {
         boolean stood = standstill.reason().isPresent();
-        standstill.look(committed, stateMachine.applied(), System.nanoTime());
+        standstill.look(committed, stateMachine.applied(), stateMachine.applyCpuNanos(), System.nanoTime());
         standstill.reason().ifPresent(reason -> {
             if (!stood) {
                 LOG.error("action=stand-still reason=\"{}\"", reason);

@@ -144,6 +144,10 @@ final class RatisStateMachine extends BaseStateMachine {
         getLifeCycle().transition(LifeCycle.State.PAUSED);
     }
 
+    long applyCpuNanos() {
+        return consumer.applyCpuNanos();
+    }
+
     long applied() {
         return applied.get();
     }

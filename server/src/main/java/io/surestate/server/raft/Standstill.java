@@ -8,7 +8,11 @@ final class Standstill {
     /** A process that was frozen whole had no time to apply anything. */
     private static final long BETWEEN_LOOKS_NANOS_MAX = 1_000_000_000;
 
+    /** A large entry takes as long on any other server, so only an endless computation counts as a stall. */
+    private static final int COMPUTING_FACTOR = 30;
+
     private final Duration max;
+    private long cpuNanos;
     private long applied = Long.MIN_VALUE;
     private long lookedNanos;
     private long standingNanos;
@@ -24,14 +28,16 @@ final class Standstill {
      *
      * @param committed index of the newest confirmed entry
      * @param appliedNow index of the last entry in the state; -1 = none
+     * @param cpuNanosNow differs from that of the look before while entries are computed on
      */
-    void look(long committed, long appliedNow, long nowNanos) {
+    void look(long committed, long appliedNow, long cpuNanosNow, long nowNanos) {
         if (appliedNow != applied || appliedNow >= committed) {
             applied = appliedNow;
             standingNanos = 0;
             reason = Optional.empty();
         } else {
-            standingNanos += Math.min(nowNanos - lookedNanos, BETWEEN_LOOKS_NANOS_MAX);
+            standingNanos += Math.min(nowNanos - lookedNanos, BETWEEN_LOOKS_NANOS_MAX)
+                    / (cpuNanosNow == cpuNanos ? 1 : COMPUTING_FACTOR);
             if (reason.isEmpty() && standingNanos > max.toNanos()) {
                 reason = Optional.of("state: stands at revision " + Math.max(0, appliedNow) + " for more than "
                         + max.toSeconds() + "s while the log is at " + committed
@@ -39,6 +45,7 @@ final class Standstill {
             }
         }
         lookedNanos = nowNanos;
+        cpuNanos = cpuNanosNow;
     }
 
     /** Empty while the state follows. */

@@ -17,6 +17,9 @@ public final class StateMemoryLimit {
     /** Plans and resizes may exceed the limit by this part of it, so that jobs that were accepted can still run and end. */
     private static final int HEADROOM_DIVISOR = 8;
 
+    /** Of the limit, for one spec: every reader of history parses a copy. */
+    private static final int JOB_DIVISOR = 32;
+
     private final long bytesMax;
 
     /** Growth by the commands that were admitted and are not applied yet. */
@@ -29,6 +32,14 @@ public final class StateMemoryLimit {
 
     /** Not retryable: jobs may take days to end. */
     Optional<Refused> refusal(ClusterState state, Envelope command) {
+        long spec = command.hasSubmitJob() ? HeapSize.of(command.getSubmitJob().getJob()) : 0;
+        if (spec > bytesMax / JOB_DIVISOR) {
+            return Optional.of(
+                    Refused.of(
+                            ErrorCode.ERROR_CODE_TOO_LARGE,
+                            "job: " + size(spec) + " in memory (expected: at most " + size(bytesMax / JOB_DIVISOR)
+                                    + "; fewer or shorter arguments and variables, or a larger SURESTATED_HEAP on all servers)"));
+        }
         long growth = growth(command);
         if (growth == 0 || state.heapBytes() + growth <= limit(command)) {
             return Optional.empty();

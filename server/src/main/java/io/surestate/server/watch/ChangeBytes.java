@@ -3,6 +3,7 @@ package io.surestate.server.watch;
 import com.google.protobuf.ByteString;
 import io.surestate.api.v1.Task;
 import io.surestate.statemachine.state.Change;
+import io.surestate.statemachine.state.HeapSize;
 import java.util.List;
 
 /** Memory of a change: what it carries as encoded, and its objects. */
@@ -31,7 +32,8 @@ final class ChangeBytes implements Change.Visitor<Integer> {
 
     @Override
     public Integer jobFinished(Change.JobFinished change) {
-        return change.job().getSerializedSize()
+        // Until now the spec was counted in the live state.
+        return Math.toIntExact(HeapSize.of(change.job()))
                 + change.tasks().stream().mapToInt(Task::getSerializedSize).sum();
     }
 

@@ -10,11 +10,12 @@ class StandstillTest {
 
     private final Standstill standstill = new Standstill(Duration.ofSeconds(10));
     private long now = 5 * SECOND;
+    private boolean computing;
 
     private boolean standsAfter(int seconds, long committed, long applied) {
         for (int second = 0; second < seconds; second++) {
             now += SECOND;
-            standstill.look(committed, applied, now);
+            standstill.look(committed, applied, computing ? now : 0, now);
         }
         return standstill.reason().isPresent();
     }
@@ -34,5 +35,12 @@ class StandstillTest {
         assertThat(standsAfter(2, 9, 7)).isFalse();
         now += 3_600 * SECOND;
         assertThat(standsAfter(2, 9, 7)).isFalse();
+    }
+
+    @Test
+    void aLargeEntryIsNoStallButAnEndlessLoopIs() {
+        computing = true;
+        assertThat(standsAfter(200, 9, 7)).isFalse();
+        assertThat(standsAfter(200, 9, 7)).isTrue();
     }
 }

@@ -12,6 +12,7 @@ import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskRef;
 import io.surestate.statemachine.row.CorruptStateException;
 import io.surestate.statemachine.row.HistoryRows;
+import io.surestate.statemachine.state.HeapSize;
 import io.surestate.statemachine.store.Family;
 import io.surestate.statemachine.store.StateStore;
 import java.util.ArrayList;
@@ -51,8 +52,10 @@ public record StoredHistory(StateStore store, long revision) implements HistoryR
         StateStore.RowVisitor collect = collect(page, Job.parser(), limit);
         long[] bytes = {0};
         store.scanBack(Family.HISTORY, HistoryRows.jobs(), before, (key, value) -> {
-            bytes[0] += visible(value) ? value.size() : 0;
-            return collect.row(key, value) && bytes[0] < Limits.PAGE_BYTES_MAX;
+            int count = page.size();
+            boolean more = collect.row(key, value);
+            bytes[0] += page.size() > count ? HeapSize.of(page.get(count)) : 0;
+            return more && bytes[0] < Limits.PAGE_BYTES_MAX;
         });
         return List.copyOf(page);
     }

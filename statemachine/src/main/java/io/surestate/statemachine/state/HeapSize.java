@@ -49,7 +49,11 @@ public final class HeapSize {
         return outcome.hasJob() ? ENTRY_BYTES + of(outcome.getJob().getSpec()) : ofEntity(outcome);
     }
 
-    /** A job without its tasks. */
+    /** A job without its tasks: as objects, or as encoded where that is more. */
+    public static long of(Job job) {
+        return Math.max(job.getSerializedSize(), of(job.getSpec()));
+    }
+
     static long of(JobSpec spec) {
         long bytes = ENTRY_BYTES + of(spec.getCheckpoint().getWhere());
         for (TaskGroup group : spec.getGroupsList()) {

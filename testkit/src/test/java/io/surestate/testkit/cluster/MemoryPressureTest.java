@@ -2,6 +2,7 @@ package io.surestate.testkit.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.CallOptions;
@@ -18,6 +19,8 @@ import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.ListJobsRequest;
 import io.surestate.api.v1.ListNodesRequest;
 import io.surestate.api.v1.NodesGrpc;
+import io.surestate.api.v1.RequestHeader;
+import io.surestate.api.v1.SubmitJobRequest;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.WatchGrpc;
 import io.surestate.api.v1.WatchRequest;
@@ -35,6 +38,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -155,6 +159,49 @@ class MemoryPressureTest {
         }
 
         assertThat(api.job("j0").getTasksCount()).isEqualTo(8);
+    }
+
+    @Test
+    void jobsOfManyShortVariablesCountAsTheObjectsTheyBecome() throws Exception {
+        assertThat(submitUntilRefused(name -> withShortVariables(name, 80))).isEmpty();
+        List<String> accepted = submitUntilRefused(name -> withShortVariables(name, 20));
+        assertThat(accepted).hasSizeGreaterThan(20);
+        assertThatThrownBy(() -> api.submit(withShortVariables("huge", 1_000)))
+                .hasMessageContaining("TOO_LARGE: request: ");
+
+        cancelAll(accepted);
+        assertThat(submitUntilRefused(name -> withShortVariables(name, 20))).hasSizeGreaterThan(20);
+        restart();
+    }
+
+    @Test
+    void aBurstOfLargeRequestsIsRefusedWhileItArrives() {
+        Job large = job("large", 8, 1, LARGE_ENV);
+        SubmitJobRequest request = SubmitJobRequest.newBuilder()
+                .setJob(large)
+                .setHeader(RequestHeader.newBuilder().setRequestId("burst").setValidateOnly(true))
+                .build();
+        api.status();
+        var jobs = JobsGrpc.newFutureStub(api.client().channel(cluster.layout().endpoint(0)));
+
+        var calls = Stream.generate(() -> jobs.submitJob(request)).limit(200).toList();
+
+        assertThat(calls)
+                .extracting(call -> catchThrowable(call::get))
+                .filteredOn(Objects::nonNull)
+                .isNotEmpty()
+                .allSatisfy(refused -> assertThat(refused).hasMessageContaining("requests being answered"));
+        assertThat(api.submit(large).getRevision()).isPositive();
+    }
+
+    private static Job withShortVariables(String name, int groups) {
+        List<EnvVar> variables = IntStream.range(0, 1_000)
+                .mapToObj(number ->
+                        EnvVar.newBuilder().setName("V" + number).setValue("x").build())
+                .toList();
+        Job.Builder job = job(name, groups, 1, 1).toBuilder();
+        job.getSpecBuilder().getGroupsBuilderList().forEach(group -> group.addAllEnv(variables));
+        return job.build();
     }
 
     private void restart() {
