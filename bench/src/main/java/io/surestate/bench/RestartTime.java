@@ -3,18 +3,21 @@ package io.surestate.bench;
 import io.surestate.api.v1.ListNodesRequest;
 import io.surestate.api.v1.NodesGrpc;
 import io.surestate.client.ClusterClient;
+import io.surestate.testkit.cluster.Api;
+import io.surestate.testkit.cluster.Digests;
 import io.surestate.testkit.cluster.ProcessCluster;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Three servers take jobs until they have a long history; then all are killed at once and started again. */
+/** Three servers with a long history are killed at once under full load, and started again. */
 @Command(
         name = "RestartTime",
         description = "Time from the start of three killed servers with many finished jobs to their first answer.")
@@ -24,37 +27,56 @@ final class RestartTime implements Callable<Integer> {
     private static final Duration ANSWER = Duration.ofMinutes(10);
     private static final double NANOS_PER_SECOND = 1e9;
 
+    /** Those of the launcher. */
+    private static final String SHIPPED_FLAGS =
+            "-Xmx1g -XX:MetaspaceSize=96m -XX:+UseSerialGC -XX:Tier4InvocationThreshold=100000"
+                    + " -XX:Tier4MinInvocationThreshold=12000 -XX:Tier4CompileThreshold=300000 -XX:Tier4BackEdgeThreshold=800000";
+
+    private static final int LOAD_SECONDS = 30;
+
     @Parameters(
-            arity = "1..*",
+            index = "0",
             paramLabel = "JOBS",
             converter = WholeNumber.Positive.class,
-            description = "Finished jobs at which the servers are killed under load, ascending.")
-    private List<Integer> marks = List.of();
+            description = "Finished jobs before the load begins.")
+    private int jobs;
+
+    @Parameters(
+            index = "1",
+            paramLabel = "KILLS",
+            converter = WholeNumber.Positive.class,
+            description = "Each after " + LOAD_SECONDS + " s of load.")
+    private int kills;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        System.getProperties().putIfAbsent("surestate.jvmFlags", SHIPPED_FLAGS);
         BenchCluster.run((cluster, api, threads) -> {
-            for (int jobs : marks) {
+            api.submit(Api.shellJob("first", 1, "true"));
+            Digests.awaitEqual(cluster.layout());
+            IntStream.range(0, SERVERS).forEach(cluster::stopServer);
+            SeededHistory.add(cluster.layout(), jobs);
+            report("stopped", restart(cluster, api.client()), api);
+            for (int kill = 0; kill < kills; kill++) {
                 SubmitCancelLoop loop = SubmitCancelLoop.atLeader(api.client());
                 CountDownLatch ended = loop.start(IN_FLIGHT);
-                StallLimit.ORDINARY.awaitNone(
-                        () -> Math.max(0, jobs - api.status().getJobsFinished()),
-                        Duration.ofSeconds(1),
-                        () -> "no job finishes");
+                TimeUnit.SECONDS.sleep(LOAD_SECONDS);
                 loop.stop();
-                for (int server = 0; server < SERVERS; server++) {
-                    cluster.killServer(server);
-                }
+                IntStream.range(0, SERVERS).forEach(cluster::killServer);
                 ended.await();
-                double took = restart(cluster, api.client());
-                System.out.printf(
-                        Locale.ROOT,
-                        "%d finished jobs: %.1f s to the first answer%n",
-                        api.status().getJobsFinished(),
-                        took);
+                report("killed under load", restart(cluster, api.client()), api);
             }
         });
         return CommandLine.ExitCode.OK;
+    }
+
+    private static void report(String how, double seconds, Api api) {
+        System.out.printf(
+                Locale.ROOT,
+                "%d finished jobs, %s: %.1f s to the first answer%n",
+                api.status().getJobsFinished(),
+                how,
+                seconds);
     }
 
     private static double restart(ProcessCluster cluster, ClusterClient client) {

@@ -14,11 +14,11 @@ import java.util.function.Function;
  * after that failure go to the new cluster. Safe between threads.
  */
 final class KnownHistory {
-    private final AtomicReference<String> id = new AtomicReference<>("");
+    private volatile String id = "";
 
     /** Empty = none yet. */
     String id() {
-        return id.get();
+        return id;
     }
 
     /** One attempt of a call that began when {@code seen} was the id. */
@@ -35,11 +35,11 @@ final class KnownHistory {
         Optional.ofNullable(headers.get())
                 .map(sent -> sent.get(Headers.HISTORY_ID))
                 .filter(sent -> !sent.isEmpty())
-                .ifPresent(id::set);
+                .ifPresent(sent -> id = sent);
         return reply;
     }
 
     void forget() {
-        id.set("");
+        id = "";
     }
 }

@@ -47,7 +47,7 @@ public record ServerConfig(
     /** A shorter lease would end tasks each time a leader dies. */
     private static final int LEASE_ELECTIONS_MIN = 5;
 
-    private static final String LOG_SEGMENT_DEFAULT = "32Mi";
+    private static final String LOG_SEGMENT_DEFAULT = "4Mi";
     private static final long LOG_SEGMENT_BYTES_MIN = 64 << 10;
     private static final long LOG_SEGMENT_BYTES_MAX = 1 << 30;
     private static final int SNAPSHOT_EVERY_ENTRIES_DEFAULT = 100_000;

@@ -129,7 +129,7 @@ class ServerConfigTest {
 
     @Test
     void theEffectiveLogSegmentIsLimitedByTheHeap() throws IOException {
-        ServerConfig config = read(WHOLE);
+        ServerConfig config = read(WHOLE + "logSegment: 32Mi");
         assertThat(config.within(MemoryLimits.ofHeap(256L << 20))).isEqualTo(read(WHOLE + "logSegment: 8Mi"));
         assertThat(config.within(MemoryLimits.ofHeap(4L << 30))).isEqualTo(config);
     }

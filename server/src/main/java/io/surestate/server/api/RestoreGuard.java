@@ -19,7 +19,7 @@ public final class RestoreGuard implements ServerInterceptor {
         this.views = views;
     }
 
-    /** @param revision as the client sent it; 0 = none */
+    /** Refuses a revision from before the restore; 0 stands for none. */
     public static void checkRevision(StateView view, String field, long revision) {
         long first = view.state().meta().getRestoredRevision();
         if (revision > 0 && revision < first) {

@@ -8,8 +8,8 @@ import java.time.Duration;
  * one after another takes at most a tenth of the time. Thread-safe.
  */
 final class SnapshotSchedule {
-    /** A server that just started applies some 5,000 a second. */
-    static final long COMMANDS_MAX = 20_000;
+    /** A server that just started applies about as many in a second. */
+    static final long COMMANDS_MAX = 4_000;
 
     static final long BYTES_MAX = 32 << 20;
     static final Duration AGE_MAX = Duration.ofMinutes(10);

@@ -3,7 +3,10 @@ package io.surestate.statemachine.state;
 import io.surestate.log.v1.RequestKey;
 import io.surestate.log.v1.RequestOutcome;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
@@ -49,6 +52,26 @@ record RequestTable(
         Count plus(RequestOutcome outcome, int more) {
             return outcome.hasOutcome() ? new Count(outcomes + more, usedIds) : new Count(outcomes, usedIds + more);
         }
+    }
+
+    /** Builds each tree once: a busy cluster has far more outcomes to load than anything else. */
+    static RequestTable of(List<RequestOutcome> outcomes) {
+        TreeMap<RequestKey, RequestOutcome> byKey = new TreeMap<>(KEY_ORDER);
+        TreeSet<Expiry> expiries = new TreeSet<>();
+        TreeMap<Owner, Count> perOwner = new TreeMap<>();
+        long bytes = 0;
+        for (RequestOutcome outcome : outcomes) {
+            Owner owner = Owner.of(outcome.getKey());
+            byKey.put(outcome.getKey(), outcome);
+            expiries.add(new Expiry(outcome.getExpiresMillis(), outcome.getKey()));
+            perOwner.put(owner, perOwner.getOrDefault(owner, Count.NONE).plus(outcome, 1));
+            bytes += HeapSize.of(outcome);
+        }
+        return new RequestTable(
+                TreePMap.fromSortedMap(byKey),
+                TreePSet.fromSortedSet(expiries),
+                TreePMap.fromSortedMap(perOwner),
+                bytes);
     }
 
     Optional<RequestOutcome> outcome(RequestKey key) {

@@ -19,7 +19,7 @@ public final class StateLoader {
     private ClusterMeta meta = ClusterMeta.getDefaultInstance();
     private NodeTable nodes = NodeTable.EMPTY;
     private HoldTable holds = HoldTable.EMPTY;
-    private RequestTable requests = RequestTable.EMPTY;
+    private final List<RequestOutcome> outcomes = new ArrayList<>();
 
     public void add(ClusterMeta stored) {
         meta = stored;
@@ -50,7 +50,7 @@ public final class StateLoader {
     }
 
     public void add(RequestOutcome outcome) {
-        requests = requests.with(outcome);
+        outcomes.add(outcome);
     }
 
     public ClusterState build(long revision, long term) {
@@ -59,6 +59,6 @@ public final class StateLoader {
             table = table.with(JobEntry.loaded(job, tasks.getOrDefault(job.getUid(), List.of()))
                     .withSpares(spares.getOrDefault(job.getUid(), 0)));
         }
-        return new ClusterState(revision, term, meta, table, nodes, holds, requests);
+        return new ClusterState(revision, term, meta, table, nodes, holds, RequestTable.of(outcomes));
     }
 }

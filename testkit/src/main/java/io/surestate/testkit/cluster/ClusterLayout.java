@@ -58,7 +58,7 @@ public record ClusterLayout(
                     "s" + (i + 1), address + ":" + ports.get(3 * i), address + ":" + ports.get(3 * i + 1)));
             http.add("127.0.0.1:" + ports.get(3 * i + 2));
         }
-        return new ClusterLayout(folder, servers, http, Timing.SHORT, 100_000, "32Mi");
+        return new ClusterLayout(folder, servers, http, Timing.SHORT, 100_000, "4Mi");
     }
 
     /** Snapshots often and keeps a short log, so that a server that was away must install a snapshot. */

@@ -1,11 +1,12 @@
 package io.surestate.testkit.cluster;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.surestate.api.v1.StateDigest;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Whether all servers came to the same state. */
 public final class Digests {
@@ -22,12 +23,16 @@ public final class Digests {
 
     /** Waits until all servers tell the same digest of one revision. */
     public static void awaitEqual(ClusterLayout layout) {
-        await().atMost(SOON).ignoreExceptions().untilAsserted(() -> {
-            StateDigest reference = of(layout, 0, 0);
-            for (int server = 1; server < layout.size(); server++) {
-                assertThat(of(layout, server, reference.getRevision()).getDigest())
-                        .isEqualTo(reference.getDigest());
-            }
-        });
+        await().atMost(SOON)
+                .ignoreExceptions()
+                .until(
+                        () -> {
+                            StateDigest reference = of(layout, 0, 0);
+                            return IntStream.range(0, layout.size())
+                                    .mapToObj(server -> of(layout, server, reference.getRevision())
+                                            .getDigest())
+                                    .collect(Collectors.toSet());
+                        },
+                        digests -> digests.size() == 1);
     }
 }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
@@ -29,7 +30,7 @@ final class CommandOffer {
         command.options().stream()
                 .filter(option -> !option.inherited())
                 .forEach(option -> option(path, option, hidden || option.hidden(), offer));
-        if (command.subcommands().isEmpty()) {
+        if (command.subcommands().isEmpty() || command.userObject() instanceof Callable) {
             arguments(path, command.positionalParameters(), hidden, offer);
         }
         subcommands(command).forEach((name, sub) -> {

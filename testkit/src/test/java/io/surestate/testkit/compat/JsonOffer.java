@@ -27,6 +27,7 @@ final class JsonOffer {
     /** Commands with what they must be given; a name in capitals is a file of {@link #FILES}. */
     private static final Map<String, List<String>> CALLS = Map.ofEntries(
             entry("alloc list", List.of("")),
+            entry("backup", List.of("BACKUP")),
             entry("cluster history", List.of("", "--max-age 90d")),
             entry("cluster level", List.of("", "--raise")),
             entry("cluster status", List.of("")),
@@ -59,7 +60,20 @@ final class JsonOffer {
             entry("watch", List.of("--list")));
 
     private static final Map<String, String> FILES = Map.of(
-            "JOB", JOB, "NODES", NODES, "PLAN", "scheduler: x\n", "PODS", PODS, "MACHINES", MACHINES, "TRACE", TRACE);
+            "JOB",
+            JOB,
+            "NODES",
+            NODES,
+            "PLAN",
+            "scheduler: x\n",
+            "PODS",
+            PODS,
+            "MACHINES",
+            MACHINES,
+            "TRACE",
+            TRACE,
+            "BACKUP",
+            "");
 
     private JsonOffer() {}
 

@@ -1,6 +1,7 @@
 package io.surestate.testkit.compat;
 
 import com.google.protobuf.Any;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.rpc.Status;
 import io.grpc.MethodDescriptor;
@@ -12,7 +13,10 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import io.surestate.api.BackupChecksum;
 import io.surestate.api.ErrorCodes;
+import io.surestate.api.v1.BackupsGrpc;
+import io.surestate.api.v1.CreateBackupResponse;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ErrorDetail;
 import java.io.IOException;
@@ -57,7 +61,16 @@ final class SampleServer implements AutoCloseable {
     private <Q, R> void add(ServerServiceDefinition.Builder definition, MethodDescriptor<Q, R> method) {
         PrototypeMarshaller<R> replies = (PrototypeMarshaller<R>) method.getResponseMarshaller();
         R reply = sample(Objects.requireNonNull(replies.getMessagePrototype()));
-        if (method.getType() == MethodDescriptor.MethodType.UNARY) {
+        if (reply instanceof CreateBackupResponse sample) {
+            // The one stream that ends, and only with the right checksum.
+            byte[] checksum = BackupChecksum.create().digest(sample.getData().toByteArray());
+            CreateBackupResponse whole = sample.toBuilder()
+                    .setChecksum(ByteString.copyFrom(checksum))
+                    .build();
+            definition.addMethod(
+                    BackupsGrpc.getCreateBackupMethod(),
+                    ServerCalls.asyncServerStreamingCall((request, caller) -> answer(caller, whole, Optional.empty())));
+        } else if (method.getType() == MethodDescriptor.MethodType.UNARY) {
             definition.addMethod(
                     method, ServerCalls.asyncUnaryCall((request, caller) -> answer(caller, reply, Optional.empty())));
         } else if (method.getType() == MethodDescriptor.MethodType.SERVER_STREAMING) {

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.Node;
+import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.StateDigest;
 import io.surestate.server.ServerConfig.ServerAddress;
 import io.surestate.testkit.cluster.Api;
@@ -116,11 +117,27 @@ class ReleasedDataTest {
             // An agent goes on only where its folder was made.
             Path agent = cluster.agentFolder(AGENT);
             Files.writeString(agent.resolve("made-at"), agent.toString());
+            fenceIfRebooted(api);
             cluster.startAgent(AGENT, "0", "1Gi");
             await().atMost(SOON)
                     .ignoreExceptions()
-                    .until(() -> isOver(api.job("runs").getJob().getStatus()));
+                    .until(() -> api.node(AGENT).getNode().getStatus().getState() == NodeState.NODE_STATE_READY
+                            && isOver(api.job("runs").getJob().getStatus()));
             assertThat(ssctl("job", "logs", "prints")).isEqualTo("hello\n");
+            assertThat(cluster.log(AGENT))
+                    .content()
+                    .contains("event=re-attached")
+                    .doesNotContain("journal-set-aside");
+        }
+    }
+
+    /** The data was made during one boot of one machine. An agent of any other would wait for the hour of that boot's lease. */
+    private void fenceIfRebooted(Api api) throws IOException {
+        String boot =
+                Files.readString(Path.of("/proc/sys/kernel/random/boot_id")).strip();
+        if (!api.node(AGENT).getNode().getStatus().getBootId().equals(boot)) {
+            await().atMost(SOON).until(() -> api.readyNodes() == 0);
+            ssctl("node", "fence", AGENT, "--powered-off");
         }
     }
 
