@@ -36,6 +36,8 @@ final class RocksHandles implements AutoCloseable {
     private static final long LOG_FILE_BYTES = 4L << 20;
     private static final int BLOCK_BYTES = 16 << 10;
     private static final double BLOOM_BITS_PER_KEY = 10;
+    private static final int HISTORY_FLUSHES_PER_COMPACTION = 12;
+    private static final long HISTORY_FILE_BYTES = 16L << 20;
 
     private final Deque<AutoCloseable> parts = new ArrayDeque<>();
     private final List<ColumnFamilyHandle> handles = new ArrayList<>();
@@ -113,9 +115,20 @@ final class RocksHandles implements AutoCloseable {
         descriptors.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, familyOptions));
         for (Family family : Family.values()) {
             byte[] name = family.label().getBytes(StandardCharsets.UTF_8);
-            descriptors.add(new ColumnFamilyDescriptor(name, familyOptions));
+            descriptors.add(new ColumnFamilyDescriptor(
+                    name, family == Family.HISTORY ? forHistory(familyOptions) : familyOptions));
         }
         return RocksDB.open(options, folder, descriptors, handles);
+    }
+
+    /** Each snapshot flushes a small file. With RocksDB's defaults every fourth would rewrite up to 256 MB of history. */
+    private ColumnFamilyOptions forHistory(ColumnFamilyOptions common) {
+        return owned(new ColumnFamilyOptions(common))
+                .setLevel0FileNumCompactionTrigger(HISTORY_FLUSHES_PER_COMPACTION)
+                .setLevel0SlowdownWritesTrigger(4 * HISTORY_FLUSHES_PER_COMPACTION)
+                .setLevel0StopWritesTrigger(6 * HISTORY_FLUSHES_PER_COMPACTION)
+                .setMaxBytesForLevelBase(HISTORY_FILE_BYTES)
+                .setTargetFileSizeBase(HISTORY_FILE_BYTES);
     }
 
     RocksDB db() {
