@@ -137,7 +137,7 @@ class ReleasedDataTest {
                 Files.readString(Path.of("/proc/sys/kernel/random/boot_id")).strip();
         if (!api.node(AGENT).getNode().getStatus().getBootId().equals(boot)) {
             await().atMost(SOON).until(() -> api.readyNodes() == 0);
-            ssctl("node", "fence", AGENT, "--powered-off");
+            ssctl("node", "fence", AGENT, "--powered-off", "--confirm", AGENT);
         }
     }
 
