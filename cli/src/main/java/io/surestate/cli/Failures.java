@@ -77,7 +77,9 @@ final class Failures implements IExecutionExceptionHandler, IParameterExceptionH
                                 + "'ssctl dev' starts one here.");
             case ERROR_CODE_ALREADY_EXISTS ->
                 err.println("Choose another name, or cancel the job that has it: ssctl job cancel NAME");
-            case ERROR_CODE_COMPACTED, ERROR_CODE_HISTORY_CHANGED ->
+            case ERROR_CODE_HISTORY_CHANGED ->
+                err.println("The cluster was restored from a backup: read its state again, and use its new revisions.");
+            case ERROR_CODE_COMPACTED ->
                 err.println("What happened since then is no longer kept; begin with --list, or without --from.");
             case ERROR_CODE_REQUEST_ID_REUSED ->
                 err.println("This request id was used for something else; leave --request-id out for a new one.");

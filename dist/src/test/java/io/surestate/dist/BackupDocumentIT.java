@@ -124,9 +124,9 @@ class BackupDocumentIT {
 
         stop("server-2");
         stop("server-3");
-        assertThat(shell.run("ssctl backup none.backup --timeout 3s", PATIENCE.toSeconds())
-                        .exit())
-                .isEqualTo(3);
+        Shell.Result noQuorum = shell.run("ssctl backup none.backup --timeout 3s", PATIENCE.toSeconds());
+        assertThat(noQuorum.exit()).isEqualTo(3);
+        assertThat(noQuorum.output()).contains("before you restart it");
         assertThat(folder).isDirectoryNotContaining("glob:**backup*");
         assertThat(type(NODE, "ssctl backup --stale last.backup")).contains("Saved cluster supernode-2");
     }

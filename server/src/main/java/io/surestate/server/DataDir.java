@@ -14,6 +14,9 @@ import java.util.stream.Stream;
  * forgotten its votes, so an empty one is only taken when it is said what for.
  */
 final class DataDir implements AutoCloseable {
+    /** The folder in which a restore works. */
+    static final String RESTORING = "restore.partial";
+
     private static final long ROOM_BYTES_MIN = 64L << 20;
 
     private final Path folder;
@@ -42,6 +45,11 @@ final class DataDir implements AutoCloseable {
         }
     }
 
+    static boolean restoreIsIncomplete(Path folder) throws IOException {
+        return Files.exists(folder.resolve(RESTORING))
+                && FolderIdentity.read(folder).isEmpty();
+    }
+
     static FolderLock lock(Path folder) throws IOException {
         return FolderLock.take(folder, "lock")
                 .orElseThrow(() -> new ConfigException(
@@ -49,6 +57,10 @@ final class DataDir implements AutoCloseable {
     }
 
     private static FolderIdentity claim(Path folder, ServerConfig config, FirstStart first) throws IOException {
+        if (restoreIsIncomplete(folder)) {
+            throw new ConfigException(
+                    "dataDir: " + folder + " holds an interrupted restore (expected: surestated restore once more)");
+        }
         String mine = config.clusterId() + "/" + config.serverId();
         Optional<FolderIdentity> found = FolderIdentity.read(folder);
         if (found.isPresent()) {

@@ -47,9 +47,9 @@ public final class RestoreAssembly {
             requireNewCluster(info);
             FolderLock lock = DataDir.lock(folder);
             try (lock) {
+                deleteIncomplete();
                 requireEmpty();
                 fill(backup);
-                new FolderIdentity(config.clusterId() + "/" + config.serverId(), false, false, false).write(folder);
             }
             return info;
         } catch (BackupException | CorruptStateException unusable) {
@@ -72,6 +72,14 @@ public final class RestoreAssembly {
         }
     }
 
+    /** What a restore left that failed or was killed. */
+    private void deleteIncomplete() throws IOException {
+        if (DataDir.restoreIsIncomplete(folder)) {
+            Folders.delete(folder.resolve("raft"));
+            Folders.delete(folder.resolve(DataDir.RESTORING));
+        }
+    }
+
     private void requireEmpty() throws IOException {
         try (Stream<Path> children = Files.list(folder)) {
             if (children.anyMatch(child -> !IGNORED.contains(child.getFileName().toString()))) {
@@ -82,7 +90,7 @@ public final class RestoreAssembly {
     }
 
     private void fill(BackupFile backup) throws IOException {
-        Path scratch = folder.resolve("restore");
+        Path scratch = folder.resolve(DataDir.RESTORING);
         Path unpacked = scratch.resolve("unpacked");
         Path snapshot = scratch.resolve("snapshot");
         try {
@@ -94,8 +102,10 @@ public final class RestoreAssembly {
                 RatisLog.beginWith(
                         folder.resolve("raft"), snapshot, new SnapshotPosition(first.getTerm(), first.getIndex()));
             }
-        } finally {
+            new FolderIdentity(config.clusterId() + "/" + config.serverId(), false, false, false).write(folder);
             Folders.delete(scratch);
+        } finally {
+            deleteIncomplete();
         }
     }
 }

@@ -193,7 +193,7 @@ public final class ServerAssembly implements AutoCloseable {
                 reads,
                 core.log(),
                 ratis()::newestSnapshot,
-                dataDir.folder().resolve("state/backup"),
+                dataDir.folder().resolve("state/checkpoints.tmp"),
                 Version.current());
         grpc = grpcServer();
         http = new HttpEndpoint(

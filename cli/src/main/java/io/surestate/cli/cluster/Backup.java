@@ -6,6 +6,7 @@ import io.surestate.api.v1.BackupInfo;
 import io.surestate.api.v1.BackupsGrpc;
 import io.surestate.api.v1.CreateBackupRequest;
 import io.surestate.api.v1.CreateBackupResponse;
+import io.surestate.api.v1.ErrorCode;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.CliException;
 import io.surestate.cli.ExitCode;
@@ -16,6 +17,7 @@ import io.surestate.cli.output.Printer;
 import io.surestate.cli.output.Resource;
 import io.surestate.cli.output.Sizes;
 import io.surestate.client.AnswerStream;
+import io.surestate.client.SurestateException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;
@@ -71,6 +73,14 @@ public final class Backup implements Callable<Integer> {
                     + file + " (" + Sizes.about(Files.size(file)) + ")\n";
             new Printer(context.out(), output.format()).one(Resource.of(file.toString(), info), () -> summary);
             return ExitCode.DONE;
+        } catch (SurestateException refused) {
+            if (!stale && refused.code() == ErrorCode.ERROR_CODE_UNAVAILABLE) {
+                throw new CliException(
+                        ExitCode.UNAVAILABLE,
+                        refused.getMessage()
+                                + "\nIf the quorum is lost, save a surviving server before you restart it: ssctl backup --stale --server HOST:PORT FILE");
+            }
+            throw refused;
         } catch (IOException failed) {
             throw CliException.refused(file + ": not written: " + failed.getMessage());
         }

@@ -58,7 +58,7 @@ public final class ServerAdd implements Callable<Integer> {
                 }
                 if (server.getAppliedRevision() != told) {
                     told = server.getAppliedRevision();
-                    context.err().println(server.getId() + " is brought up to date: revision " + told);
+                    context.err().println(server.getId() + " is catching up: at revision " + told);
                 }
                 context.pause().sleep(LOOK);
                 if (Thread.currentThread().isInterrupted()) {

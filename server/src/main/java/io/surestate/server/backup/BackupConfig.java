@@ -24,7 +24,9 @@ public record BackupConfig(String dir, Duration every, Integer keep) {
         this.dir = dir == null ? "" : dir;
         this.every = every == null ? EVERY_DEFAULT : every;
         this.keep = keep == null ? KEEP_DEFAULT : keep;
-        boolean off = "".equals(dir) || (dir == null && every == null && keep == null);
+        // As --print-config shows a server without a schedule.
+        boolean printed = "".equals(dir) && this.every.equals(EVERY_DEFAULT) && this.keep == KEEP_DEFAULT;
+        boolean off = printed || (dir == null && every == null && keep == null);
         if (!off && !Path.of(this.dir).isAbsolute()) {
             throw new IllegalArgumentException(Names.message("backup.dir", this.dir, "an absolute path"));
         }

@@ -1,7 +1,6 @@
 package io.surestate.server.raft;
 
 import io.surestate.server.disk.Folders;
-import io.surestate.server.log.DamagedLogException;
 import io.surestate.server.log.LogConsumer.SnapshotPosition;
 import io.surestate.server.log.LogStoppedException;
 import io.surestate.server.log.SnapshotSource;
@@ -49,8 +48,9 @@ final class StorageRecovery {
     private void fetch() throws IOException {
         List<Voter> voters = voters();
         if (voters.size() < 2) {
-            throw new DamagedLogException("snapshots: damaged, and no other server is known to fetch one from"
-                    + " (expected: surestated restore with a backup, if this is the only server)");
+            throw new LogStoppedException(
+                    "snapshots: damaged, and no other server is known to fetch one from"
+                            + " (expected: surestated restore with a backup; or, if this server was joining, an empty folder and --join)");
         }
         Path folder = snapshots.newFolder();
         SnapshotPosition position = peers.fetch(voters, folder)

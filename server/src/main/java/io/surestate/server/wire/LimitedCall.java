@@ -18,8 +18,10 @@ final class LimitedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     /** Only a read may lose its reply. */
     private static final Pattern READ = Pattern.compile("(Get|List|Watch).*");
 
+    private final ByteBudget arrivals;
     private final ByteBudget requests;
     private final ByteBudget replies;
+    private long arrivedBytes;
     private long requestBytes;
     private long replyBytes;
     private boolean ended;
@@ -29,8 +31,9 @@ final class LimitedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
 
     private volatile boolean refused;
 
-    LimitedCall(ServerCall<Q, R> call, ByteBudget requests, ByteBudget replies) {
+    LimitedCall(ServerCall<Q, R> call, ByteBudget arrivals, ByteBudget requests, ByteBudget replies) {
         super(call);
+        this.arrivals = arrivals;
         this.requests = requests;
         this.replies = replies;
     }
@@ -41,8 +44,8 @@ final class LimitedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
 
     /** More of the request has arrived. */
     synchronized void receiving(long bytes) {
-        if (!delivered) {
-            resizeRequest(requestBytes + bytes);
+        if (!delivered && resize(arrivals, arrivedBytes, arrivedBytes + bytes)) {
+            arrivedBytes += bytes;
         }
     }
 
@@ -59,6 +62,7 @@ final class LimitedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         }
         synchronized (this) {
             delivered = true;
+            releaseArrived();
         }
     }
 
@@ -137,7 +141,13 @@ final class LimitedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         }
     }
 
+    private void releaseArrived() {
+        arrivals.resize(arrivedBytes, 0);
+        arrivedBytes = 0;
+    }
+
     private void releaseRequest() {
+        releaseArrived();
         requests.resize(requestBytes, 0);
         requestBytes = 0;
     }

@@ -23,11 +23,15 @@ public final class MessageMemoryLimit extends ServerStreamTracer.Factory impleme
     private static final int SMALL_REPLY_BYTES = 128 << 10;
     private static final Context.Key<Arrivals> ARRIVALS = Context.key("surestate-arrivals");
 
+    /** Apart from {@link #requests}, or retries that are arriving would starve those that are complete. */
+    private final ByteBudget arrivals;
+
     private final ByteBudget requests;
     private final ByteBudget replies;
 
-    /** @param bytesMax of requests, and of replies */
+    /** @param bytesMax each of requests being received, requests being answered, and replies */
     public MessageMemoryLimit(long bytesMax) {
+        arrivals = new ByteBudget("requests being received", SMALL_REQUEST_BYTES, bytesMax);
         requests = new ByteBudget("requests being answered", SMALL_REQUEST_BYTES, bytesMax);
         replies = new ByteBudget("replies that clients have not read", SMALL_REPLY_BYTES, bytesMax);
     }
@@ -44,7 +48,7 @@ public final class MessageMemoryLimit extends ServerStreamTracer.Factory impleme
             // Agents' sessions and exec streams have flow control of their own.
             return next.startCall(call, headers);
         }
-        LimitedCall<Q, R> limited = new LimitedCall<>(call, requests, replies);
+        LimitedCall<Q, R> limited = new LimitedCall<>(call, arrivals, requests, replies);
         ARRIVALS.get().listener = limited::receiving;
         return new LimitedListener<>(limited, next.startCall(limited, headers));
     }

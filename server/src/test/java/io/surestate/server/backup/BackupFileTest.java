@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.surestate.api.v1.BackupInfo;
 import io.surestate.log.v1.SnapshotManifest;
 import io.surestate.manifest.config.ConfigFile;
+import io.surestate.server.FirstStart;
 import io.surestate.server.RestoreAssembly;
+import io.surestate.server.ServerAssembly;
 import io.surestate.server.ServerConfig;
 import io.surestate.server.disk.Folders;
 import io.surestate.statemachine.decision.FeatureLevels;
@@ -122,12 +124,30 @@ class BackupFileTest {
         assertThat(data.resolve("identity")).hasContent("old/s1");
     }
 
+    @Test
+    void noServerStartsOnAnInterruptedRestoreAndTheNextRestoreClearsIt() throws IOException {
+        Path data = folder.resolve("data");
+        Files.createDirectories(data.resolve("restore.partial/unpacked"));
+        Files.createDirectories(data.resolve("raft/snapshots"));
+        ServerConfig config = config("new", data);
+        Path cut = Files.write(folder.resolve("cut"), Arrays.copyOf(backup(INFO), 200));
+
+        assertThatThrownBy(() -> new ServerAssembly(config, FirstStart.BOOTSTRAP, fault -> {}))
+                .hasMessageContaining("interrupted restore");
+        assertThatThrownBy(() -> new RestoreAssembly(config).restore(cut))
+                .hasMessageContaining("damaged or incomplete");
+        assertThat(data.toFile().list()).containsExactly("lock");
+    }
+
     private void restore(String clusterId, Path data, BackupInfo info) throws IOException {
+        new RestoreAssembly(config(clusterId, data)).restore(Files.write(folder.resolve("backup"), backup(info)));
+    }
+
+    private ServerConfig config(String clusterId, Path data) throws IOException {
         Path config = Files.writeString(
                 folder.resolve("config.yaml"),
                 "{clusterId: " + clusterId + ", serverId: s1, dataDir: " + data
                         + ", servers: [{id: s1, peer: 'a:1', client: 'a:2'}]}");
-        new RestoreAssembly(ConfigFile.read(config, ServerConfig.class))
-                .restore(Files.write(folder.resolve("backup"), backup(info)));
+        return ConfigFile.read(config, ServerConfig.class);
     }
 }

@@ -190,7 +190,7 @@ class MemoryPressureTest {
                 .extracting(call -> catchThrowable(call::get))
                 .filteredOn(Objects::nonNull)
                 .isNotEmpty()
-                .allSatisfy(refused -> assertThat(refused).hasMessageContaining("requests being answered"));
+                .allSatisfy(refused -> assertThat(refused).hasMessageContaining("Mi of requests being "));
         assertThat(api.submit(large).getRevision()).isPositive();
     }
 
