@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -21,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 public final class Program {
     private static final long WAIT_MILLIS = 20;
     private static final long KILL_MILLIS_MAX = 1_000;
+    private static final int ERROR_BYTES_MAX = 64 << 10;
     private static final int SAID_CHARS_MAX = 200;
     private static final double MILLIS_PER_SECOND = 1_000;
 
@@ -49,14 +51,22 @@ public final class Program {
     /** What became of a run. */
     public sealed interface Result {}
 
-    /** It ended well. */
-    public record Output(String text) implements Result {}
+    /** It ended well, with this standard output and this end of its standard error. */
+    public record Output(String text, String errors) implements Result {
+        public Output(String text) {
+            this(text, "");
+        }
+    }
 
     /** There is no such program. */
     public record Missing() implements Result {}
 
-    /** It did not end well; the reason names it. */
-    public record Failed(String reason) implements Result {}
+    /** It did not end well; the reason names it. What it printed is empty unless it exited by itself. */
+    public record Failed(String reason, Output printed) implements Result {
+        public Failed(String reason) {
+            this(reason, new Output(""));
+        }
+    }
 
     /** @param name to be looked for in the search path, or a path */
     public Program(String name, Bounds bounds) {
@@ -99,8 +109,9 @@ public final class Program {
         }
         try {
             Process process = start(file.get(), arguments);
-            try (InputStream out = process.getInputStream()) {
-                return await(process, out, what);
+            try (InputStream out = process.getInputStream();
+                    InputStream err = process.getErrorStream()) {
+                return await(process, out, err, what);
             }
         } catch (IOException e) {
             return new Failed(what + ": cannot be run: " + e.getMessage());
@@ -134,7 +145,6 @@ public final class Program {
                 file.toString()));
         command.addAll(arguments);
         ProcessBuilder builder = new ProcessBuilder(command)
-                .redirectErrorStream(true)
                 .redirectInput(ProcessBuilder.Redirect.from(new java.io.File("/dev/null")))
                 .directory(new java.io.File("/"));
         builder.environment().clear();
@@ -144,7 +154,8 @@ public final class Program {
         return builder.start();
     }
 
-    private Result await(Process process, InputStream out, String what) throws IOException {
+    private Result await(Process process, InputStream out, InputStream err, String what) throws IOException {
+        byte[] errors = new byte[0];
         ByteArrayOutputStream read = new ByteArrayOutputStream();
         List<ProcessHandle> tree = List.of();
         long millisLeft = bounds.timeLimit().toMillis() + KILL_MILLIS_MAX;
@@ -153,15 +164,19 @@ public final class Program {
         long millisOverdue = bounds.timeLimit().toMillis() / 4 + KILL_MILLIS_MAX;
         try {
             while (true) {
-                boolean ended = process.waitFor(out.available() > 0 ? 0 : WAIT_MILLIS, TimeUnit.MILLISECONDS);
-                millisLeft -= out.available() > 0 ? 0 : WAIT_MILLIS;
+                long waitMillis = out.available() > 0 || err.available() > 0 ? 0 : WAIT_MILLIS;
+                boolean ended = process.waitFor(waitMillis, TimeUnit.MILLISECONDS);
+                millisLeft -= waitMillis;
+                errors = tail(errors, err.readNBytes(err.available()));
                 read.write(out.readNBytes(Math.min(out.available(), bounds.bytesMax() + 1 - read.size())));
                 if (read.size() > bounds.bytesMax()) {
                     kill(process);
                     return new Failed(what + ": more than " + bounds.bytesMax() + " bytes of output");
                 }
                 if (ended && out.available() == 0) {
-                    return ended(process.exitValue(), read.toString(StandardCharsets.UTF_8), what, tree);
+                    Output printed = new Output(
+                            read.toString(StandardCharsets.UTF_8), new String(errors, StandardCharsets.UTF_8));
+                    return ended(process.exitValue(), printed, what, tree);
                 }
                 if (millisLeft <= 0) {
                     kill(process);
@@ -178,12 +193,20 @@ public final class Program {
         }
     }
 
-    private Result ended(int code, String text, String what, List<ProcessHandle> tree) {
+    private static byte[] tail(byte[] before, byte[] more) {
+        byte[] all = Arrays.copyOf(before, before.length + more.length);
+        System.arraycopy(more, 0, all, before.length, more.length);
+        return Arrays.copyOfRange(all, Math.max(0, all.length - ERROR_BYTES_MAX), all.length);
+    }
+
+    private Result ended(int code, Output printed, String what, List<ProcessHandle> tree) {
         if (code == 0) {
-            return new Output(text);
+            return printed;
         }
         // What timeout kills it kills by a signal to its own group, itself included.
-        return code == 137 || code == 124 ? hung(what, tree) : new Failed(what + ": exit code " + code + said(text));
+        return code == 137 || code == 124
+                ? hung(what, tree)
+                : new Failed(what + ": exit code " + code + said(printed.text() + "\n" + printed.errors()), printed);
     }
 
     private Result hung(String what, List<ProcessHandle> tree) {

@@ -33,7 +33,9 @@ class ProgramTest {
     @Test
     void aFailureNamesTheProgramItsCodeAndWhatItSaidLast() {
         assertThat(run("echo one; echo two >&2; exit 9", Duration.ofSeconds(20), 100))
-                .isEqualTo(new Program.Failed("tool: exit code 9: two"));
+                .isInstanceOfSatisfying(
+                        Program.Failed.class,
+                        failed -> assertThat(failed.reason()).isEqualTo("tool: exit code 9: two"));
     }
 
     @Test
@@ -93,5 +95,13 @@ class ProgramTest {
 
     private Program.Bounds bounds(Duration limit, int bytesMax) {
         return new Program.Bounds(root + ":/usr/bin:/bin", limit, bytesMax);
+    }
+
+    @Test
+    void standardErrorIsNoPartOfTheOutputAndNeverBlocksTheProgram() throws IOException {
+        assertThat(run("head -c 200000 /dev/zero >&2; echo result", Duration.ofSeconds(20), 100))
+                .isInstanceOfSatisfying(
+                        Program.Output.class,
+                        output -> assertThat(output.text()).isEqualTo("result\n"));
     }
 }
