@@ -8,7 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 
@@ -22,10 +24,14 @@ final class LayerUnpacker {
     private static final String WHITEOUT = ".wh.";
     private static final String OPAQUE = ".wh..wh..opq";
     private static final long ENTRIES_MAX = 5_000_000;
+    private static final int SKIPPED_MAX = 16_384;
 
     private final Path root;
     private final boolean owners;
     private final long bytesMax;
+    /** Device nodes and pipes that were left out, for hard links to them. */
+    private final Set<Path> skipped = new HashSet<>();
+
     private long entries;
     private long bytes;
 
@@ -100,19 +106,11 @@ final class LayerUnpacker {
             return true;
         }
         if (entry.isCharacterDevice() || entry.isBlockDevice() || entry.isFIFO()) {
+            skip(target);
             return false;
         }
         if (entry.isLink()) {
-            Path to = Inside.of(root, entry.getLinkName());
-            if (!Files.isRegularFile(to, LinkOption.NOFOLLOW_LINKS)) {
-                throw new ImageException("layer: " + entry.getName() + " is a link to " + entry.getLinkName()
-                        + " (expected: to a file)");
-            }
-            if (!to.equals(target)) {
-                remove(target);
-                Files.createLink(target, to);
-            }
-            return true;
+            return link(entry, target);
         }
         remove(target);
         if (entry.isSymbolicLink()) {
@@ -123,6 +121,32 @@ final class LayerUnpacker {
             }
         }
         return true;
+    }
+
+    /** Any file type but a directory can have hard links (image-spec, layer.md, "Hardlinks"). Returns whether one was made. */
+    private boolean link(TarArchiveEntry entry, Path target) throws IOException {
+        Path to = Inside.of(root, entry.getLinkName());
+        if (!Inside.exists(to) && skipped.contains(to)) {
+            skip(target);
+            return false;
+        }
+        if (!Inside.exists(to) || Inside.isFolder(to)) {
+            throw new ImageException(
+                    "layer: " + entry.getName() + " is a link to " + entry.getLinkName() + " (expected: to a file)");
+        }
+        if (!to.equals(target)) {
+            remove(target);
+            Files.createLink(target, to);
+        }
+        return true;
+    }
+
+    /** A skipped entry still replaces what lower layers have at its path. */
+    private void skip(Path target) throws IOException {
+        remove(target);
+        if (skipped.size() < SKIPPED_MAX) {
+            skipped.add(target);
+        }
     }
 
     private void own(TarArchiveEntry entry, Path target) throws IOException {

@@ -59,6 +59,10 @@ public final class Layouts {
             return put(entry, "", 0644);
         }
 
+        Layer special(String name, byte type) throws IOException {
+            return put(new TarArchiveEntry(name, type, true), "", 0644);
+        }
+
         private Layer put(TarArchiveEntry entry, String content, int mode) throws IOException {
             byte[] text = content.getBytes(StandardCharsets.UTF_8);
             entry.setMode(mode);
