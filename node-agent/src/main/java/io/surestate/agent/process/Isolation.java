@@ -68,8 +68,10 @@ public record Isolation(Optional<ControlGroups> groups, Supplier<NodeSpec> node,
     }
 
     GrantedDevices devices(DesiredTask task) {
+        Confinement onHost = groups.isPresent() ? Confinement.CGROUP : Confinement.NONE;
         return GrantedDevices.of(
-                task.getAllocation().getClaim(), task.getGroup().getNetwork(), node.get());
+                        task.getAllocation().getClaim(), task.getGroup().getNetwork(), node.get())
+                .confinedBy(task.getGroup().getImage().isEmpty() ? onHost : Confinement.CONTAINER);
     }
 
     Bounds bounds(DesiredTask task) {
