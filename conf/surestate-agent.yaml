@@ -56,7 +56,7 @@ stopGrace: 5s
 #   plugins: [/opt/site/qpus]
 #   # How long one run of a tool or plug-in may take before it is killed: 100ms to 1m.
 #   programLimit: 10s
-#   # Where nvidia-smi, rocm-smi, npu-smi and dmesg are looked for, and their whole PATH: what they run in turn must be there
+#   # Where nvidia-smi, rocm-smi, amd-smi, npu-smi and dmesg are looked for, and their whole PATH: what they run in turn must be there
 #   # too, such as python3 for rocm-smi. Default: the system's program folders, /opt/rocm/bin and /usr/local/Ascend/driver/tools.
 #   programPath: /opt/site/bin:/usr/local/bin:/usr/bin:/bin
 

@@ -12,7 +12,7 @@ import io.surestate.agent.device.DeviceSource;
 import io.surestate.agent.device.DeviceWatch;
 import io.surestate.agent.device.NvlinkWatch;
 import io.surestate.agent.device.PluginSource;
-import io.surestate.agent.device.SmiSource;
+import io.surestate.agent.device.VendorSources;
 import io.surestate.agent.device.XidLog;
 import io.surestate.agent.discovery.CpuList;
 import io.surestate.agent.discovery.NodeDiscovery;
@@ -180,10 +180,7 @@ final class AgentAssembly {
     private List<DeviceSource> sources() {
         Program.Bounds bounds = programBounds();
         Path sysfs = Path.of(set(config.sysfsRoot()));
-        List<DeviceSource> sources = new ArrayList<>();
-        for (SmiSource.Tool tool : SmiSource.Tool.all()) {
-            sources.add(new SmiSource(tool, new Program(tool.program(), bounds), new SysfsDevices(proc, sysfs)));
-        }
+        List<DeviceSource> sources = new ArrayList<>(VendorSources.all(bounds, new SysfsDevices(proc, sysfs)));
         for (String plugin : set(set(config.discovery()).plugins())) {
             Path path = Path.of(plugin);
             sources.add(new PluginSource("plugin-" + path.getFileName(), path, bounds));

@@ -85,6 +85,7 @@ final class NpuSmiInfo implements HardwareReader {
                 .setModel("Ascend " + named.group(2))
                 .setHardwareId(address)
                 .setPciAddress(address)
+                .addAllFiles(files(named.group(1), below.get(0)))
                 .setMemoryBytes(Amounts.bytes(source, line.number(), "memory", last.group(2), BYTES_SHIFT));
         String health = above.get(1);
         boolean well = health.equals("OK") || health.equals("Warning");
@@ -97,5 +98,15 @@ final class NpuSmiInfo implements HardwareReader {
                         .setUseMilli(Figures.percentInMilli(below.get(2)))
                         .setMemoryUsedBytes(Figures.amount(last.group(1)) << BYTES_SHIFT)
                         .build()));
+    }
+
+    /**
+     * Cards with several chips print the device number after the chip number ("Phy-ID" or "Device"); on others it is the card's. Source of the files:
+     * https://www.hiascend.com/document/detail/en/mindx-dl/300/dluserguide/toolboxug/toolboxug_0008.html
+     */
+    private static List<String> files(String card, String chipCell) {
+        Matcher chip = FIRST.matcher(chipCell);
+        String number = chip.matches() && chip.group(2).matches("[0-9]{1,4}") ? chip.group(2) : card;
+        return List.of("/dev/davinci" + number, "/dev/davinci_manager", "/dev/devmm_svm", "/dev/hisi_hdc");
     }
 }

@@ -3,13 +3,15 @@ package io.surestate.manifest.hardware;
 import io.surestate.api.v1.DeviceTelemetry;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** How a GPU or MIG instance is doing, of its element in {@code nvidia-smi -q -x}. Holds no state. */
 final class NvidiaSigns {
     private static final long BITS_PER_KB = 8_000;
     private static final long BYTES_PER_MIB = 1 << 20;
-    private static final String LOST = "GPU is lost";
+    private static final Pattern UNAVAILABLE = Pattern.compile(
+            "(?i)\\[.*\\]|Not Supported|Insufficient Permissions?|Unknown Error|ERR!|GPU is lost|GPU requires reset");
 
     private NvidiaSigns() {}
 
@@ -27,19 +29,32 @@ final class NvidiaSigns {
                         .build());
     }
 
-    /** Of a GPU that fell off the bus the driver still knows the address; it says so instead of the values. */
-    static boolean lost(XmlElement gpu) {
-        return gpu.children().stream()
-                .anyMatch(child -> child.text().contains(LOST)
-                        || child.children().stream()
-                                .anyMatch(inner -> inner.text().contains(LOST)));
+    /** The text of a field; empty where the tool prints an error in its place. */
+    static String value(XmlElement of, String... path) {
+        String text = of.textAt(path);
+        return UNAVAILABLE.matcher(text).matches() ? "" : text;
+    }
+
+    /** Why the driver cannot reach the GPU; it says so in place of any value. */
+    static Optional<String> lost(XmlElement element) {
+        if (element.text().contains("GPU is lost")) {
+            return Optional.of("fell off the bus");
+        }
+        if (element.text().contains("GPU requires reset")) {
+            return Optional.of("requires a reset");
+        }
+        for (XmlElement child : element.children()) {
+            // Users choose the names of their processes.
+            Optional<String> reason = child.name().endsWith("processes") ? Optional.empty() : lost(child);
+            if (reason.isPresent()) {
+                return reason;
+            }
+        }
+        return Optional.empty();
     }
 
     private static Optional<String> ailment(XmlElement gpu) {
-        if (lost(gpu)) {
-            return Optional.of("fell off the bus");
-        }
-        String action = gpu.textAt("gpu_recovery_action");
+        String action = value(gpu, "gpu_recovery_action");
         if (!action.isEmpty() && !action.equals("None")) {
             return Optional.of("the driver asks for recovery: " + action);
         }

@@ -1,126 +1,181 @@
 package io.surestate.manifest.hardware;
 
-import io.surestate.api.Limits;
 import io.surestate.api.v1.Device;
+import io.surestate.api.v1.DeviceHealth;
 import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.Domain;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
  * {@code nvidia-smi -q -x}. GPUs are devices in the order of the file; MIG instances are devices after them, partitions of their GPU. A
  * cluster UUID with a clique is the machine's place of level {@code nvlink}; a UUID of zeros is that of a machine alone.
  */
-final class NvidiaSmiXml implements HardwareReader {
+public final class NvidiaSmiXml implements HardwareReader {
     private static final String NOBODY = "00000000-0000-0000-0000-000000000000";
+
+    private final boolean strict;
+
+    /** For files: an impossible number refuses the file. */
+    NvidiaSmiXml() {
+        this(true);
+    }
+
+    private NvidiaSmiXml(boolean strict) {
+        this.strict = strict;
+    }
+
+    /** For a running node: any unreadable field affects only its own GPU. */
+    public static Hardware readLive(HardwareSource source) {
+        return new NvidiaSmiXml(false).read(source);
+    }
 
     @Override
     public Hardware read(HardwareSource source) {
-        XmlElement log = XmlTree.read(source, "nvidia_smi_log");
-        List<XmlElement> gpus = log.all("gpu").toList();
-        String attached = log.textAt("attached_gpus");
-        if (!attached.equals(Integer.toString(gpus.size()))) {
-            throw source.at(log.line(), "attached_gpus", attached, gpus.size() + ", as many as there are");
-        }
+        NvidiaLog log = NvidiaLog.of(source);
+        List<XmlElement> gpus = log.gpus();
         NodeDraft draft = new NodeDraft(source);
+        List<Integer> readable = new ArrayList<>();
         for (int i = 0; i < gpus.size(); i++) {
-            whole(source, draft, gpus.get(i));
-            draft.sign(NvidiaSigns.of(gpus.get(i), i));
+            XmlElement gpu = gpus.get(i);
+            Device.Builder device = whole(source, draft, gpu);
+            Optional<String> unreadable = NvidiaSigns.lost(gpu).or(() -> unreadable(source, gpu));
+            if (unreadable.isEmpty()) {
+                device.setMemoryBytes(memory(source, gpu));
+                readable.add(i);
+            }
+            DeviceSigns signs = NvidiaSigns.of(gpu, i);
+            String fault = log.faults().getOrDefault(device.getPciAddress(), unreadable.orElse(signs.ailment()));
+            draft.sign(new DeviceSigns(fault, signs.telemetry()));
+            if (!fault.isEmpty()) {
+                device.setHealth(DeviceHealth.DEVICE_HEALTH_UNHEALTHY);
+                draft.note("GPU " + i + " is unhealthy: " + fault);
+            }
         }
-        for (int i = 0; i < gpus.size(); i++) {
-            partitions(source, draft, gpus.get(i), i);
-        }
-        domain(source, draft, gpus);
+        readable.forEach(i -> partitions(source, draft, gpus.get(i), i));
+        domain(draft, gpus);
         if (!gpus.isEmpty()) {
             draft.note("the file tells neither NUMA places nor links between GPUs");
         }
         return draft.build();
     }
 
-    private static void whole(HardwareSource source, NodeDraft draft, XmlElement gpu) {
-        boolean lost = NvidiaSigns.lost(gpu);
-        String model = lost ? "unknown" : gpu.textAt("product_name");
-        String address = gpu.attribute("id");
-        if (model.isEmpty() || address.isEmpty()) {
-            throw source.at(gpu.line(), "gpu", model + address, "an id and a product_name");
+    private static Device.Builder whole(HardwareSource source, NodeDraft draft, XmlElement gpu) {
+        String model = NvidiaSigns.value(gpu, "product_name");
+        if (NvidiaLog.address(gpu).isEmpty()) {
+            throw source.at(gpu.line(), "gpu", model, "an id and a product_name");
         }
-        draft.device()
+        return draft.device()
                 .setKind(DeviceKind.DEVICE_KIND_GPU)
                 .setVendor("NVIDIA")
-                .setModel(model)
-                .setHardwareId(lost ? "" : gpu.textAt("uuid"))
-                .setPciAddress(Amounts.pciAddress(address))
-                .setMemoryBytes(lost ? 0 : memory(source, gpu));
+                .setModel(model.isEmpty() ? "unknown" : model)
+                .setHardwareId(uuid(gpu, "uuid"))
+                .setPciAddress(NvidiaLog.address(gpu));
     }
 
+    private static String uuid(XmlElement of, String... path) {
+        String text = of.textAt(path);
+        return text.matches("[\\w/.-]+") ? text : "";
+    }
+
+    /** Names the first field that allocation depends on and that cannot be read. */
+    private Optional<String> unreadable(HardwareSource source, XmlElement gpu) {
+        if (NvidiaSigns.value(gpu, "product_name").isEmpty()) {
+            return Optional.of("cannot read product_name");
+        }
+        if (!uuid(gpu, "uuid").equals(gpu.textAt("uuid"))) {
+            return Optional.of("cannot read uuid");
+        }
+        if (!hasMemory(source, gpu)) {
+            return Optional.of("cannot read fb_memory_usage.total");
+        }
+        boolean instancesReadable = instances(gpu).stream()
+                .allMatch(instance -> hasMemory(source, instance)
+                        && !instanceName("", instance).isEmpty());
+        return instancesReadable ? Optional.empty() : Optional.of("cannot read mig_devices");
+    }
+
+    private boolean hasMemory(HardwareSource source, XmlElement of) {
+        try {
+            return memory(source, of) >= 0;
+        } catch (HardwareException unreadable) {
+            if (strict && of.textAt("fb_memory_usage", "total").matches("-?\\d.*")) {
+                throw unreadable;
+            }
+            return false;
+        }
+    }
+
+    /** 0 where it does not apply or the caller may not know it. */
     private static long memory(HardwareSource source, XmlElement of) {
         String text = of.textAt("fb_memory_usage", "total");
-        return text.isEmpty() ? 0 : Amounts.bytes(source, of.line(), "fb_memory_usage.total", text);
+        return text.isEmpty() || text.equals("[N/A]") || text.contains("Insufficient Permission")
+                ? 0
+                : Amounts.bytes(source, of.line(), "fb_memory_usage.total", text);
+    }
+
+    private static List<XmlElement> instances(XmlElement gpu) {
+        return gpu.first("mig_devices").stream()
+                .flatMap(devices -> devices.all("mig_device"))
+                .sorted(Comparator.comparingInt(instance -> Figures.whole(instance.textAt("index"))))
+                .toList();
     }
 
     private static void partitions(HardwareSource source, NodeDraft draft, XmlElement gpu, int parent) {
-        List<XmlElement> instances = gpu.first("mig_devices").stream()
-                .flatMap(devices -> devices.all("mig_device"))
-                .toList();
-        for (XmlElement instance : instances) {
+        for (XmlElement instance : instances(gpu)) {
             Device whole = draft.spec().getDevices(parent);
             long memory = memory(source, instance);
-            String id = instance.textAt("uuid");
             draft.device()
                     .setKind(DeviceKind.DEVICE_KIND_GPU)
                     .setVendor(whole.getVendor())
                     .setModel(whole.getModel())
-                    .setHardwareId(id.isEmpty() ? instanceName(source, whole, instance) : id)
+                    .setHardwareId(instanceName(whole.getHardwareId(), instance))
                     .setPciAddress(whole.getPciAddress())
                     .setMemoryBytes(memory)
                     .setParentPlusOne(parent + 1)
-                    .setPartition(profile(source, gpu, instance, memory));
+                    .setPartition(profile(gpu, instance, gigabytes(memory, whole.getMemoryBytes())));
             draft.sign(NvidiaSigns.ofInstance(instance, draft.spec().getDevicesCount() - 1));
             draft.note("the file names no MIG profiles: they are worked out from multiprocessors and memory");
         }
     }
 
-    private static String instanceName(HardwareSource source, Device whole, XmlElement instance) {
-        return whole.getHardwareId() + "/"
-                + Amounts.whole(
-                        source,
-                        instance.line(),
-                        "gpu_instance_id",
-                        instance.textAt("gpu_instance_id"),
-                        Limits.DEVICES_PER_NODE_MAX)
-                + "/"
-                + Amounts.whole(
-                        source,
-                        instance.line(),
-                        "compute_instance_id",
-                        instance.textAt("compute_instance_id"),
-                        Limits.DEVICES_PER_NODE_MAX);
+    /** Empty if unreadable. */
+    private static String instanceName(String parent, XmlElement instance) {
+        String uuid = uuid(instance, "uuid");
+        String ids = "/" + instance.textAt("gpu_instance_id") + "/" + instance.textAt("compute_instance_id");
+        return uuid.isEmpty() && ids.matches("/\\d{1,4}/\\d{1,4}") ? parent + ids : uuid;
+    }
+
+    /** A profile names whole eighths of the GPU's memory, not the usable size (NVIDIA go-nvlib, getMigMemorySizeGB). */
+    private static long gigabytes(long instance, long gpu) {
+        double gib = 1 << 30;
+        return Math.round(
+                gpu == 0 ? Math.ceil(instance / gib) : Math.ceil(8.0 * instance / gpu) * Math.ceil(gpu / gib) / 8);
     }
 
     /** As the driver calls it: slices of the processor and memory in GB, {@code 1g.10gb}. */
-    private static String profile(HardwareSource source, XmlElement gpu, XmlElement instance, long memory) {
-        String text = instance.textAt("device_attributes", "shared", "multiprocessor_count");
-        if (text.isEmpty()) {
+    private static String profile(XmlElement gpu, XmlElement instance, long gigabytes) {
+        int processors = Figures.whole(instance.textAt("device_attributes", "shared", "multiprocessor_count"));
+        if (processors == 0) {
             return "mig";
         }
-        int processors = Amounts.whole(source, instance.line(), "multiprocessor_count", text, 1_000);
         // Of a seventh: 14 on GA100, at least 16 on GH100 and its successors.
         int slice = gpu.textAt("product_architecture").equals("Ampere") ? 14 : 16;
         int slices = Math.max(1, Math.min(7, processors / slice));
-        long gib = 1L << 30;
-        return slices + "g." + (memory + gib - 1) / gib + "gb";
+        return slices + "g." + gigabytes + "gb";
     }
 
-    private static void domain(HardwareSource source, NodeDraft draft, List<XmlElement> gpus) {
+    private static void domain(NodeDraft draft, List<XmlElement> gpus) {
         Set<String> domains = new LinkedHashSet<>();
         for (XmlElement gpu : gpus) {
-            String cluster = gpu.textAt("fabric", "clusterUuid");
+            String cluster = uuid(gpu, "fabric", "clusterUuid");
             String clique = gpu.textAt("fabric", "cliqueId");
-            if (!cluster.isEmpty() && !cluster.equals(NOBODY)) {
-                int number = Amounts.whole(source, gpu.line(), "fabric.cliqueId", clique, 999_999_999);
-                domains.add(cluster + "." + number);
+            if (!cluster.isEmpty() && !cluster.equals(NOBODY) && clique.matches("\\d{1,10}")) {
+                domains.add(cluster + "." + Long.parseLong(clique));
             }
         }
         List<String> all = new ArrayList<>(domains);

@@ -81,14 +81,22 @@ public final class RocmSmiJson implements HardwareReader {
         String model = source.model().isEmpty()
                 ? first(card, "card series", "device name", "card model", "market name")
                 : source.model();
+        boolean readable = memory.matches("[0-9]{0,15}");
+        // Without any id the agent takes an unreadable card for the one that was at its address.
+        String fallbackId = readable ? address : "";
         draft.device()
                 .setKind(DeviceKind.DEVICE_KIND_GPU)
                 .setVendor("AMD")
                 .setModel(model)
-                .setHardwareId(NO_ID.contains(id) ? address : id)
+                .setHardwareId(NO_ID.contains(id) || id.contains(" ") ? fallbackId : id)
                 .setPciAddress(address)
-                .setMemoryBytes(memory.isEmpty() ? 0 : Amounts.bytes(source, 0, "VRAM Total Memory (B)", memory, 0));
-        draft.sign(new DeviceSigns("", telemetry(card, draft.spec().getDevicesCount() - 1)));
+                .setMemoryBytes(
+                        memory.isEmpty() || !readable
+                                ? 0
+                                : Amounts.bytes(source, 0, "VRAM Total Memory (B)", memory, 0));
+        draft.sign(new DeviceSigns(
+                readable ? "" : "cannot read VRAM Total Memory",
+                telemetry(card, draft.spec().getDevicesCount() - 1)));
     }
 
     private static DeviceTelemetry telemetry(Map<String, String> card, int ordinal) {

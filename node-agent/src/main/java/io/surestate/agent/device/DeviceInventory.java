@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * The devices of one source over time, under numbers that stay theirs. A device that is no longer listed stays known, and ill; a
@@ -35,9 +36,39 @@ record DeviceInventory(NodeSpec part, Map<Integer, String> ailments, List<Device
         telemetry = List.copyOf(telemetry);
     }
 
-    /** Nothing is known of how they are doing. */
+    /** From disk, which keeps health but not its reasons. */
     static DeviceInventory remembered(NodeSpec part) {
-        return new DeviceInventory(part, Map.of(), List.of());
+        Map<Integer, String> faults = part.getDevicesList().stream()
+                .filter(device -> device.getHealth() == DeviceHealth.DEVICE_HEALTH_UNHEALTHY)
+                .collect(Collectors.toMap(
+                        Device::getOrdinal, device -> "unhealthy before the agent restarted", (a, b) -> a));
+        return new DeviceInventory(part, faults, List.of());
+    }
+
+    /** Without the devices at whose PCI address nothing is listed. */
+    DeviceInventory stillListed(NodeSpec listed) {
+        Set<String> addresses = listed.getDevicesList().stream()
+                .map(Device::getPciAddress)
+                .filter(address -> !address.isEmpty())
+                .collect(Collectors.toSet());
+        List<Device> devices = part.getDevicesList().stream()
+                .filter(device -> addresses.contains(device.getPciAddress()))
+                .toList();
+        return remembered(part.toBuilder().clearDevices().addAllDevices(devices).build());
+    }
+
+    /** After a failed listing: the same devices without telemetry, unhealthy where a fault names their PCI address. */
+    DeviceInventory withFaults(Map<String, String> faults) {
+        NodeSpec.Builder spec = part.toBuilder();
+        Map<Integer, String> reasons = new HashMap<>(ailments);
+        for (Device.Builder device : spec.getDevicesBuilderList()) {
+            String fault = faults.get(device.getPciAddress());
+            if (fault != null) {
+                device.setHealth(DeviceHealth.DEVICE_HEALTH_UNHEALTHY);
+                reasons.put(device.getOrdinal(), fault);
+            }
+        }
+        return new DeviceInventory(spec.build(), reasons, List.of());
     }
 
     /** A finding that was taken in, and numbers that must be kept before anybody hears of it. */
@@ -51,28 +82,30 @@ record DeviceInventory(NodeSpec part, Map<Integer, String> ailments, List<Device
      */
     Step after(String source, DeviceSource.Found found, Ordinals ordinals, Set<String> elsewhere) {
         List<Device> listed = found.part().getDevicesList();
-        Map<Integer, String> keys = keys(source, listed);
+        DeviceIdentity identity = new DeviceIdentity(source, part.getDevicesList());
+        Map<Integer, String> keys = keys(identity, found);
         Set<String> kept = new HashSet<>(elsewhere);
-        part.getDevicesList().forEach(device -> kept.add(key(source, device)));
+        kept.addAll(ordinals.keysOf(part.getDevicesList()));
         List<String> wholeFirst = listed.stream()
                 .sorted(Comparator.comparing(device -> device.getParentPlusOne() > 0))
                 .map(device -> keys.getOrDefault(device.getOrdinal(), ""))
                 .toList();
-        Ordinals numbered = ordinals.with(wholeFirst, kept)
+        Ordinals numbered = identity.carryOver(found, ordinals)
+                .with(wholeFirst, kept)
                 .orElseThrow(() -> new IllegalArgumentException(Names.message(
                         "devices",
                         Integer.toString(listed.size()),
                         "as many as there are numbers for devices of a node")));
         Map<Integer, Integer> numbers = new HashMap<>();
         keys.forEach((local, key) -> numbers.put(local, numbered.of(key).orElseThrow()));
-        return new Step(numbered(source, found, numbers), numbered);
+        return new Step(numbered(identity, found, numbers), numbered);
     }
 
-    private Map<Integer, String> keys(String source, List<Device> listed) {
+    private static Map<Integer, String> keys(DeviceIdentity identity, DeviceSource.Found found) {
         Map<Integer, String> keys = new LinkedHashMap<>();
         Set<String> seen = new HashSet<>();
-        for (Device device : listed) {
-            String key = key(source, identified(device));
+        for (Device device : found.part().getDevicesList()) {
+            String key = identity.key(device, found);
             if (!seen.add(key)) {
                 throw new IllegalArgumentException("devices: two with the hardware id " + device.getHardwareId()
                         + " at " + device.getPciAddress() + " (expected: each once)");
@@ -82,36 +115,20 @@ record DeviceInventory(NodeSpec part, Map<Integer, String> ailments, List<Device
         return keys;
     }
 
-    static String key(String source, Device device) {
-        return source + "/" + device.getHardwareId();
-    }
-
-    /** A device that does not tell its id is the one that was at its place, or is known by its place. */
-    private Device identified(Device device) {
-        if (!device.getHardwareId().isEmpty()) {
-            return device;
-        }
-        return part.getDevicesList().stream()
-                .filter(known -> known.getParentPlusOne() == 0)
-                .filter(known -> known.getPciAddress().equals(device.getPciAddress()))
-                .findFirst()
-                .orElseGet(() -> device.toBuilder()
-                        .setHardwareId(
-                                device.getPciAddress().isEmpty()
-                                        ? "device-" + device.getOrdinal()
-                                        : device.getPciAddress())
-                        .build());
-    }
-
-    private DeviceInventory numbered(String source, DeviceSource.Found found, Map<Integer, Integer> numbers) {
+    private DeviceInventory numbered(DeviceIdentity identity, DeviceSource.Found found, Map<Integer, Integer> numbers) {
         TreeMap<Integer, Device> devices = new TreeMap<>();
         Map<Integer, String> ills = new TreeMap<>();
         Map<Integer, DeviceSigns> signs = new HashMap<>();
         found.signs().forEach(sign -> signs.put(sign.ordinal(), sign));
         List<DeviceTelemetry> told = new ArrayList<>();
+        Set<Integer> readable = new HashSet<>();
         for (Device device : found.part().getDevicesList()) {
             int ordinal = number(numbers, device.getOrdinal());
-            Device.Builder known = identified(device).toBuilder().setOrdinal(ordinal);
+            if (!DeviceIdentity.isUnreadable(device, found)) {
+                readable.add(ordinal);
+            }
+            Device.Builder known =
+                    identity.completed(device, ordinal, found).toBuilder().setOrdinal(ordinal);
             if (device.getParentPlusOne() > 0) {
                 known.setParentPlusOne(number(numbers, device.getParentPlusOne() - 1) + 1);
             }
@@ -123,7 +140,7 @@ record DeviceInventory(NodeSpec part, Map<Integer, String> ailments, List<Device
                 }
             });
         }
-        missing(source, devices, ills);
+        missing(identity.source(), devices, readable, ills);
         devices.replaceAll((ordinal, device) -> device.toBuilder()
                 .setHealth(
                         ills.containsKey(ordinal)
@@ -131,7 +148,8 @@ record DeviceInventory(NodeSpec part, Map<Integer, String> ailments, List<Device
                                 : DeviceHealth.DEVICE_HEALTH_HEALTHY)
                 .build());
         told.sort(Comparator.comparingInt(DeviceTelemetry::getOrdinal));
-        return new DeviceInventory(part(found.part(), numbers, devices.values()), ills, told);
+        return new DeviceInventory(
+                part(found.part(), numbers, devices.values(), readable.size() < devices.size()), ills, told);
     }
 
     private static int number(Map<Integer, Integer> numbers, int local) {
@@ -141,7 +159,7 @@ record DeviceInventory(NodeSpec part, Map<Integer, String> ailments, List<Device
     }
 
     /** What was known and is not listed: away, unless its device was cut anew or another one is in its place. */
-    private void missing(String source, Map<Integer, Device> there, Map<Integer, String> ills) {
+    private void missing(String source, Map<Integer, Device> there, Set<Integer> readable, Map<Integer, String> ills) {
         Set<String> places = new HashSet<>();
         there.values().forEach(device -> places.add(device.getPciAddress()));
         Set<Integer> listed = Set.copyOf(there.keySet());
@@ -153,7 +171,8 @@ record DeviceInventory(NodeSpec part, Map<Integer, String> ailments, List<Device
             boolean whole = known.getParentPlusOne() == 0;
             boolean replaced = whole
                     ? !known.getPciAddress().isEmpty() && places.contains(known.getPciAddress())
-                    : listed.contains(known.getParentPlusOne() - 1) || !there.containsKey(known.getParentPlusOne() - 1);
+                    : readable.contains(known.getParentPlusOne() - 1)
+                            || !there.containsKey(known.getParentPlusOne() - 1);
             if (!replaced) {
                 there.put(known.getOrdinal(), known);
                 ills.put(known.getOrdinal(), source + " no longer lists it");
@@ -161,8 +180,7 @@ record DeviceInventory(NodeSpec part, Map<Integer, String> ailments, List<Device
         }
     }
 
-    private NodeSpec part(NodeSpec found, Map<Integer, Integer> numbers, Collection<Device> devices) {
-        boolean away = devices.size() > found.getDevicesCount();
+    private NodeSpec part(NodeSpec found, Map<Integer, Integer> numbers, Collection<Device> devices, boolean away) {
         Map<List<Integer>, Link> links = new LinkedHashMap<>();
         for (Link link : found.getLinksList()) {
             Link known = link.toBuilder()

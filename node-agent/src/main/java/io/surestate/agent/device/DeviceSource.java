@@ -3,6 +3,7 @@ package io.surestate.agent.device;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.manifest.hardware.DeviceSigns;
 import java.util.List;
+import java.util.Map;
 
 /** Something that knows devices of this machine. Asked by one thread at a time; may block for as long as its programs may. */
 public interface DeviceSource {
@@ -17,8 +18,16 @@ public interface DeviceSource {
     /** There is nothing of this kind here. */
     record Absent() implements Finding {}
 
-    /** It could not be told what there is. */
-    record Failed(String reason) implements Finding {}
+    /**
+     * The devices could not be listed.
+     *
+     * @param faults of devices that the error names, by PCI address
+     */
+    record Failed(String reason, Map<String, String> faults) implements Finding {
+        public Failed(String reason) {
+            this(reason, Map.of());
+        }
+    }
 
     /**
      * Everything that is there now.
@@ -26,10 +35,17 @@ public interface DeviceSource {
      * @param part devices, links, domains, labels and countables; ordinals count within this finding only
      * @param signs of devices, by their ordinals in the part
      * @param trouble what could not be told beside; empty = nothing
+     * @param stableIds by ordinal in the part: what a device is numbered by, for those whose hardware id is not always available
      */
-    record Found(NodeSpec part, List<DeviceSigns> signs, String trouble) implements Finding {
+    record Found(NodeSpec part, List<DeviceSigns> signs, String trouble, Map<Integer, String> stableIds)
+            implements Finding {
+        public Found(NodeSpec part, List<DeviceSigns> signs, String trouble) {
+            this(part, signs, trouble, Map.of());
+        }
+
         public Found {
             signs = List.copyOf(signs);
+            stableIds = Map.copyOf(stableIds);
         }
     }
 }

@@ -110,7 +110,11 @@ public final class DeviceWatch {
             return taken(source, found);
         }
         if (finding instanceof DeviceSource.Failed failed) {
-            inventories.put(source, new DeviceInventory(before.part(), before.ailments(), List.of()));
+            DeviceInventory after = before.withFaults(failed.faults());
+            if (!after.part().equals(before.part())) {
+                folder.save(source, after.part());
+            }
+            inventories.put(source, after);
             return failed.reason();
         }
         boolean had = everFound.contains(source) && before.part().getDevicesCount() > 0;
@@ -119,7 +123,7 @@ public final class DeviceWatch {
     }
 
     private String taken(String source, DeviceSource.Found found) {
-        DeviceInventory before = everFound.contains(source) ? inventory(source) : DeviceInventory.NONE;
+        DeviceInventory before = everFound.contains(source) ? inventory(source) : beforeRestart(source, found);
         try {
             DeviceInventory.Step step = before.after(source, found, ordinals, keysOfOthers(source));
             refuse(source, step.inventory());
@@ -136,6 +140,15 @@ public final class DeviceWatch {
         } catch (IllegalArgumentException refused) {
             return source + ": " + refused.getMessage();
         }
+    }
+
+    /** Stored devices identify those that are now unreadable, provided that their numbers are still valid. */
+    private DeviceInventory beforeRestart(String source, DeviceSource.Found found) {
+        DeviceInventory stored = inventory(source).stillListed(found.part());
+        long numbered = ordinals.keysOf(stored.part().getDevicesList()).stream()
+                .filter(key -> key.startsWith(source + "/"))
+                .count();
+        return numbered > 0 && numbered == stored.part().getDevicesCount() ? stored : DeviceInventory.NONE;
     }
 
     /** With all that others found, a node must still be one that a server takes. */
@@ -157,7 +170,7 @@ public final class DeviceWatch {
         Set<String> keys = new HashSet<>();
         inventories.forEach((other, inventory) -> {
             if (!other.equals(source)) {
-                inventory.part().getDevicesList().forEach(device -> keys.add(DeviceInventory.key(other, device)));
+                keys.addAll(ordinals.keysOf(inventory.part().getDevicesList()));
             }
         });
         return keys;

@@ -1,14 +1,17 @@
 package io.surestate.agent.device;
 
 import io.surestate.api.Limits;
+import io.surestate.api.v1.Device;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Which number belongs to which device, for as long as there are numbers: a device that was away gets its own back. Only when all are
@@ -29,6 +32,27 @@ record Ordinals(Map<String, Place> places, long generation) {
 
     Optional<Integer> of(String key) {
         return Optional.ofNullable(places.get(key)).map(Place::ordinal);
+    }
+
+    /** The keys under which these devices have their numbers. */
+    Set<String> keysOf(List<Device> devices) {
+        Set<Integer> numbers = devices.stream().map(Device::getOrdinal).collect(Collectors.toSet());
+        return places.entrySet().stream()
+                .filter(entry -> numbers.contains(entry.getValue().ordinal()))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
+    }
+
+    /** Moves a number to another key, unless that key has one. */
+    Ordinals renamed(String from, String to) {
+        Place place = places.get(from);
+        if (place == null || places.containsKey(to)) {
+            return this;
+        }
+        Map<String, Place> next = new TreeMap<>(places);
+        next.remove(from);
+        next.put(to, place);
+        return new Ordinals(next, generation);
     }
 
     /**

@@ -3,13 +3,18 @@ package io.surestate.agent.device;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.daemon.Program;
+import io.surestate.manifest.hardware.AmdSmiJson;
 import io.surestate.manifest.hardware.Hardware;
 import io.surestate.manifest.hardware.HardwareException;
 import io.surestate.manifest.hardware.HardwareFormat;
 import io.surestate.manifest.hardware.HardwareSource;
+import io.surestate.manifest.hardware.NvidiaSmiXml;
+import io.surestate.manifest.hardware.NvidiaWarnings;
 import io.surestate.manifest.hardware.RocmSmiJson;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * The devices that a maker's tool lists, wired as its table of links says. The table is asked for when other devices are there than
@@ -28,7 +33,7 @@ public final class SmiSource implements DeviceSource {
     private int looksSinceTrouble;
 
     /** What to ask for, and in which form the answer comes. */
-    record Question(List<String> arguments, HardwareFormat form) {}
+    record Question(List<String> arguments, Function<HardwareSource, Hardware> reader) {}
 
     /**
      * A maker's tool. Immutable.
@@ -40,26 +45,32 @@ public final class SmiSource implements DeviceSource {
     public record Tool(String program, Question listing, Question links, boolean namesPlaces, String none) {
         static final Tool NVIDIA = new Tool(
                 "nvidia-smi",
-                new Question(List.of("-q", "-x"), HardwareFormat.NVIDIA_SMI_XML),
-                new Question(List.of("topo", "-m"), HardwareFormat.NVIDIA_SMI_TOPO),
+                new Question(List.of("-q", "-x"), NvidiaSmiXml::readLive),
+                new Question(List.of("topo", "-m"), HardwareFormat.NVIDIA_SMI_TOPO::read),
                 true,
                 "No devices were found");
         static final Tool AMD = new Tool(
                 "rocm-smi",
-                new Question(RocmSmiJson.ARGUMENTS, HardwareFormat.ROCM_SMI_JSON),
-                new Question(List.of("--showtopo"), HardwareFormat.ROCM_SMI_TOPO),
+                new Question(RocmSmiJson.ARGUMENTS, HardwareFormat.ROCM_SMI_JSON::read),
+                new Question(List.of("--showtopo"), HardwareFormat.ROCM_SMI_TOPO::read),
                 true,
                 "No AMD GPUs");
         static final Tool ASCEND = new Tool(
                 "npu-smi",
-                new Question(List.of("info"), HardwareFormat.NPU_SMI_INFO),
-                new Question(List.of("info", "-t", "topo"), HardwareFormat.NPU_SMI_TOPO),
+                new Question(List.of("info"), HardwareFormat.NPU_SMI_INFO::read),
+                new Question(List.of("info", "-t", "topo"), HardwareFormat.NPU_SMI_TOPO::read),
                 false,
                 "");
+        static final Tool AMD_SMI = new Tool(
+                "amd-smi",
+                new Question(List.of("static", "--asic", "--bus", "--vram", "--json"), AmdSmiJson::devices),
+                new Question(List.of("topology", "--json"), AmdSmiJson::topology),
+                false,
+                "not found in modules");
 
-        /** Those that are known. */
-        public static List<Tool> all() {
-            return List.of(NVIDIA, AMD, ASCEND);
+        /** Exit codes 14 and 15 of nvidia-smi report one faulty GPU (its manual, "RETURN VALUE"); complete output still counts. */
+        boolean reportsFaultsAsErrors() {
+            return equals(NVIDIA);
         }
     }
 
@@ -80,24 +91,48 @@ public final class SmiSource implements DeviceSource {
         if (result instanceof Program.Missing) {
             return new Absent();
         }
-        if (result instanceof Program.Failed failed) {
-            boolean none = !tool.none().isEmpty() && failed.reason().contains(tool.none());
-            return none ? new Found(NodeSpec.getDefaultInstance(), List.of(), "") : new Failed(failed.reason());
-        }
+        String messages = printed(result).text() + "\n" + printed(result).errors();
         try {
-            Hardware listed = read(tool.listing(), result, "");
+            Hardware listed = read(
+                    tool.listing(),
+                    result,
+                    tool.reportsFaultsAsErrors() ? messages : printed(result).text(),
+                    "");
             NodeSpec spec = listed.nodes().get(0).getSpec();
             learnWiring(spec);
-            return new Found(placed(spec), listed.signs(), trouble);
+            boolean explained =
+                    listed.signs().stream().anyMatch(sign -> !sign.ailment().isEmpty());
+            return new Found(
+                    placed(spec),
+                    listed.signs(),
+                    result instanceof Program.Failed failed && !explained ? failed.reason() : trouble);
         } catch (HardwareException broken) {
-            return new Failed(String.valueOf(broken.getMessage()));
+            Map<String, String> faults = tool.reportsFaultsAsErrors() ? NvidiaWarnings.faults(messages) : Map.of();
+            boolean none = faults.isEmpty() && !tool.none().isEmpty() && messages.contains(tool.none());
+            return none
+                    ? new Found(NodeSpec.getDefaultInstance(), List.of(), "")
+                    : new Failed(String.valueOf(broken.getMessage()), faults);
         }
     }
 
-    private Hardware read(Question question, Program.Result result, String model) {
+    /** Whatever the exit code was. */
+    static Program.Output printed(Program.Result result) {
+        if (result instanceof Program.Failed failed) {
+            return failed.printed();
+        }
+        return result instanceof Program.Output output ? output : new Program.Output("");
+    }
+
+    private Hardware read(Question question, Program.Result result, String text, String model) {
         String name = tool.program() + " " + String.join(" ", question.arguments());
-        if (result instanceof Program.Output output) {
-            return question.form().read(new HardwareSource(name, output.text(), model));
+        if (result instanceof Program.Output || tool.reportsFaultsAsErrors()) {
+            try {
+                return question.reader().apply(new HardwareSource(name, text, model));
+            } catch (HardwareException broken) {
+                if (result instanceof Program.Output) {
+                    throw broken;
+                }
+            }
         }
         throw new HardwareException(result instanceof Program.Failed failed ? failed.reason() : name + ": is gone");
     }
@@ -119,10 +154,16 @@ public final class SmiSource implements DeviceSource {
             return;
         }
         try {
+            Program.Result result = program.run(tool.links().arguments());
             NodeSpec table = read(
                             tool.links(),
-                            program.run(tool.links().arguments()),
-                            whole.get(0).getModel())
+                            result,
+                            printed(result).text(),
+                            whole.stream()
+                                    .map(Device::getModel)
+                                    .filter(model -> !model.equals("unknown"))
+                                    .findFirst()
+                                    .orElse(""))
                     .nodes()
                     .get(0)
                     .getSpec();

@@ -31,13 +31,13 @@ public record SysfsDevices(Path proc, Path sysfs) implements KernelView {
     @Override
     public List<String> files(Device device) {
         return switch (device.getVendor()) {
-            case "NVIDIA" -> nvidia(device.getPciAddress());
+            case "NVIDIA" -> nvidia(device.getPciAddress(), device.getHardwareId());
             case "AMD" -> amd(device.getPciAddress());
             default -> List.of();
         };
     }
 
-    private List<String> nvidia(String address) {
+    private List<String> nvidia(String address, String id) {
         if (!SysfsFiles.isPciAddress(address)) {
             return List.of();
         }
@@ -48,6 +48,8 @@ public record SysfsDevices(Path proc, Path sysfs) implements KernelView {
         }
         List<String> files = new ArrayList<>(List.of("/dev/nvidia" + minor.group(1)));
         files.addAll(NVIDIA_COMMON);
+        files.addAll(NvidiaCapabilities.mig(proc, minor.group(1), id));
+        files.addAll(NvidiaCapabilities.imex(proc));
         return files;
     }
 

@@ -1,0 +1,106 @@
+package io.surestate.manifest.hardware;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.surestate.api.Limits;
+import io.surestate.api.v1.DeviceKind;
+import io.surestate.api.v1.DeviceTelemetry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * The JSON of {@code amd-smi static}, {@code metric} and {@code topology}: a list of GPUs, in newer versions under {@code gpu_data}. Source:
+ * ROCm/amdsmi, amdsmi_cli/amdsmi_commands.py. Holds no state.
+ */
+public final class AmdSmiJson {
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final int WEIGHT_OF_XGMI_HOP = 15;
+
+    private AmdSmiJson() {}
+
+    /** Reads {@code static}. The ASIC serial is the kernel's {@code unique_id} (ROCm/amdsmi, src/amd_smi/amd_smi.cc). */
+    public static Hardware devices(HardwareSource source) {
+        NodeDraft draft = new NodeDraft(source);
+        for (JsonNode gpu : gpus(source)) {
+            String address = Amounts.pciAddress(text(gpu, "/bus/bdf"));
+            String serial =
+                    text(gpu, "/asic/asic_serial").toLowerCase(Locale.ROOT).replaceFirst("^(0x)?0*", "");
+            draft.device()
+                    .setKind(DeviceKind.DEVICE_KIND_GPU)
+                    .setVendor("AMD")
+                    .setModel(text(gpu, "/asic/market_name"))
+                    .setHardwareId(serial.matches("[0-9a-f]{1,16}") ? "0x" + serial : address)
+                    .setPciAddress(address)
+                    .setMemoryBytes(bytes(gpu, "/vram/size"));
+        }
+        return draft.build();
+    }
+
+    /** Reads {@code metric}. */
+    public static List<DeviceSigns> metrics(HardwareSource source) {
+        List<DeviceSigns> signs = new ArrayList<>();
+        for (JsonNode gpu : gpus(source)) {
+            signs.add(new DeviceSigns(
+                    "",
+                    DeviceTelemetry.newBuilder()
+                            .setOrdinal(signs.size())
+                            .setUseMilli(Figures.percentInMilli(text(gpu, "/usage/gfx_activity")))
+                            .setMemoryUsedBytes(bytes(gpu, "/mem_usage/used_vram"))
+                            .setTemperatureCelsius(Math.max(
+                                    Figures.whole(text(gpu, "/temperature/hotspot")),
+                                    Figures.whole(text(gpu, "/temperature/edge"))))
+                            .setPowerWatts(Figures.whole(text(gpu, "/power/socket_power")))
+                            .setClockMhz(Figures.whole(text(gpu, "/clock/gfx_0/clk")))
+                            .build()));
+        }
+        return signs;
+    }
+
+    /** Reads {@code topology}. As with {@code rocm-smi}, an XGMI path of several hops is no link. */
+    public static Hardware topology(HardwareSource source) {
+        NodeDraft draft = new NodeDraft(source);
+        JsonNode gpus = gpus(source);
+        long speed = LinkSpeeds.ofModel(source.model()).orElse(0);
+        for (int from = 0; from < gpus.size(); from++) {
+            draft.device().setKind(DeviceKind.DEVICE_KIND_GPU);
+            for (int to = from + 1; to < gpus.size(); to++) {
+                JsonNode link = gpus.path(from).path("links").path(to);
+                String type = text(link, "/link_type");
+                if (type.equals("PCIE")) {
+                    draft.link(from, to, type, 0);
+                } else if (type.equals("XGMI") && link.path("weight").asInt() <= WEIGHT_OF_XGMI_HOP) {
+                    draft.link(from, to, type, speed);
+                }
+            }
+        }
+        return draft.build();
+    }
+
+    private static JsonNode gpus(HardwareSource source) {
+        try {
+            JsonNode tree = JSON.readTree(source.text());
+            JsonNode gpus = tree.isArray() ? tree : tree.path("gpu_data");
+            if (gpus.isArray() && gpus.size() <= Limits.DEVICES_PER_NODE_MAX) {
+                return gpus;
+            }
+        } catch (JsonProcessingException broken) {
+            throw source.problem("not well-formed JSON (expected: a whole document)");
+        }
+        throw source.problem("no list of one machine's GPUs (expected: the output of amd-smi --json)");
+    }
+
+    /** The tool's "MB" are MiB. */
+    private static long bytes(JsonNode gpu, String pointer) {
+        return Math.min(Limits.MEMORY_BYTES_MAX >> 20, Figures.amount(text(gpu, pointer))) << 20;
+    }
+
+    /** A plain value, or that of an object with value and unit; empty if unknown. */
+    private static String text(JsonNode gpu, String pointer) {
+        JsonNode field = gpu.at(pointer);
+        String text =
+                (field.isObject() ? field.path("value") : field).asText("").strip();
+        return text.equals("N/A") ? "" : text;
+    }
+}

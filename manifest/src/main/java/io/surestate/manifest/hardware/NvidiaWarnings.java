@@ -1,0 +1,28 @@
+package io.surestate.manifest.hardware;
+
+import io.surestate.api.Limits;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/**
+ * Plain-text messages in which {@code nvidia-smi} names a faulty GPU. Sources: https://github.com/NVIDIA/gpu-operator/issues/20 and
+ * https://github.com/NVIDIA/nvidia-docker/issues/1553. Holds no state.
+ */
+public final class NvidiaWarnings {
+    private static final Pattern MESSAGE =
+            Pattern.compile("(infoROM is corrupted|Unable to determine the device handle).{0,30}?"
+                    + "(\\p{XDigit}{4,8}:\\p{XDigit}{2}:\\p{XDigit}{2}\\.\\d)");
+
+    private NvidiaWarnings() {}
+
+    /** Reasons by PCI address, ascending. */
+    public static Map<String, String> faults(String text) {
+        Map<String, String> faults = new TreeMap<>();
+        MESSAGE.matcher(text)
+                .results()
+                .limit(Limits.DEVICES_PER_NODE_MAX)
+                .forEach(message -> faults.put(Amounts.pciAddress(message.group(2)), message.group(1)));
+        return faults;
+    }
+}

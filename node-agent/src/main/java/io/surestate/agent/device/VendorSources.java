@@ -1,0 +1,17 @@
+package io.surestate.agent.device;
+
+import io.surestate.daemon.Program;
+import java.util.List;
+
+/** Assembles one source for each supported vendor. */
+public final class VendorSources {
+    private VendorSources() {}
+
+    /** NVIDIA, AMD and Ascend, in this order. */
+    public static List<DeviceSource> all(Program.Bounds bounds, KernelView kernel) {
+        return List.of(
+                new NvidiaSource(bounds, kernel),
+                new AmdSource(bounds, kernel),
+                new SmiSource(SmiSource.Tool.ASCEND, new Program("npu-smi", bounds), kernel));
+    }
+}
