@@ -28,6 +28,11 @@ import org.junit.jupiter.api.io.TempDir;
 /** A real agent, whose {@code nvidia-smi} is a script, and what the ledger of a real server makes of it. */
 class DeviceWatchWireTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final String MIG_LIST = """
+            GPU 0: GPU (UUID: GPU-0)
+              MIG 1g.10gb Device 0: (UUID: MIG-a)
+              MIG 1g.10gb Device 1: (UUID: MIG-b)
+            """;
 
     @TempDir
     private Path folder;
@@ -66,6 +71,7 @@ class DeviceWatchWireTest {
             assertThat(cut.getSpec().getDevicesList())
                     .extracting(Device::getOrdinal, Device::getParentPlusOne)
                     .containsExactly(tuple(0, 0), tuple(1, 0), tuple(2, 1), tuple(3, 1));
+            assertThat(cut.getSpec().getDevices(3).getHardwareId()).isEqualTo("MIG-b");
             until(api, node -> node.getStatus().getConditionsCount() == 0);
         }
     }
@@ -98,7 +104,7 @@ class DeviceWatchWireTest {
                 IntStream.range(0, gpus.length).mapToObj(gpu -> "\\tGPU" + gpu).collect(Collectors.joining());
         says(
                 tools,
-                "if [ \"$1\" = topo ]; then printf '" + columns
+                "if [ \"$1\" = -L ]; then echo '" + MIG_LIST + "'; elif [ \"$1\" = topo ]; then printf '" + columns
                         + "\\nGPU0\\t X \\tNV18\\nGPU1\\tNV18\\t X \\n'; else echo '"
                         + "<nvidia_smi_log><attached_gpus>" + gpus.length + "</attached_gpus>" + String.join("", gpus)
                         + "</nvidia_smi_log>'; fi");
