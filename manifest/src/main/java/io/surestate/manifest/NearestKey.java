@@ -8,8 +8,13 @@ public final class NearestKey {
     private NearestKey() {}
 
     public static Optional<String> of(String given, Collection<String> known) {
+        return within(Math.max(2, given.length() / 2), given, known);
+    }
+
+    /** The nearest key that is at most so many edits away. */
+    public static Optional<String> within(int edits, String given, Collection<String> known) {
         String best = "";
-        int least = Math.max(3, given.length() / 2 + 1);
+        int least = edits + 1;
         for (String candidate : known) {
             int distance = distance(given, candidate);
             if (distance < least) {

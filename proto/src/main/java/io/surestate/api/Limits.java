@@ -243,6 +243,8 @@ public final class Limits {
     public static final int HARDWARE_ELEMENTS_MAX = 500_000;
 
     public static final int HARDWARE_DEPTH_MAX = 64;
+    /** Files that one hardware file includes, directly or not. */
+    public static final int HARDWARE_INCLUDES_MAX = 1024;
 
     /** Kinds of caches of a node's processors. */
     public static final int CACHES_PER_NODE_MAX = 32;

@@ -14,10 +14,12 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * A file that describes hardware, as it was named on the command line. Immutable.
@@ -32,7 +34,7 @@ public record HardwareFile(String file, HardwareFormat format, String model, Str
     /** Every node has a name, each another one. */
     public Hardware read(InputStream in) {
         String source = file.equals(STANDARD_INPUT) ? "standard input" : file;
-        Hardware read = format.read(new HardwareSource(source, text(source, in), model));
+        Hardware read = format.read(new HardwareSource(source, text(source, in), model, path -> included(file, path)));
         if (!name.isEmpty()) {
             if (read.nodes().size() != 1) {
                 throw CliException.usage("--name: " + name + " (expected: not given, the file describes "
@@ -49,6 +51,23 @@ public record HardwareFile(String file, HardwareFormat format, String model, Str
             throw new HardwareException(source + ": two nodes of one name (expected: each another one)");
         }
         return new Hardware(nodes, read.notes());
+    }
+
+    /** Regular files only: opening a pipe could block for ever. */
+    private Optional<HardwareSource> included(String including, String path) {
+        try {
+            Path target = Path.of(including).resolveSibling(path);
+            if (!Files.isRegularFile(target)) {
+                return Optional.empty();
+            }
+            String source = target.toString();
+            try (InputStream in = Files.newInputStream(target)) {
+                return Optional.of(
+                        new HardwareSource(source, decode(source, in), model, next -> included(source, next)));
+            }
+        } catch (IOException | InvalidPathException unreadable) {
+            return Optional.empty();
+        }
     }
 
     private static void check(String field, String name) {

@@ -23,7 +23,7 @@ public enum HardwareFormat {
     NCCL_XML("nccl-xml"),
     /** {@code lstopo --of xml}. */
     HWLOC_XML("hwloc-xml"),
-    /** {@code topology.conf} and the node lines of {@code slurm.conf}. */
+    /** {@code topology.conf}, {@code topology.yaml} and the node lines of {@code slurm.conf}. */
     SLURM("slurm"),
     /** Nodes in the manifest dialect, or a description by compute units. */
     SURESTATE("surestate");

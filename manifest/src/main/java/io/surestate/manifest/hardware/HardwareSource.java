@@ -8,8 +8,9 @@ import io.surestate.api.Names;
  *
  * @param name what messages call the file
  * @param model of its devices, for formats that do not say it; empty = unknown
+ * @param includes opens the files that this one includes
  */
-public record HardwareSource(String name, String text, String model) {
+public record HardwareSource(String name, String text, String model, IncludeResolver includes) {
     /**
      * Takes a text of bounded length.
      *
@@ -20,6 +21,11 @@ public record HardwareSource(String name, String text, String model) {
             throw new HardwareException(name + ": " + text.length() + " characters (expected: at most "
                     + Limits.HARDWARE_FILE_BYTES_MAX + ")");
         }
+    }
+
+    /** A text that may include no other file. */
+    public HardwareSource(String name, String text, String model) {
+        this(name, text, model, IncludeResolver.NONE);
     }
 
     HardwareException problem(String problem) {

@@ -12,74 +12,88 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
- * Slurm's {@code topology.conf} (SwitchName, BlockName) and the {@code NodeName} lines of {@code slurm.conf}, in one file or apart. Other
- * lines are passed over, unless they look like a misspelling of one of these. Names are written in lower case here; the name as it was
- * is the host name.
+ * Slurm's {@code topology.yaml} or {@code topology.conf} (SwitchName, BlockName) and the {@code NodeName} lines of {@code slurm.conf}. Other
+ * keys are ignored and listed in a note, unless they look like a misspelling of one of these three. Node names become lower case; the name as
+ * written is the host name.
  */
 final class SlurmConf implements HardwareReader {
     private static final String SWITCH = "switchname";
     private static final String BLOCK = "blockname";
     private static final String NODE = "nodename";
-    /** Keys of Slurm that resemble the three. */
-    private static final Set<String> OTHERS = Set.of("blocksizes", "nodeset", "downnodes", "nodeaddr", "nodehostname");
+    /** The keys that are read, by kind of line. */
+    private static final Map<String, Set<String>> KEYS =
+            Map.of(SWITCH, Set.of(SWITCH, "switches", "nodes"), BLOCK, Set.of(BLOCK, "nodes"), NODE, SlurmNode.KEYS);
+    /** SwitchType, a valid key, is three edits from SwitchName. */
+    private static final int MISSPELLING_EDITS_MAX = 2;
 
     @Override
     public Hardware read(HardwareSource source) {
-        SlurmTree tree = new SlurmTree(source);
+        SlurmTree tree = new SlurmTree();
         Map<String, NodeSpec> specs = new LinkedHashMap<>();
         Set<String> notes = new LinkedHashSet<>();
         Map<String, String> defaults = new LinkedHashMap<>();
-        for (SlurmLine line : SlurmLine.of(source)) {
+        List<SlurmLine> lines = SlurmTopologyYaml.matches(source)
+                ? SlurmTopologyYaml.lines(source, notes)
+                : SlurmIncludes.expand(source);
+        for (SlurmLine line : lines) {
             switch (line.kind()) {
                 case SWITCH -> tree.addSwitch(line);
                 case BLOCK -> tree.addBlock(line);
-                case NODE -> node(source, line, defaults, specs, notes);
-                default -> other(source, line, notes);
+                case NODE -> node(line, defaults, specs, notes);
+                default -> refuseMisspelling(line);
             }
         }
         tree.close();
+        List<String> ignored =
+                lines.stream().flatMap(SlurmConf::ignoredKeys).distinct().toList();
+        if (!ignored.isEmpty()) {
+            notes.add("ignored keys: " + String.join(", ", ignored));
+        }
         if (specs.isEmpty()) {
             notes.add("the file says where nodes are, not what is in them");
         }
         tree.nodes().forEach(node -> specs.putIfAbsent(node, NodeSpec.getDefaultInstance()));
         if (specs.isEmpty() || specs.size() > Limits.NODES_MAX) {
-            throw source.problem(specs.size() + " nodes (expected: SwitchName=, BlockName= or NodeName= lines, 1 to "
+            throw source.problem(specs.size()
+                    + " nodes (expected: SwitchName=, BlockName= or NodeName= lines, or a tree or block topology, 1 to "
                     + Limits.NODES_MAX + " nodes)");
         }
         return new Hardware(nodes(source, tree, specs), new ArrayList<>(notes));
     }
 
     private static void node(
-            HardwareSource source,
-            SlurmLine line,
-            Map<String, String> defaults,
-            Map<String, NodeSpec> specs,
-            Set<String> notes) {
+            SlurmLine line, Map<String, String> defaults, Map<String, NodeSpec> specs, Set<String> notes) {
         if (line.value(NODE).equalsIgnoreCase("DEFAULT")) {
             defaults.putAll(line.values());
             return;
         }
-        Hardware read = new SlurmNode(source, line, defaults).read();
+        Hardware read = new SlurmNode(line, defaults).read();
         notes.addAll(read.notes());
-        for (String name : HostList.expand(source, line.number(), "NodeName", line.value(NODE))) {
+        for (String name : HostList.expand(line.source(), line.number(), "NodeName", line.value(NODE))) {
             if (specs.put(name, read.nodes().get(0).getSpec()) != null) {
-                throw source.at(line.number(), "NodeName", name, "each name once");
+                throw line.problem("NodeName", name, "each name once");
             }
         }
     }
 
-    private static void other(HardwareSource source, SlurmLine line, Set<String> notes) {
-        if (!OTHERS.contains(line.kind())) {
-            NearestKey.of(line.kind(), List.of(SWITCH, BLOCK, NODE)).ifPresent(nearest -> {
-                boolean near = Math.abs(nearest.length() - line.kind().length()) <= 1;
-                if (near && nearest.charAt(0) == line.kind().charAt(0)) {
-                    throw source.at(line.number(), "key", line.kind(), "one of SwitchName, BlockName, NodeName");
-                }
-            });
-        }
-        notes.add("lines other than SwitchName, BlockName and NodeName are passed over");
+    private static void refuseMisspelling(SlurmLine line) {
+        String key = line.kind();
+        NearestKey.within(MISSPELLING_EDITS_MAX, key, List.of(SWITCH, BLOCK, NODE))
+                .ifPresent(nearest -> {
+                    if (Math.abs(nearest.length() - key.length()) <= 1 && nearest.charAt(0) == key.charAt(0)) {
+                        throw line.problem("key", key, "one of SwitchName, BlockName, NodeName");
+                    }
+                });
+    }
+
+    private static Stream<String> ignoredKeys(SlurmLine line) {
+        Set<String> read = KEYS.get(line.kind());
+        return read == null
+                ? Stream.of(line.kind())
+                : line.values().keySet().stream().filter(key -> !read.contains(key));
     }
 
     private static List<Node> nodes(HardwareSource source, SlurmTree tree, Map<String, NodeSpec> specs) {

@@ -11,12 +11,20 @@ import java.util.regex.Pattern;
 /**
  * One logical line of a Slurm configuration: {@code Key=value Key=value}. Immutable.
  *
+ * <p>Source of the syntax: {@code keyvalue_pattern} and {@code _get_next_line} in Slurm's src/common/parse_config.c.
+ *
+ * @param source the file that contains it
  * @param number of its first physical line
  * @param values by key in lower case, as written
  */
-record SlurmLine(int number, Map<String, String> values) {
+record SlurmLine(HardwareSource source, int number, Map<String, String> values) {
+    /** Kind and only key of an {@code Include FILE} line. No {@code Key=value} pair can have this key. */
+    static final String INCLUDE = "<include>";
+
+    private static final Pattern INCLUDE_LINE = Pattern.compile("(?i)\\s*include\\s+(\\S+)\\s*");
+    private static final Pattern COMMENT = Pattern.compile("(?<!\\\\)#");
     private static final Pattern PAIR =
-            Pattern.compile("\\s*([A-Za-z][A-Za-z0-9]*)\\s*=\\s*(\"[^\"]*\"|[^\\s\"]*)\\s*");
+            Pattern.compile("\\G\\s*([A-Za-z][\\w.]*)\\s*[-*+/]?=\\s*(\"[^\"]*\"|(?!\")\\S*)\\s*");
 
     /** A backslash at the end joins lines; {@code #} begins a comment; lines without a pair are refused. */
     static List<SlurmLine> of(HardwareSource source) {
@@ -25,10 +33,9 @@ record SlurmLine(int number, Map<String, String> values) {
         int first = 0;
         for (SourceLine line : SourceLine.of(source)) {
             first = joined.length() == 0 ? line.number() : first;
-            int comment = line.text().indexOf('#');
-            String text = (comment < 0 ? line.text() : line.text().substring(0, comment)).stripTrailing();
+            String text = COMMENT.split(line.text(), 2)[0].stripTrailing();
             if (text.endsWith("\\")) {
-                joined.append(text, 0, text.length() - 1).append(' ');
+                joined.append(text, 0, text.length() - 1).append(text.endsWith(",\\") ? "" : " ");
                 continue;
             }
             String whole = joined.append(text).toString();
@@ -44,10 +51,14 @@ record SlurmLine(int number, Map<String, String> values) {
     }
 
     private static SlurmLine parse(HardwareSource source, int number, String text) {
+        Matcher include = INCLUDE_LINE.matcher(text);
+        if (include.matches()) {
+            return new SlurmLine(source, number, Map.of(INCLUDE, include.group(1)));
+        }
         Map<String, String> values = new LinkedHashMap<>();
         Matcher pair = PAIR.matcher(text);
         int end = 0;
-        while (pair.find() && pair.start() == end) {
+        while (pair.find()) {
             String value = pair.group(2);
             String bare = value.startsWith("\"") ? value.substring(1, value.length() - 1) : value;
             if (values.put(pair.group(1).toLowerCase(Locale.ROOT), bare) != null) {
@@ -58,7 +69,11 @@ record SlurmLine(int number, Map<String, String> values) {
         if (end != text.length()) {
             throw source.at(number, "line", text.substring(end).strip(), "Key=value pairs");
         }
-        return new SlurmLine(number, values);
+        return new SlurmLine(source, number, values);
+    }
+
+    HardwareException problem(String field, String value, String expected) {
+        return source.at(number, field, value, expected);
     }
 
     /** What kind of line it is, in lower case. */

@@ -6,6 +6,7 @@ import io.surestate.api.v1.DeviceKind;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -15,6 +16,19 @@ import java.util.regex.Pattern;
  * is one.
  */
 final class SlurmNode {
+    /** The keys that are read. */
+    static final Set<String> KEYS = Set.of(
+            "nodename",
+            "realmemory",
+            "gres",
+            "corespersocket",
+            "threadspercore",
+            "boards",
+            "sockets",
+            "socketsperboard",
+            "cpus",
+            "procs");
+
     private static final Pattern GRES = Pattern.compile(
             "([A-Za-z0-9._-]+)(?::(?![0-9]+[KMGT]?(?:\\(|$))([A-Za-z0-9._-]+))?(?::([0-9]{1,12})([KMGT]?))?(?:\\(S:([0-9,-]+)\\))?");
     private static final Pattern SPLIT = Pattern.compile(",(?![^(]*\\))");
@@ -24,8 +38,8 @@ final class SlurmNode {
     private final Map<String, String> defaults;
 
     /** @param defaults what a line {@code NodeName=DEFAULT} before it said */
-    SlurmNode(HardwareSource source, SlurmLine line, Map<String, String> defaults) {
-        this.source = source;
+    SlurmNode(SlurmLine line, Map<String, String> defaults) {
+        this.source = line.source();
         this.line = line;
         this.defaults = Map.copyOf(defaults);
     }

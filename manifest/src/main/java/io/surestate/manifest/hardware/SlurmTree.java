@@ -20,27 +20,22 @@ final class SlurmTree {
     private static final int DEPTH_MAX = 16;
 
     /** One switch. */
-    private record Switch(int line, List<String> switches, List<String> nodes) {}
+    private record Switch(SlurmLine line, List<String> switches, List<String> nodes) {}
 
-    private final HardwareSource source;
     private final Map<String, Switch> switches = new LinkedHashMap<>();
     private final Map<String, String> switchOfSwitch = new HashMap<>();
     private final Map<String, String> switchOfNode = new LinkedHashMap<>();
     private final Map<String, String> blockOfNode = new LinkedHashMap<>();
     private final Map<String, Integer> heights = new HashMap<>();
 
-    SlurmTree(HardwareSource source) {
-        this.source = source;
-    }
-
     void addSwitch(SlurmLine line) {
         String name = line.value("switchname");
         List<String> below = list(line, "Switches");
         List<String> nodes = list(line, "Nodes");
         if (name.isEmpty() || below.isEmpty() == nodes.isEmpty()) {
-            throw source.at(line.number(), "SwitchName", name, "a name, and either Switches or Nodes");
+            throw line.problem("SwitchName", name, "a name, and either Switches or Nodes");
         }
-        once(line, "SwitchName", name, switches.put(name, new Switch(line.number(), below, nodes)));
+        once(line, "SwitchName", name, switches.put(name, new Switch(line, below, nodes)));
         below.forEach(child -> once(line, "Switches", child, switchOfSwitch.put(child, name)));
         nodes.forEach(node -> once(line, "Nodes", node, switchOfNode.put(node, name)));
         bound(line);
@@ -49,8 +44,8 @@ final class SlurmTree {
     void addBlock(SlurmLine line) {
         String name = line.value("blockname");
         List<String> nodes = list(line, "Nodes");
-        if (name.isEmpty() || nodes.isEmpty()) {
-            throw source.at(line.number(), "BlockName", name, "a name, and Nodes");
+        if (name.isEmpty()) {
+            throw line.problem("BlockName", name, "a name");
         }
         nodes.forEach(node -> once(line, "Nodes", node, blockOfNode.put(node, name)));
         bound(line);
@@ -60,37 +55,37 @@ final class SlurmTree {
         if (switchOfNode.size() > Limits.NODES_MAX
                 || blockOfNode.size() > Limits.NODES_MAX
                 || switches.size() > Limits.NODES_MAX) {
-            throw source.at(line.number(), "more than " + Limits.NODES_MAX + " nodes or switches (expected: fewer)");
+            throw line.source()
+                    .at(line.number(), "more than " + Limits.NODES_MAX + " nodes or switches (expected: fewer)");
         }
     }
 
     private List<String> list(SlurmLine line, String key) {
         String text = line.value(key.toLowerCase(Locale.ROOT));
-        return text.isEmpty() ? List.of() : HostList.expand(source, line.number(), key, text);
+        return text.isEmpty() ? List.of() : HostList.expand(line.source(), line.number(), key, text);
     }
 
     private void once(SlurmLine line, String key, String name, @Nullable Object before) {
         if (before != null) {
-            throw source.at(line.number(), key, name, "each name once");
+            throw line.problem(key, name, "each name once");
         }
     }
 
     /** Checks what only the whole tree shows. */
     void close() {
-        switchOfSwitch.forEach((child, parent) -> {
-            if (!switches.containsKey(child)) {
-                int line = switches.getOrDefault(parent, new Switch(0, List.of(), List.of()))
-                        .line();
-                throw source.at(line, "Switches", child, "a switch of the file");
+        for (Switch parent : switches.values()) {
+            for (String child : parent.switches()) {
+                if (!switches.containsKey(child)) {
+                    throw parent.line().problem("Switches", child, "a switch of the file");
+                }
             }
-        });
+        }
         switches.forEach((name, at) -> heights.put(name, height(name, at, 1)));
     }
 
     private int height(String name, Switch at, int depth) {
         if (depth > DEPTH_MAX) {
-            throw source.at(
-                    at.line(), "SwitchName", name, "a tree of at most " + DEPTH_MAX + " levels, without a ring");
+            throw at.line().problem("SwitchName", name, "a tree of at most " + DEPTH_MAX + " levels, without a ring");
         }
         int below = 0;
         for (String child : at.switches()) {

@@ -1,0 +1,88 @@
+package io.surestate.manifest.hardware;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.surestate.api.v1.Domain;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SlurmFilesTest {
+    private static final String YAML = """
+            # two fabrics
+            - topology: ethernet
+              tree:
+                switches:
+                  - {switch: tor, nodes: "tray[1-3]"}
+            - topology: infiniband
+              cluster_default: true
+              tree:
+                switches:
+                  - switch: spine
+                    children: leaf
+                  - switch: leaf
+                    nodes: tray[1-3]
+                    speed: 400
+            - topology: nvlink
+              block:
+                blocks:
+                  - block: 007
+                    nodes: tray[1-2]
+                  - block: spare
+            - topology: plain
+              flat: true
+            """;
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"SwitchType=switch/hpe_slingshot", "SwitchPort=1", "Site_key.x+=a\"b\"", "MailProg=\"a \\# b\""})
+    void ignoresOtherKeysAndNamesThem(String line) {
+        Hardware read = Read.all(HardwareFormat.SLURM, line + "\nNodeName=a CPUs= 2 RealMemroy=5\n");
+
+        assertThat(read.nodes()).hasSize(1);
+        assertThat(String.join("\n", read.notes()))
+                .containsIgnoringCase("ignored keys: " + line.replaceFirst("\\+?=.*", "") + ", RealMemroy");
+    }
+
+    @Test
+    void continuesAListOnTheNextLine() {
+        assertThat(Read.spec(HardwareFormat.SLURM, "NodeName=a Gres=gpu:l4:1,\\\ngpu:t4:2")
+                        .getDevicesCount())
+                .isEqualTo(3);
+    }
+
+    @Test
+    void importsTheDefaultTreeAndTheFirstBlockTopology() {
+        Hardware read = Read.all(HardwareFormat.SLURM, YAML);
+
+        assertThat(read.nodes()).hasSize(3);
+        assertThat(Read.node(read, "tray2").getSpec().getDomainsList())
+                .extracting(Domain::getName)
+                .containsExactly("spine", "leaf", "007");
+        assertThat(String.join("\n", read.notes()))
+                .contains("topology ethernet is ignored", "topology plain is ignored", "ignored keys: speed");
+        assertThat(Read.all(HardwareFormat.SLURM, "---\n" + YAML)).isEqualTo(read);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "children: leaf|children: twig|file:10: Switches: \"twig\"",
+                "children: leaf|children: {a: b}|file:11: children",
+                "children: leaf|children: a: b|file:11: mapping values",
+                "speed: 400|nodes: other|file:14: key: \"nodes\"",
+                "- block: spare|- spare|file:20: entry",
+                "topology: plain|name: plain|file:21: topology"
+            })
+    void refusesABadTopologyWithItsLine(String from, String to, String problem) {
+        assertThat(Read.problem(HardwareFormat.SLURM, YAML.replace(from, to))).startsWith(problem);
+    }
+
+    @Test
+    void refusesYamlThatIsEmptyOrNestedTooDeeply() {
+        assertThat(Read.problem(HardwareFormat.SLURM, "---\n")).contains("a list");
+        assertThat(Read.problem(HardwareFormat.SLURM, "- " + "[".repeat(1000))).containsIgnoringCase("depth");
+    }
+}
