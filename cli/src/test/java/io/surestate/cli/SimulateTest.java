@@ -53,11 +53,12 @@ class SimulateTest {
 
         assertThat(run.err()).isEmpty();
         assertThat(run.code()).isZero();
-        assertThat(run.out().lines()).hasSize(4);
+        assertThat(run.out().lines()).hasSize(5);
         assertThat(run.out())
                 .startsWith("POLICY  BACKFILL  JOBS  BOUNDED SLOWDOWN  P99")
                 .containsPattern("fcfs +none +3 +1\\.4333 ")
                 .containsPattern("fcfs +easy +3 +1\\.3000 ")
+                .contains("(skipped job 4: more processors than the machine has)")
                 .contains("(1 jobs of the trace cannot be replayed on this machine and are left out)");
     }
 

@@ -13,12 +13,17 @@ import java.util.StringTokenizer;
 /** Reads a log job by job, whatever alphabet its comments are in. Used by one thread. */
 public final class SwfReader implements AutoCloseable {
     private static final int FIELDS = 18;
+    private static final int ID = 0;
     private static final int SUBMIT = 1;
     private static final int RUN = 3;
     private static final int ALLOCATED = 4;
     private static final int PROCESSORS = 7;
     private static final int SECONDS = 8;
+    private static final int STATUS = 10;
     private static final int USER = 11;
+    /** Source: https://www.cs.huji.ac.il/labs/parallel/workload/swf.html, since version 2.1. */
+    private static final String STATUS_CANCELLED = "5";
+
     private static final String[] NAMES = {
         "job", "submit", "wait", "run", "allocated processors", "cpu", "memory", "requested processors",
                 "requested time",
@@ -80,8 +85,10 @@ public final class SwfReader implements AutoCloseable {
         }
     }
 
+    /** A remark may follow the number, such as the sizes of partitions in parentheses. */
     private int size(String name, String text) {
-        return (int) number(name, text.substring(name.length() + 1).strip(), 1, PROCESSORS_MAX);
+        String value = text.substring(name.length() + 1).strip();
+        return (int) number(name, value.split("[\\s(;]", 2)[0], 1, PROCESSORS_MAX);
     }
 
     private SwfJob job(String text) {
@@ -94,12 +101,14 @@ public final class SwfReader implements AutoCloseable {
             fields[i] = words.nextToken();
         }
         return new SwfJob(
+                fields[ID],
                 field(SUBMIT, SECONDS_MAX),
                 field(RUN, SECONDS_MAX),
                 (int) field(ALLOCATED, PROCESSORS_MAX),
                 (int) field(PROCESSORS, PROCESSORS_MAX),
                 field(SECONDS, SECONDS_MAX),
-                (int) field(USER, Integer.MAX_VALUE));
+                (int) field(USER, Integer.MAX_VALUE),
+                fields[STATUS].equals(STATUS_CANCELLED));
     }
 
     private long field(int index, long most) {

@@ -57,6 +57,31 @@ class SwfLogsTest {
     }
 
     @Test
+    void readsSizesThatAreFollowedByRemarks() throws IOException {
+        Path file = file("; MaxNodes: 12 (8 thin, 4 wide)\n; MaxProcs: 48(32 16)\n" + job(1, 5, 100, 4, 2, 50));
+
+        assertThat(SwfLogs.whole(file, OptionalInt.empty(), TraceBounds.ordinary())
+                        .processors())
+                .isEqualTo(48);
+    }
+
+    @Test
+    void namesTheFirstSkippedJobsOfEachReason() throws IOException {
+        StringBuilder log = new StringBuilder(HEADER + job(1, 5, 100, 4, 2, 50));
+        log.append("17 6 -1 -1 -1 -1 -1 2 30 -1 5 7 1 -1 -1 -1 -1 -1\n").append(job(18, 7, 10, 1, 1, -1));
+        for (int id = 20; id < 27; id++) {
+            log.append(job(id, 8, 10, 9, 9, 60));
+        }
+
+        assertThat(SwfLogs.whole(file(log.toString()), OptionalInt.empty(), TraceBounds.ordinary())
+                        .assumptions())
+                .containsExactly(
+                        "skipped job 17: cancelled, no run time",
+                        "skipped job 18: no requested time",
+                        "skipped jobs 20, 21, 22, 23, 24 and 2 more: more processors than the machine has");
+    }
+
+    @Test
     void takesSequencesByTheirRules() throws IOException {
         Path file = file(HEADER + job(1, 5, 100, 4, 2, 50) + job(2, 6, -1, 3, -1, -1) + job(3, 7, 0, 1, 1, 60));
 

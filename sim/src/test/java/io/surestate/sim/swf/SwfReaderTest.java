@@ -52,7 +52,8 @@ class SwfReaderTest {
         Path file = file(LOG);
 
         assertThat(read(file, TraceBounds.ordinary()))
-                .containsExactly(new SwfJob(10, 100, 4, 5, 200, 7), new SwfJob(11, 50, 2, -1, -1, -1));
+                .containsExactly(
+                        new SwfJob("1", 10, 100, 4, 5, 200, 7, false), new SwfJob("2", 11, 50, 2, -1, -1, -1, false));
         try (SwfReader reader = SwfReader.open(file, TraceBounds.ordinary())) {
             reader.next();
             assertThat(reader.maxProcs()).hasValue(8);
