@@ -1,0 +1,59 @@
+package io.surestate.dist;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What the start scripts pass to Java from a path with spaces and other characters that shells and sed interpret. */
+class LaunchersTest {
+    private Path home;
+
+    @BeforeEach
+    void install(@TempDir Path folder) throws IOException {
+        home = folder.toRealPath().resolve("R&D  tools #[2] \\new");
+        Files.createDirectories(home.resolve("bin"));
+        Files.createDirectories(home.resolve("lib"));
+        for (String script : List.of("ssctl", "surestated", "surestate-agent", "surestate-java")) {
+            Files.copy(Shell.source().resolve("dist/src/main/bin/" + script), home.resolve("bin/" + script));
+        }
+        Files.createFile(home.resolve("lib/a.jar"));
+        Files.createFile(home.resolve("lib/b.jar"));
+        Path java = Files.writeString(
+                home.resolve("bin/java"), "#!/bin/sh\nprintf '%s\\n' \"CLASSPATH=$CLASSPATH\" \"$@\"\n");
+        Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
+    }
+
+    private List<String> arguments(String program, String newArchives) {
+        Shell shell = new Shell(home, Map.of("JAVA_HOME", home.toString(), "SURESTATE_MAKE_ARCHIVE", newArchives));
+        return shell.run("sh bin/" + program + " 'my file'", 60)
+                .output()
+                .lines()
+                .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ssctl", "surestated", "surestate-agent"})
+    void passesTheClassDataArchiveAsOneArgument(String program) throws IOException {
+        assertThat(arguments(program, "")).doesNotContain("").endsWith("my file");
+        assertThat(arguments(program, home.toString()))
+                .contains("-XX:ArchiveClassesAtExit=" + home.resolve(program + ".jsa"));
+
+        Path archive = Files.createFile(home.resolve("lib/" + program + ".jsa"));
+        assertThat(arguments(program, "")).contains("-XX:SharedArchiveFile=" + archive);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"surestated", "surestate-agent"})
+    void putsEveryJarOnTheClassPath(String program) {
+        assertThat(arguments(program, "")).contains("CLASSPATH=" + home + "/lib/a.jar:" + home + "/lib/b.jar");
+    }
+}
