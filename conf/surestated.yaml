@@ -11,6 +11,7 @@ serverId: s1
 
 # Every voter of a new cluster, the same list on all of them: 1, 3 or 5. Once it runs its log knows them; a server that joins names at least itself.
 # Addresses at which the others reach it, from the first start on: with 127.0.0.1 all servers must be on this machine for ever.
+# --bootstrap refuses a mix of loopback and other addresses. IPv6 addresses go in brackets and quotes: "[2001:db8::1]:7301".
 servers:
   - {id: s1, peer: "127.0.0.1:7301", client: "127.0.0.1:7300"}
 #  - {id: s2, peer: "server-2:7301", client: "server-2:7300"}

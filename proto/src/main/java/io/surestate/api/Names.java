@@ -1,7 +1,6 @@
 package io.surestate.api;
 
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** What names may look like. Each check answers with what is wrong, in the form {@code field: value (expected: …)}. */
@@ -19,8 +18,6 @@ public final class Names {
     private static final Pattern ACCOUNT = Pattern.compile("[A-Za-z_][A-Za-z0-9._-]{0,31}");
     private static final Pattern ENV_NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,255}");
     private static final Pattern COUNTABLE = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._/-]{0,127}");
-    private static final Pattern HOST_PORT = Pattern.compile("[A-Za-z0-9.-]{1,253}:([0-9]{1,5})");
-    private static final int PORT_MAX = 65_535;
     private static final int SHOWN_CHARS_MAX = 64;
 
     private Names() {}
@@ -70,12 +67,11 @@ public final class Names {
                 : problem(field, value, "letters, digits, '.', '_', '/' and '-', 1-128 characters");
     }
 
-    /** Where a server listens: {@code host:port}. */
+    /** Where a server listens: {@code host:port} or {@code [IPv6 address]:port}. */
     public static Optional<String> hostPortProblem(String field, String value) {
-        Matcher form = HOST_PORT.matcher(value);
-        return form.matches() && Integer.parseInt(form.group(1)) <= PORT_MAX
+        return HostPort.parse(value).isPresent()
                 ? Optional.empty()
-                : problem(field, value, "host:port");
+                : problem(field, value, "host:port or [IPv6 address]:port");
     }
 
     /** The one form of every message about a bad value; long and unprintable values are made safe to show. */

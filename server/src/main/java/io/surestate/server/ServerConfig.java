@@ -1,5 +1,6 @@
 package io.surestate.server;
 
+import io.surestate.api.HostPort;
 import io.surestate.api.Limits;
 import io.surestate.api.Names;
 import io.surestate.manifest.Quantity;
@@ -142,8 +143,14 @@ public record ServerConfig(
         }
     }
 
-    /** Why a new cluster would reject these settings. Not checked on reading: a server of an existing cluster ignores them. */
+    /** Why these settings cannot form a new cluster. Not checked on reading: a server of an existing cluster ignores them. */
     Optional<String> bootstrapProblem() {
+        return heartbeatProblem()
+                .or(() -> BootstrapAddresses.problem(
+                        servers.stream().map(ServerAddress::voter).toList()));
+    }
+
+    private Optional<String> heartbeatProblem() {
         return heartbeat.compareTo(lease) <= 0
                 ? Optional.empty()
                 : Optional.of(Names.message(
@@ -200,7 +207,7 @@ public record ServerConfig(
 
     private static void reachable(String field, @Nullable String address) {
         hostPort(field, address);
-        if (address != null && address.startsWith("0.0.0.0:")) {
+        if (address != null && HostPort.parse(address).orElseThrow().isWildcard()) {
             throw new IllegalArgumentException(
                     Names.message(field, address, "an address at which the others reach it"));
         }

@@ -1,5 +1,6 @@
 package io.surestate.server.cluster;
 
+import io.surestate.api.HostPort;
 import io.surestate.api.Names;
 import io.surestate.api.v1.AddServerRequest;
 import io.surestate.api.v1.AddServerResponse;
@@ -121,7 +122,7 @@ public final class ServerChanges {
     }
 
     private static boolean isLoopback(String address) {
-        return address.startsWith("127.") || address.startsWith("localhost:");
+        return HostPort.parse(address).filter(HostPort::isLoopback).isPresent();
     }
 
     /** Asked again, says once if it came to nothing; after that it is tried anew. */
