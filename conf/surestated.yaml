@@ -41,7 +41,7 @@ http: "127.0.0.1:7302"
 # How long a device that fell ill a second time is kept on probation; doubles with each further time, at most a day.
 # holdDown: 1h
 
-# Log entries between snapshots, at most: 4,000 commands, 32Mi of log or ten minutes bring one as well.
+# Log entries between snapshots, at most: 1,000 to 4,000 commands, 32Mi of log or ten minutes bring one as well.
 # snapshotEveryEntries: 100000
 # Size of one file of the log; at most 1/32 of the heap. Larger files make each start slower.
 # logSegment: 4Mi

@@ -2,6 +2,7 @@ package io.surestate.server.raft;
 
 import io.surestate.log.v1.LogEntry;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Says when a snapshot is due, so that a restart has little to apply again: after so many entries, commands or bytes, or some time. Writing
@@ -10,6 +11,9 @@ import java.time.Duration;
 final class SnapshotSchedule {
     /** A server that just started applies about as many in a second. */
     static final long COMMANDS_MAX = 4_000;
+
+    /** Enough once a second has passed: a server that commits slowly replays slowly too. */
+    static final long COMMANDS_AFTER_A_SECOND = 1_000;
 
     static final long BYTES_MAX = 32 << 20;
     static final Duration AGE_MAX = Duration.ofMinutes(10);
@@ -44,7 +48,9 @@ final class SnapshotSchedule {
     synchronized boolean isDue(long nowNanos) {
         boolean much = since.entries >= entriesMax || since.commands >= COMMANDS_MAX || since.bytes >= BYTES_MAX;
         boolean old = since.entries > 0 && nowNanos - begunNanos >= AGE_MAX.toNanos();
-        return (much || old) && nowNanos - notBeforeNanos >= 0;
+        boolean some =
+                since.commands >= COMMANDS_AFTER_A_SECOND && nowNanos - begunNanos >= TimeUnit.SECONDS.toNanos(1);
+        return (much || some || old) && nowNanos - notBeforeNanos >= 0;
     }
 
     /** A snapshot is being written; it holds all that was counted. */

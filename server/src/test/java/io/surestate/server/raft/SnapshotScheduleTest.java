@@ -78,4 +78,11 @@ class SnapshotScheduleTest {
         assertThat(schedule.isDue(START + 10 * second - 1)).isFalse();
         assertThat(schedule.isDue(START + 10 * second)).isTrue();
     }
+
+    @Test
+    void isDueAfterFewerCommandsOnceASecondHasPassed() {
+        count(1, (int) SnapshotSchedule.COMMANDS_AFTER_A_SECOND);
+        assertThat(schedule.isDue(START + 999_000_000)).isFalse();
+        assertThat(schedule.isDue(START + 1_000_000_000)).isTrue();
+    }
 }
