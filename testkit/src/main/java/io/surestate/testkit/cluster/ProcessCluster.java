@@ -3,6 +3,7 @@ package io.surestate.testkit.cluster;
 import io.surestate.client.Endpoint;
 import io.surestate.manifest.config.ConfigFile;
 import io.surestate.server.ServerConfig;
+import io.surestate.server.backup.BackupConfig;
 import io.surestate.testkit.cluster.TestHosts.Host;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -91,8 +92,12 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     private void startServer(ServerConfig config, String... options) {
-        List<String> arguments =
-                new ArrayList<>(List.of("--config", write(config.serverId(), ConfigFile.write(config))));
+        String yaml = ConfigFile.write(config);
+        if (config.backup().equals(BackupConfig.NONE)) {
+            // Released servers refuse a section that they do not know.
+            yaml = yaml.replaceFirst("(?m)^backup:.*\\n(?: .*\\n?)*", "");
+        }
+        List<String> arguments = new ArrayList<>(List.of("--config", write(config.serverId(), yaml)));
         arguments.addAll(List.of(options));
         start(config.serverId(), "io.surestate.server.ServerMain", arguments);
     }

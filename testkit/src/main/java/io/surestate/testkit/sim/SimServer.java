@@ -344,4 +344,9 @@ final class SimServer {
                 + (runs() ? " applied " + revision() : " down")
                 + (frozen() ? " frozen" : "");
     }
+
+    /** After the run: an open RocksDB goes on compacting in a folder that is being deleted. */
+    void closeStore() {
+        running.ifPresent(life -> life.core.applyLoop().suspend());
+    }
 }

@@ -61,6 +61,8 @@ public final class Simulation {
         } catch (AssertionError | RuntimeException wrong) {
             throw new SimulationFailure(
                     simulation.describe(wrong), simulation.world.events().tail(), wrong);
+        } finally {
+            simulation.world.servers().forEach(SimServer::closeStore);
         }
     }
 
