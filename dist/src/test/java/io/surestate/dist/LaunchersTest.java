@@ -53,6 +53,12 @@ class LaunchersTest {
         assertThat(arguments(program, "")).contains("-XX:SharedArchiveFile=" + archive);
     }
 
+    @Test
+    void trainsOnlyForANewArchive() {
+        assertThat(arguments("surestated", "")).endsWith("io.surestate.server.ServerMain", "my file");
+        assertThat(arguments("surestated", home.toString())).endsWith("io.surestate.server.TrainingMain", "my file");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"surestated", "surestate-agent"})
     void putsEveryJarOnTheClassPath(String program) {

@@ -3,6 +3,8 @@ package io.surestate.testkit.cluster;
 import static org.awaitility.Awaitility.await;
 
 import io.surestate.api.v1.JobPhase;
+import io.surestate.server.ServerMain;
+import io.surestate.server.TrainingMain;
 import io.surestate.server.disk.Folders;
 import java.io.File;
 import java.io.IOException;
@@ -34,20 +36,22 @@ final class ClassArchives {
 
     private ClassArchives() {}
 
-    /** Class path and archive of a program, as flags of its virtual machine. */
-    static synchronized List<String> flags(String mainClass) {
+    /** Class path, archive and main class of a program, as arguments of its virtual machine. */
+    static synchronized List<String> arguments(String mainClass) {
         if (!inJars("surestate-server") || !inJars("surestate-node-agent")) {
-            return List.of("-cp", CLASS_PATH);
+            return List.of("-cp", CLASS_PATH, mainClass);
         }
         Path folder = archives == null ? make() : archives;
         Path archive = folder.resolve(mainClass + ".jsa");
-        List<String> flags = new ArrayList<>(List.of("-cp", String.join(File.pathSeparator, JARS)));
+        List<String> arguments = new ArrayList<>(List.of("-cp", String.join(File.pathSeparator, JARS)));
         if (making) {
-            flags.add("-XX:ArchiveClassesAtExit=" + archive);
+            arguments.add("-XX:ArchiveClassesAtExit=" + archive);
         } else if (Files.exists(archive)) {
-            flags.add("-XX:SharedArchiveFile=" + archive);
+            arguments.add("-XX:SharedArchiveFile=" + archive);
         }
-        return flags;
+        arguments.add(
+                making && mainClass.equals(ServerMain.class.getName()) ? TrainingMain.class.getName() : mainClass);
+        return arguments;
     }
 
     private static boolean inJars(String module) {

@@ -331,8 +331,9 @@ public final class ProcessCluster implements AutoCloseable {
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of(JVM_FLAGS.split(" ", -1)));
         command.addAll(
-                classPaths.containsKey(name) ? List.of("-cp", classPaths.get(name)) : ClassArchives.flags(mainClass));
-        command.add(mainClass);
+                classPaths.containsKey(name)
+                        ? List.of("-cp", classPaths.get(name), mainClass)
+                        : ClassArchives.arguments(mainClass));
         command.addAll(arguments);
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectErrorStream(true)
