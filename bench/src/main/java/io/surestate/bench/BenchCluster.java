@@ -18,7 +18,8 @@ final class BenchCluster {
             "-Xmx1g -XX:MetaspaceSize=96m -XX:+UseSerialGC -XX:Tier4InvocationThreshold=100000 -XX:Tier4MinInvocationThreshold=12000"
                     + " -XX:Tier4CompileThreshold=300000 -XX:Tier4BackEdgeThreshold=800000"
                     + " -XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.*::*,0.01"
-                    + " -XX:CompileCommand=CompileThresholdScaling,sun.security.provider.*::*,0.01";
+                    + " -XX:CompileCommand=CompileThresholdScaling,sun.security.provider.*::*,0.01"
+                    + " -Dio.netty.jfr.enabled=false";
 
     private BenchCluster() {}
 
