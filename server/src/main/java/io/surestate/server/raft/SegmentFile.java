@@ -22,6 +22,7 @@ final class SegmentFile {
     private static final int SECTOR_BYTES = 512;
 
     private static final int NONE = -1;
+    private static final ByteBuffer ZEROS = ByteBuffer.allocate(16 << 10).asReadOnlyBuffer();
 
     private final ByteBuffer file;
     private final CRC32C crc = new CRC32C();
@@ -108,8 +109,9 @@ final class SegmentFile {
     }
 
     private boolean isZero(int from, int to) {
-        for (int at = from; at < to; at++) {
-            if (file.get(at) != 0) {
+        for (int at = from; at < to; at += ZEROS.limit()) {
+            int length = Math.min(ZEROS.limit(), to - at);
+            if (!file.slice(at, length).equals(ZEROS.slice(0, length))) {
                 return false;
             }
         }
