@@ -26,6 +26,7 @@ import org.HdrHistogram.Histogram;
 
 /**
  * The published inflation experiment: pods arrive one at a time in a shuffled order and never leave; one that fits nowhere is dropped.
+ * Each seed also shuffles the order of the nodes, which breaks ties.
  * After each pod two shares of all devices are noted: asked so far and in use. Column N of a result is the mean of "in use" over the pods
  * at which "asked so far" rounds to N percent.
  *
@@ -120,11 +121,10 @@ public final class InflationExperiment {
         private final Histogram decisions;
         private final Progress progress;
         private final List<OpenbPod> arrivals;
-        private final Pool pool = cluster.pool();
+        private final Pool pool;
         private final Policy policy;
         private final Placer placer;
-        private final Optional<PodLedger> books =
-                ledger ? Optional.of(new PodLedger(cluster.nodes())) : Optional.empty();
+        private final Optional<PodLedger> books;
         private final Map<OpenbPod, Shape> shapes = new HashMap<>();
 
         Run(PolicyFactory factory, long seed, Histogram decisions, Progress progress) {
@@ -133,6 +133,9 @@ public final class InflationExperiment {
             this.progress = progress;
             RandomGenerator generator = random.apply(seed);
             arrivals = Arrivals.of(pods, inflate * cluster.gpuMilli(), generator);
+            OpenbCluster shuffled = cluster.shuffled(generator);
+            pool = shuffled.pool();
+            books = ledger ? Optional.of(new PodLedger(shuffled.nodes())) : Optional.empty();
             policy = factory.create(pool, generator);
             placer = new Placer(pool, policy);
         }

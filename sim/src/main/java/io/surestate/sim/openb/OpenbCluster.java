@@ -4,7 +4,12 @@ import io.surestate.api.v1.DeviceKind;
 import io.surestate.scheduler.pool.DeviceRequirement;
 import io.surestate.scheduler.pool.NodeRow;
 import io.surestate.scheduler.pool.Pool;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
+import java.util.random.RandomGenerator;
 
 /** The trace's nodes as the scheduler sees them: CPU as a sum, everything free. Immutable. */
 final class OpenbCluster {
@@ -23,6 +28,24 @@ final class OpenbCluster {
 
     List<OpenbNode> nodes() {
         return nodes;
+    }
+
+    /**
+     * The same nodes under names that sort in a random order. Ties go to the lowest name, and the published experiment draws that order
+     * anew for each seed.
+     */
+    OpenbCluster shuffled(RandomGenerator random) {
+        List<OpenbNode> order = new ArrayList<>(nodes);
+        order.sort(Comparator.comparing(OpenbNode::name));
+        for (int i = order.size() - 1; i > 0; i--) {
+            Collections.swap(order, i, random.nextInt(i + 1));
+        }
+        List<OpenbNode> renamed = new ArrayList<>(order.size());
+        for (OpenbNode node : order) {
+            String name = String.format(Locale.ROOT, "node-%06d", renamed.size());
+            renamed.add(new OpenbNode(name, node.cpuMilli(), node.memoryMib(), node.gpus(), node.model()));
+        }
+        return new OpenbCluster(renamed);
     }
 
     /** A fresh pool. */

@@ -116,6 +116,18 @@ class InflationExperimentTest {
     }
 
     @Test
+    void eachSeedOrdersTheSameNodesDifferently() {
+        OpenbCluster cluster = new OpenbCluster(IntStream.range(0, 20)
+                .mapToObj(i -> new OpenbNode("n" + i, i, 1, 1, "a"))
+                .toList());
+        List<OpenbNode> first = cluster.shuffled(new Random(1)).nodes();
+
+        assertThat(first).extracting(OpenbNode::name).isSorted().doesNotHaveDuplicates();
+        assertThat(first).extracting(OpenbNode::cpuMilli).hasSize(20).doesNotHaveDuplicates();
+        assertThat(cluster.shuffled(new Random(2)).nodes()).isNotEqualTo(first);
+    }
+
+    @Test
     void refusesLoadsThatAreNoneOrTooMuch() {
         for (double inflate : new double[] {0, -1, 101, Double.NaN}) {
             assertThatThrownBy(() -> new InflationExperiment(NODES, pods(3), inflate, Random::new, () -> 0))
