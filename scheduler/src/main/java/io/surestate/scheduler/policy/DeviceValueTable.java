@@ -70,8 +70,16 @@ final class DeviceValueTable {
         return cpuPrice.length;
     }
 
+    /** The value of that free share where CPU and memory are plentiful. */
+    double unconstrained(int freeMilli) {
+        return table[freeMilli / STEP_MILLI][0];
+    }
+
     /** Adds a device of that free share to the sums of a node. */
     void add(double[] sums, int freeMilli) {
+        if (freeMilli < STEP_MILLI) {
+            return;
+        }
         double[] row = table[freeMilli / STEP_MILLI];
         for (int column = 0; column < row.length; column++) {
             sums[column] += row[column];
@@ -80,9 +88,15 @@ final class DeviceValueTable {
 
     /** The value of a node with these device sums and this much free CPU and memory. */
     double worth(double[] sums, long cpuMilli, long memoryBytes) {
+        double cpu = (double) cpuMilli;
+        double memory = (double) memoryBytes;
         double least = Double.MAX_VALUE;
         for (int column = 0; column < sums.length; column++) {
-            least = Math.min(least, sums[column] + cpuPrice[column] * cpuMilli + memoryPrice[column] * memoryBytes);
+            double bound = sums[column] + cpuPrice[column] * cpu + memoryPrice[column] * memory;
+            // Math.min is slower, because it orders NaN and signed zeros.
+            if (bound < least) {
+                least = bound;
+            }
         }
         return least;
     }

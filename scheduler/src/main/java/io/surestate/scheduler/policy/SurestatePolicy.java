@@ -9,7 +9,9 @@ import io.surestate.scheduler.pool.Pool;
 import io.surestate.scheduler.pool.Shape;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
@@ -17,13 +19,14 @@ import java.util.random.RandomGenerator;
 /**
  * The default policy: minimizes the loss of expected future value. A node's value is what tasks like the recent
  * arrivals could use of it, limited by its scarcest resource; the score is the task's value minus the node's loss.
+ * A {@link StrandingCost} keeps a node's free CPU and devices in balance.
  * Devices of a model that many tasks require are left to them. Ties favour nodes and cores already in use.
  *
  * <p>Learns only from arrivals: the prices of device shares ({@link SizePrices}) and the frequent task types. Before
  * the first arrival only the tie-breakers count. It never rejects a task that fits.
  */
 public final class SurestatePolicy implements Policy {
-    private static final double MODEL_WEIGHT = 0.035;
+    private static final double MODEL_WEIGHT = 0.1;
     private static final double IDLE_DEVICE_WEIGHT = 0.001;
     private static final double IDLE_CPU_WEIGHT = 0.03 / 1000;
     /** Scores closer than that are equal. */
@@ -46,7 +49,8 @@ public final class SurestatePolicy implements Policy {
     private SortedMap<String, Double> modelLoad = new TreeMap<>();
     private final DeviceValueTable nothing = new DeviceValueTable(List.of());
     private final double[] sums = new double[nothing.columns()];
-    private SortedMap<DeviceKind, DeviceValueTable> worths = new TreeMap<>();
+    private final Map<DeviceKind, DeviceValueTable> worths = new EnumMap<>(DeviceKind.class);
+    private final List<StrandingCost> strandingCosts = new ArrayList<>();
     private long generation;
 
     /**
@@ -74,27 +78,46 @@ public final class SurestatePolicy implements Policy {
     public void observe(Shape shape) {
         if (seen.observe(shape)) {
             List<ShapeFrequencies.Part> parts = seen.trainingSet();
-            worths = worths(parts);
+            learnDevices(parts);
             modelLoad = modelLoad(parts);
             generation++;
         }
     }
 
-    /** The value table for devices of that kind. */
-    private DeviceValueTable worth(DeviceKind kind, List<ShapeFrequencies.Part> parts) {
+    private void learnDevices(List<ShapeFrequencies.Part> parts) {
+        worths.clear();
+        strandingCosts.clear();
+        for (ShapeFrequencies.Part part : parts) {
+            for (DeviceRequirement request : part.shape().devices()) {
+                DeviceKind kind = request.kind();
+                if (!worths.containsKey(kind)) {
+                    SizePrices prices = prices(kind, parts);
+                    DeviceValueTable values = worth(kind, parts, prices);
+                    worths.put(kind, values);
+                    strandingCosts.add(new StrandingCost(kind, parts, prices, values, pool));
+                }
+            }
+        }
+    }
+
+    private SizePrices prices(DeviceKind kind, List<ShapeFrequencies.Part> parts) {
         SortedMap<Integer, Double> shared = new TreeMap<>();
-        List<ShapeFrequencies.Part> single = new ArrayList<>();
         for (ShapeFrequencies.Part part : parts) {
             for (DeviceRequirement request : part.shape().devices()) {
                 if (request.kind() == kind && request.milli() < DeviceRequirement.WHOLE_MILLI) {
                     shared.merge(request.milli(), part.weight() * request.count(), Double::sum);
                 }
             }
-            if (part.shape().deviceCount() == 1 && part.shape().devices().get(0).kind() == kind) {
-                single.add(part);
-            }
         }
-        SizePrices prices = new SizePrices(shared, random);
+        return new SizePrices(shared, random);
+    }
+
+    /** The value table for devices of that kind. */
+    private DeviceValueTable worth(DeviceKind kind, List<ShapeFrequencies.Part> parts, SizePrices prices) {
+        List<ShapeFrequencies.Part> single = parts.stream()
+                .filter(part -> part.shape().deviceCount() == 1
+                        && part.shape().devices().get(0).kind() == kind)
+                .toList();
         List<DeviceValueTable.FrequentTask> frequentTasks = new ArrayList<>();
         for (ShapeFrequencies.Part part : single) {
             Shape shape = part.shape();
@@ -106,16 +129,6 @@ public final class SurestatePolicy implements Policy {
             }
         }
         return new DeviceValueTable(frequentTasks);
-    }
-
-    private SortedMap<DeviceKind, DeviceValueTable> worths(List<ShapeFrequencies.Part> parts) {
-        SortedMap<DeviceKind, DeviceValueTable> worths = new TreeMap<>();
-        for (ShapeFrequencies.Part part : parts) {
-            for (DeviceRequirement request : part.shape().devices()) {
-                worths.computeIfAbsent(request.kind(), kind -> worth(kind, parts));
-            }
-        }
-        return worths;
     }
 
     /** The part of arrivals that fill a gap of that shape as well as the shape itself: the same share, no more CPU or memory. */
@@ -174,6 +187,9 @@ public final class SurestatePolicy implements Policy {
         long cpuLeft = node.cpuFreeMilli() - shape.cpuMilli();
         double idle = IDLE_DEVICE_WEIGHT * (node.devicesFreeMilli() - shape.deviceMilli()) + IDLE_CPU_WEIGHT * cpuLeft;
         double lost = node.deviceCount() == 0 ? 0 : lost(shape, node, choice);
+        for (StrandingCost cost : strandingCosts) {
+            lost += cost.of(shape, node, choice);
+        }
         double gained = 0;
         for (int i = 0; i < choice.size(); i++) {
             DeviceClass type = node.deviceClass(choice.position(i));

@@ -65,6 +65,13 @@ class SurestatePolicyTest {
     }
 
     @Test
+    void sparesTheCpuOfTheAverageTaskAndNotOnlyOfTheLeanest() {
+        Pool pool = new Pool(List.of(node("a", 24, "m", 1000, 1000), node("b", 96, "m", 1000, 1000)));
+        Policy policy = policy(pool, 500, shape(2, 1000), shape(12, 1000), shape(16, 1000));
+        assertThat(chosen(pool, policy, new Shape(16_000, GIB, List.of()))).isEqualTo("b");
+    }
+
+    @Test
     void leavesAModelToTheTasksThatInsistOnIt() {
         Pool pool = new Pool(List.of(node("a", 32, "wanted", 1000), node("b", 32, "other", 1000)));
         Policy policy = policy(pool, 1_000, shape(8, 1000, "wanted"), shape(8, 1000));

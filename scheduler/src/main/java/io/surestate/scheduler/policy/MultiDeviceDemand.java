@@ -1,0 +1,59 @@
+package io.surestate.scheduler.policy;
+
+import io.surestate.scheduler.pool.DeviceRequirement;
+import io.surestate.scheduler.pool.Shape;
+import java.util.Arrays;
+import java.util.List;
+
+/** The demand of tasks that need several whole devices on one node. Immutable. */
+final class MultiDeviceDemand {
+    /** Task types considered, most frequent first. */
+    private static final int TASKS_MAX = 64;
+
+    /** @param part of the device demand that is of this type, 0-1 */
+    private record Task(int devices, long cpuMilli, long memoryBytes, double part) {}
+
+    private final Task[] tasks;
+    private final double partOfDemand;
+
+    /** @param parts arrivals, most frequent first */
+    MultiDeviceDemand(List<ShapeFrequencies.Part> parts) {
+        double demand = parts.stream()
+                .mapToDouble(part -> part.weight() * part.shape().deviceMilli())
+                .sum();
+        tasks = parts.stream()
+                .filter(part -> needsSeveralWholeDevices(part.shape()))
+                .limit(TASKS_MAX)
+                .map(part -> task(part.shape(), part.weight() * part.shape().deviceMilli() / demand))
+                .toArray(Task[]::new);
+        partOfDemand = Arrays.stream(tasks).mapToDouble(Task::part).sum();
+    }
+
+    private static boolean needsSeveralWholeDevices(Shape shape) {
+        return shape.deviceCount() > 1
+                && shape.deviceMilli() == (long) shape.deviceCount() * DeviceRequirement.WHOLE_MILLI;
+    }
+
+    private static Task task(Shape shape, double part) {
+        return new Task(shape.deviceCount(), shape.cpuMilli(), shape.memoryBytes(), part);
+    }
+
+    /** Their part of all device demand, 0-1. */
+    double part() {
+        return partOfDemand;
+    }
+
+    /** The thousandths of a device that the task types fitting these free amounts ask for, each weighted by its part of the demand. */
+    double fitting(int wholeDevices, long cpuMilli, long memoryBytes) {
+        if (wholeDevices < 2) {
+            return 0;
+        }
+        double sum = 0;
+        for (Task task : tasks) {
+            if (task.devices <= wholeDevices && task.cpuMilli <= cpuMilli && task.memoryBytes <= memoryBytes) {
+                sum += task.part * task.devices * DeviceRequirement.WHOLE_MILLI;
+            }
+        }
+        return sum;
+    }
+}
