@@ -31,6 +31,7 @@ import picocli.CommandLine.Spec;
             JobLoad.class,
             JoinLoad.class,
             NodeLossTime.class,
+            PlacementMixes.class,
             ProcessLoad.class,
             RestartTime.class,
             TlsCost.class,
