@@ -66,8 +66,18 @@ public final class ServerMain implements Callable<Integer> {
     @Option(names = "--print-config", description = "Print the effective configuration and exit.")
     private boolean printConfig;
 
-    public static void main(String[] args) {
-        System.exit(new CommandLine(new ServerMain()).execute(args));
+    public static void main(String[] args) throws InterruptedException {
+        ServerMain main = new ServerMain();
+        if (isPlainRestart(args)) {
+            main.configFile = Path.of(args[1]);
+            System.exit(main.call());
+        }
+        System.exit(new CommandLine(main).execute(args));
+    }
+
+    /** Whether the arguments need no parser. Picocli is slow to load: its class files are too old for the class-data archive. */
+    static boolean isPlainRestart(String... args) {
+        return args.length == 2 && args[0].equals("--config") && args[1].matches("[\\w./][\\w./-]*");
     }
 
     @Override
