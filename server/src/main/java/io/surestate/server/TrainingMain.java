@@ -17,8 +17,19 @@ import io.surestate.daemon.ServiceManager;
 import io.surestate.server.ServerConfig.ServerAddress;
 import io.surestate.server.api.ServerChannels;
 import io.surestate.server.backup.BackupConfig;
+import io.surestate.tls.CertificateAuthority;
+import io.surestate.tls.CertifiedKey;
+import io.surestate.tls.Pem;
+import io.surestate.tls.TlsFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +40,8 @@ import picocli.CommandLine;
 /**
  * {@link ServerMain} for the run that writes the class-data archive. A single new server never loads the classes for
  * elections, replication and recovery, so three servers first run and restart in this process. They use the configured
- * ports on other loopback addresses, and leave their data beside the data directory.
+ * ports on other loopback addresses, and leave their data beside the data directory. Installation runs this as root, so
+ * the Raft ports require certificates of a throwaway authority.
  */
 public final class TrainingMain {
     private static final Logger LOG = LoggerFactory.getLogger(TrainingMain.class);
@@ -44,20 +56,41 @@ public final class TrainingMain {
         try {
             ServerConfig config =
                     CommandLine.populateCommand(new ServerMain(), args).config();
-            runCluster(config, FirstStart.BOOTSTRAP, "first");
-            runCluster(config, FirstStart.REFUSED, "second");
-        } catch (RuntimeException failed) {
+            List<TlsFiles> tls = certificates(config.dataDir().resolveSibling("training-tls"));
+            runCluster(config, tls, FirstStart.BOOTSTRAP, "first");
+            runCluster(config, tls, FirstStart.REFUSED, "second");
+        } catch (IOException | RuntimeException failed) {
             fail(failed);
         }
         ServerMain.main(args);
     }
 
-    private static void runCluster(ServerConfig template, FirstStart first, String job) throws InterruptedException {
+    private static List<TlsFiles> certificates(Path folder) throws IOException {
+        Files.createDirectories(
+                folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        CertificateAuthority.Validity validity = CertificateAuthority.Validity.from(Instant.now(), Duration.ofDays(1));
+        CertificateAuthority authority = CertificateAuthority.create(validity);
+        Path ca = Files.writeString(
+                folder.resolve("ca.pem"), Pem.encode(authority.signer().chain()));
+        List<TlsFiles> files = new ArrayList<>();
+        for (int i = 0; i < SERVERS; i++) {
+            CertifiedKey key = authority.issue("CN=s" + i + ",O=server", List.of(host(i)), validity);
+            files.add(new TlsFiles(
+                    ca,
+                    Files.writeString(folder.resolve(i + ".pem"), Pem.encode(key.chain())),
+                    Files.writeString(folder.resolve(i + ".key"), Pem.encode(key.key()))));
+        }
+        return files;
+    }
+
+    private static void runCluster(ServerConfig template, List<TlsFiles> tls, FirstStart first, String job)
+            throws InterruptedException {
         List<ServerAssembly> servers = new ArrayList<>();
         try (ServiceManager manager = ServiceManager.ofThisProcess();
-                ServerChannels channels = new ServerChannels(List::of)) {
+                ServerChannels channels = new ServerChannels(
+                        List::of, Optional.of(ServerTls.load(tls.get(0), "s0").peers()))) {
             for (int i = 0; i < SERVERS; i++) {
-                servers.add(new ServerAssembly(config(template, i), first, TrainingMain::fail));
+                servers.add(new ServerAssembly(config(template, i, tls.get(i)), first, TrainingMain::fail));
             }
             servers.forEach(server -> server.start(manager));
             for (int i = 0; i < SERVERS; i++) {
@@ -68,7 +101,7 @@ public final class TrainingMain {
         }
     }
 
-    private static ServerConfig config(ServerConfig template, int self) {
+    private static ServerConfig config(ServerConfig template, int self, TlsFiles tls) {
         List<ServerAddress> servers = IntStream.range(0, SERVERS)
                 .mapToObj(i -> new ServerAddress(
                         "s" + i,
@@ -91,12 +124,16 @@ public final class TrainingMain {
                 template.snapshotEveryEntries(),
                 template.logSegment(),
                 BackupConfig.NONE,
-                null,
+                tls,
                 null);
     }
 
+    private static String host(int server) {
+        return "127.0.0." + (server + 2);
+    }
+
     private static String address(@Nullable String configured, int server) {
-        return "127.0.0." + (server + 2) + ":" + ServerConfig.port(String.valueOf(configured));
+        return host(server) + ":" + ServerConfig.port(String.valueOf(configured));
     }
 
     /** Retries until there is a leader. */
