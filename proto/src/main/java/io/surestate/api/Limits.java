@@ -253,6 +253,25 @@ public final class Limits {
 
     /** Nodes that one agent process simulates. */
     public static final int FAKE_NODES_MAX = NODES_MAX;
+    /** Tenants that are created. */
+    public static final int TENANTS_MAX = 1_000;
+    /** Levels of the tenant tree. */
+    public static final int TENANT_DEPTH_MAX = 8;
+    /** Kinds and classes of devices in one quota. */
+    public static final int QUOTA_DEVICES_MAX = 16;
+    /** Tenants whose past usage the leader remembers. */
+    public static final int RECENT_TENANTS_MAX = 10_000;
+    /** Advance reservations. */
+    public static final int RESERVATIONS_MAX = 256;
+    /** All advance reservations together, as encoded. */
+    public static final int RESERVATIONS_BYTES_MAX = 2 << 20;
+    /** Tenants of one advance reservation. */
+    public static final int RESERVATION_TENANTS_MAX = 64;
+    /** Queued jobs that a forecast simulates and that {@code ssctl queue} lists. */
+    public static final int FORECAST_JOBS_MAX = 500;
+    /** Finished jobs from which a new leader learns run times and past usage. */
+    public static final int LEARNED_JOBS_MAX = 20_000;
+
     /** Kinds of jobs whose run times a scheduling queue remembers. */
     public static final int RUN_KINDS_MAX = 100_000;
     /** Simulation: bytes of one trace, unpacked. */

@@ -6,10 +6,13 @@ import io.surestate.log.v1.Outcome;
 import io.surestate.statemachine.cluster.FreezeHandler;
 import io.surestate.statemachine.cluster.HistoryHandler;
 import io.surestate.statemachine.cluster.InitClusterHandler;
+import io.surestate.statemachine.cluster.QueueSettingsHandler;
 import io.surestate.statemachine.cluster.RaiseFeatureLevelHandler;
+import io.surestate.statemachine.cluster.ReservationHandler;
 import io.surestate.statemachine.cluster.SetAcceleratorHandler;
 import io.surestate.statemachine.cluster.SetCountableHandler;
 import io.surestate.statemachine.cluster.SetRulesHandler;
+import io.surestate.statemachine.cluster.TenantHandler;
 import io.surestate.statemachine.cluster.TickHandler;
 import io.surestate.statemachine.cluster.TokenHandler;
 import io.surestate.statemachine.decision.Caller;
@@ -56,6 +59,9 @@ final class StandardHandlers implements CommandHandlers {
     private final HistoryHandler history = new HistoryHandler();
     private final RaiseFeatureLevelHandler raiseFeatureLevel = new RaiseFeatureLevelHandler();
     private final TokenHandler tokens = new TokenHandler();
+    private final TenantHandler tenants = new TenantHandler();
+    private final ReservationHandler reservations = new ReservationHandler();
+    private final QueueSettingsHandler queueSettings = new QueueSettingsHandler();
     private final TickHandler tick = new TickHandler();
     private final HoldPlanHandler holdPlan = new HoldPlanHandler();
     private final ConfirmHoldHandler confirmHold = new ConfirmHoldHandler();
@@ -106,6 +112,14 @@ final class StandardHandlers implements CommandHandlers {
             case COUNT_HISTORY -> history.count(txn, envelope.getCountHistory());
             case CREATE_TOKEN -> tokens.create(txn, caller, envelope.getCreateToken());
             case REVOKE_TOKEN -> tokens.revoke(txn, caller, envelope.getRevokeToken());
+            case PUT_TENANT -> tenants.put(txn, envelope.getPutTenant());
+            case DELETE_TENANT -> tenants.delete(txn, envelope.getDeleteTenant().getName());
+            case CREATE_RESERVATION ->
+                reservations.create(txn, envelope.getCreateReservation().getReservation());
+            case DELETE_RESERVATION ->
+                reservations.delete(txn, envelope.getDeleteReservation().getName());
+            case SET_QUEUE_SETTINGS ->
+                queueSettings.set(txn, envelope.getSetQueueSettings().getSettings());
             case SEAL_REQUEST -> sealRequest.decide(txn, caller, envelope.getSealRequest());
             case ACKNOWLEDGE_REQUESTS -> acknowledgeRequests.decide(txn, caller, envelope.getAcknowledgeRequests());
             case COMMAND_NOT_SET ->

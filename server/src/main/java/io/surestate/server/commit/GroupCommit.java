@@ -128,6 +128,11 @@ public final class GroupCommit {
                     RAISE_FEATURE_LEVEL,
                     SET_HISTORY_LIMITS,
                     CREATE_TOKEN,
+                    PUT_TENANT,
+                    DELETE_TENANT,
+                    CREATE_RESERVATION,
+                    DELETE_RESERVATION,
+                    SET_QUEUE_SETTINGS,
                     SEAL_REQUEST,
                     ACKNOWLEDGE_REQUESTS -> true;
             case INIT_CLUSTER,

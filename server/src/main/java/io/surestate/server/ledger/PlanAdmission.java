@@ -69,6 +69,7 @@ final class PlanAdmission {
         if (named) {
             Problems.require(Names.subdomainProblem(at + ".name", asked.getName()));
         }
+        Problems.duration(at + ".predictedRunTime", asked.getPredictedRunMillis(), 0, Limits.TIME_LIMIT_MILLIS_MAX);
         Problems.length(at + ".move", asked.getMove(), Limits.REASON_CHARS_MAX / 2);
         if (!asked.getMove().isEmpty() && (named || asked.getNominate() || asked.getEvictionsCount() == 0)) {
             throw Problems.invalid(at + ".move: " + asked.getMove()

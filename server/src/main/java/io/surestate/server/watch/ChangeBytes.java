@@ -93,6 +93,26 @@ final class ChangeBytes implements Change.Visitor<Integer> {
     }
 
     @Override
+    public Integer tenant(Change.TenantPut change) {
+        return change.tenant().getSerializedSize();
+    }
+
+    @Override
+    public Integer tenantRemoved(Change.TenantRemoved change) {
+        return change.name().length();
+    }
+
+    @Override
+    public Integer reservation(Change.ReservationPut change) {
+        return change.reservation().getSerializedSize();
+    }
+
+    @Override
+    public Integer reservationRemoved(Change.ReservationRemoved change) {
+        return change.name().length();
+    }
+
+    @Override
     public Integer outcome(Change.OutcomePut change) {
         return change.outcome().getSerializedSize();
     }

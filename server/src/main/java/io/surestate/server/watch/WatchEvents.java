@@ -190,6 +190,26 @@ final class WatchEvents {
         }
 
         @Override
+        public Iterator<WatchEvent> tenant(Change.TenantPut change) {
+            return nothing();
+        }
+
+        @Override
+        public Iterator<WatchEvent> tenantRemoved(Change.TenantRemoved change) {
+            return nothing();
+        }
+
+        @Override
+        public Iterator<WatchEvent> reservation(Change.ReservationPut change) {
+            return nothing();
+        }
+
+        @Override
+        public Iterator<WatchEvent> reservationRemoved(Change.ReservationRemoved change) {
+            return nothing();
+        }
+
+        @Override
         public Iterator<WatchEvent> outcome(Change.OutcomePut change) {
             return nothing();
         }

@@ -32,8 +32,11 @@ public final class FeatureLevels {
     /** Jobs have time limits, deadlines, dependencies and arrays, and can be held. */
     public static final int BATCH_JOBS = 6;
 
+    /** Tenants, advance reservations and queue settings are stored, and so are a job's allocation time and predicted run time. */
+    public static final int TENANTS = 7;
+
     /** Highest level whose entries this build applies; of new clusters. */
-    public static final int NEWEST = 6;
+    public static final int NEWEST = 7;
 
     private FeatureLevels() {}
 }

@@ -6,6 +6,7 @@ import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEventKind;
 import io.surestate.api.v1.JobPhase;
+import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.Task;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
@@ -29,6 +30,20 @@ public final class JobAllocations {
         edit.commit();
     }
 
+    /** Keeps the run time that a plan predicts for a pending job. */
+    public static JobEntry recordPrediction(StateTransaction txn, JobEntry entry, long predictedMillis) {
+        JobStatus status = entry.job().getStatus();
+        if (!txn.hasLevel(FeatureLevels.TENANTS)
+                || status.getPhase() != JobPhase.JOB_PHASE_PENDING
+                || status.getPredictedRunMillis() == predictedMillis) {
+            return entry;
+        }
+        JobEdit edit = new JobEdit(txn, entry.job());
+        edit.status().setPredictedRunMillis(predictedMillis);
+        edit.commit();
+        return txn.state().job(entry.job().getUid()).orElseThrow();
+    }
+
     /** Starts or grows the job: each allocation (HELD, NOMINATED or new) is BOUND to its task or kept as a spare. */
     public static void bind(StateTransaction txn, JobEntry entry, List<Allocation> allocations) {
         allocations.forEach(allocation -> task(entry, allocation)
@@ -43,6 +58,9 @@ public final class JobAllocations {
         } else if (txn.hasLevel(FeatureLevels.BATCH_JOBS)) {
             long limit = entry.job().getSpec().getTimeLimitMillis();
             edit.status().clearSchedulerReason().setExpiresMillis(limit == 0 ? 0 : txn.timeMillis() + limit);
+            if (txn.hasLevel(FeatureLevels.TENANTS)) {
+                edit.status().setAllocatedMillis(txn.timestampMillis());
+            }
         }
         edit.event(
                 grows ? JobEventKind.JOB_EVENT_KIND_GREW : JobEventKind.JOB_EVENT_KIND_ALLOCATED,

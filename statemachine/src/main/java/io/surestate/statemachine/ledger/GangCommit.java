@@ -115,7 +115,7 @@ final class GangCommit {
             new GangCheck(conflicts)
                     .check(entry.job(), asked(), commitContext.scheduler(), commitContext.caller(), txn);
             if (conflicts.none()) {
-                placeTasks(entry);
+                placeTasks(JobAllocations.recordPrediction(txn, entry, gang.getPredictedRunMillis()));
             }
         });
     }

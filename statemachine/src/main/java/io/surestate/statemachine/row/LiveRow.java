@@ -21,6 +21,8 @@ sealed interface LiveRow {
     int OUTCOME = 6;
     int HOLD = 7;
     int TOKEN = 8;
+    int TENANT = 9;
+    int RESERVATION = 10;
 
     ByteString key();
 
@@ -108,6 +110,30 @@ sealed interface LiveRow {
         @Override
         public Optional<? extends MessageLite> in(ClusterState state) {
             return state.token(id);
+        }
+    }
+
+    record TenantRow(String name) implements LiveRow {
+        @Override
+        public ByteString key() {
+            return new KeyWriter(TENANT).text(name).done();
+        }
+
+        @Override
+        public Optional<? extends MessageLite> in(ClusterState state) {
+            return state.policy().tenant(name);
+        }
+    }
+
+    record ReservationRow(String name) implements LiveRow {
+        @Override
+        public ByteString key() {
+            return new KeyWriter(RESERVATION).text(name).done();
+        }
+
+        @Override
+        public Optional<? extends MessageLite> in(ClusterState state) {
+            return state.policy().reservation(name);
         }
     }
 

@@ -141,6 +141,26 @@ final class TouchedRows implements Change.Visitor<Integer> {
     }
 
     @Override
+    public Integer tenant(Change.TenantPut change) {
+        return touch(new LiveRow.TenantRow(change.tenant().getName()));
+    }
+
+    @Override
+    public Integer tenantRemoved(Change.TenantRemoved change) {
+        return touch(new LiveRow.TenantRow(change.name()));
+    }
+
+    @Override
+    public Integer reservation(Change.ReservationPut change) {
+        return touch(new LiveRow.ReservationRow(change.reservation().getName()));
+    }
+
+    @Override
+    public Integer reservationRemoved(Change.ReservationRemoved change) {
+        return touch(new LiveRow.ReservationRow(change.name()));
+    }
+
+    @Override
     public Integer outcome(Change.OutcomePut change) {
         return touch(new LiveRow.OutcomeRow(change.outcome().getKey()));
     }

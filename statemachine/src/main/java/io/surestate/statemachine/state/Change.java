@@ -1,6 +1,7 @@
 package io.surestate.statemachine.state;
 
 import com.google.protobuf.ByteString;
+import io.surestate.api.v1.AdvanceReservation;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.Hold;
@@ -8,6 +9,7 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEvent;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.Task;
+import io.surestate.api.v1.Tenant;
 import io.surestate.api.v1.Token;
 import io.surestate.log.v1.RequestKey;
 import io.surestate.log.v1.RequestOutcome;
@@ -44,6 +46,14 @@ public sealed interface Change {
         R token(TokenPut change);
 
         R tokenRemoved(TokenRemoved change);
+
+        R tenant(TenantPut change);
+
+        R tenantRemoved(TenantRemoved change);
+
+        R reservation(ReservationPut change);
+
+        R reservationRemoved(ReservationRemoved change);
 
         R outcome(OutcomePut change);
 
@@ -181,6 +191,34 @@ public sealed interface Change {
         @Override
         public <R> R accept(Visitor<R> visitor) {
             return visitor.tokenRemoved(this);
+        }
+    }
+
+    record TenantPut(Tenant tenant) implements Change {
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.tenant(this);
+        }
+    }
+
+    record TenantRemoved(String name) implements Change {
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.tenantRemoved(this);
+        }
+    }
+
+    record ReservationPut(AdvanceReservation reservation) implements Change {
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.reservation(this);
+        }
+    }
+
+    record ReservationRemoved(String name) implements Change {
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.reservationRemoved(this);
         }
     }
 

@@ -24,7 +24,8 @@ public final class ClusterState {
             NodeTable.EMPTY,
             HoldTable.EMPTY,
             RequestTable.EMPTY,
-            TreePMap.empty());
+            TreePMap.empty(),
+            SchedulingPolicy.EMPTY);
 
     private final long revision;
     private final long term;
@@ -34,6 +35,7 @@ public final class ClusterState {
     private final HoldTable holds;
     private final RequestTable requests;
     private final TreePMap<String, Token> tokens;
+    private final SchedulingPolicy policy;
 
     ClusterState(
             long revision,
@@ -43,7 +45,8 @@ public final class ClusterState {
             NodeTable nodes,
             HoldTable holds,
             RequestTable requests,
-            TreePMap<String, Token> tokens) {
+            TreePMap<String, Token> tokens,
+            SchedulingPolicy policy) {
         this.revision = revision;
         this.term = term;
         this.meta = meta;
@@ -52,6 +55,7 @@ public final class ClusterState {
         this.holds = holds;
         this.requests = requests;
         this.tokens = tokens;
+        this.policy = policy;
     }
 
     /** Before the first entry. */
@@ -286,6 +290,17 @@ public final class ClusterState {
         return tokens.values();
     }
 
+    /** Tenants and advance reservations. */
+    public SchedulingPolicy policy() {
+        return policy;
+    }
+
+    /** True only if no node and no allocation differs; cheap, for states derived from one another. */
+    @SuppressWarnings("ReferenceEquality")
+    public boolean sharesNodesWith(ClusterState other) {
+        return nodes.byName() == other.nodes.byName();
+    }
+
     public Counts counts() {
         return new Counts(
                 jobs.waiting(),
@@ -313,7 +328,7 @@ public final class ClusterState {
     /** The same state at a later revision. */
     public ClusterState at(long newRevision, long newTerm) {
         Invariants.check(newRevision > revision, "revisions grow: %d after %d", newRevision, revision);
-        return new ClusterState(newRevision, newTerm, meta, jobs, nodes, holds, requests, tokens);
+        return new ClusterState(newRevision, newTerm, meta, jobs, nodes, holds, requests, tokens, policy);
     }
 
     public ClusterState apply(Change change) {
@@ -346,30 +361,35 @@ public final class ClusterState {
 
     ClusterState with(ClusterMeta changed) {
         NodeTable counting = nodes.counting(changed.getCountablesList());
-        return new ClusterState(revision, term, changed, jobs, counting, holds, requests, tokens);
+        return new ClusterState(revision, term, changed, jobs, counting, holds, requests, tokens, policy);
     }
 
     ClusterState with(JobTable changed) {
-        return new ClusterState(revision, term, meta, changed, nodes, holds, requests, tokens);
+        return new ClusterState(revision, term, meta, changed, nodes, holds, requests, tokens, policy);
     }
 
     ClusterState with(NodeTable changed) {
-        return new ClusterState(revision, term, meta, jobs, changed, holds, requests, tokens);
+        return new ClusterState(revision, term, meta, jobs, changed, holds, requests, tokens, policy);
     }
 
     ClusterState with(HoldTable changed) {
-        return new ClusterState(revision, term, meta, jobs, nodes, changed, requests, tokens);
+        return new ClusterState(revision, term, meta, jobs, nodes, changed, requests, tokens, policy);
     }
 
     ClusterState with(RequestTable changed) {
-        return new ClusterState(revision, term, meta, jobs, nodes, holds, changed, tokens);
+        return new ClusterState(revision, term, meta, jobs, nodes, holds, changed, tokens, policy);
+    }
+
+    ClusterState with(SchedulingPolicy changed) {
+        return new ClusterState(revision, term, meta, jobs, nodes, holds, requests, tokens, changed);
     }
 
     ClusterState withToken(Token token) {
-        return new ClusterState(revision, term, meta, jobs, nodes, holds, requests, tokens.plus(token.getId(), token));
+        return new ClusterState(
+                revision, term, meta, jobs, nodes, holds, requests, tokens.plus(token.getId(), token), policy);
     }
 
     ClusterState withoutToken(String id) {
-        return new ClusterState(revision, term, meta, jobs, nodes, holds, requests, tokens.minus(id));
+        return new ClusterState(revision, term, meta, jobs, nodes, holds, requests, tokens.minus(id), policy);
     }
 }

@@ -96,6 +96,26 @@ public final class HistoryBytes implements Change.Visitor<Long> {
     }
 
     @Override
+    public Long tenant(Change.TenantPut change) {
+        return 0L;
+    }
+
+    @Override
+    public Long tenantRemoved(Change.TenantRemoved change) {
+        return 0L;
+    }
+
+    @Override
+    public Long reservation(Change.ReservationPut change) {
+        return 0L;
+    }
+
+    @Override
+    public Long reservationRemoved(Change.ReservationRemoved change) {
+        return 0L;
+    }
+
+    @Override
     public Long outcome(Change.OutcomePut change) {
         return 0L;
     }

@@ -98,6 +98,26 @@ record StateChange(ClusterState state) implements Change.Visitor<ClusterState> {
     }
 
     @Override
+    public ClusterState tenant(Change.TenantPut change) {
+        return state.with(state.policy().with(change.tenant()));
+    }
+
+    @Override
+    public ClusterState tenantRemoved(Change.TenantRemoved change) {
+        return state.with(state.policy().withoutTenant(change.name()));
+    }
+
+    @Override
+    public ClusterState reservation(Change.ReservationPut change) {
+        return state.with(state.policy().with(change.reservation()));
+    }
+
+    @Override
+    public ClusterState reservationRemoved(Change.ReservationRemoved change) {
+        return state.with(state.policy().withoutReservation(change.name()));
+    }
+
+    @Override
     public ClusterState outcome(Change.OutcomePut change) {
         return state.with(state.requestTable().with(change.outcome()));
     }

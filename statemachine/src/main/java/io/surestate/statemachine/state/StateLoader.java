@@ -1,11 +1,13 @@
 package io.surestate.statemachine.state;
 
+import io.surestate.api.v1.AdvanceReservation;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.Hold;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.Task;
+import io.surestate.api.v1.Tenant;
 import io.surestate.api.v1.Token;
 import io.surestate.log.v1.RequestOutcome;
 import java.util.ArrayList;
@@ -22,6 +24,7 @@ public final class StateLoader {
     private NodeTable nodes = NodeTable.EMPTY;
     private HoldTable holds = HoldTable.EMPTY;
     private TreePMap<String, Token> tokens = TreePMap.empty();
+    private SchedulingPolicy policy = SchedulingPolicy.EMPTY;
     private final List<RequestOutcome> outcomes = new ArrayList<>();
 
     public void add(ClusterMeta stored) {
@@ -56,6 +59,14 @@ public final class StateLoader {
         tokens = tokens.plus(token.getId(), token);
     }
 
+    public void add(Tenant tenant) {
+        policy = policy.with(tenant);
+    }
+
+    public void add(AdvanceReservation reservation) {
+        policy = policy.with(reservation);
+    }
+
     public void add(RequestOutcome outcome) {
         outcomes.add(outcome);
     }
@@ -66,6 +77,6 @@ public final class StateLoader {
             table = table.with(JobEntry.loaded(job, tasks.getOrDefault(job.getUid(), List.of()))
                     .withSpares(spares.getOrDefault(job.getUid(), 0)));
         }
-        return new ClusterState(revision, term, meta, table, nodes, holds, RequestTable.of(outcomes), tokens);
+        return new ClusterState(revision, term, meta, table, nodes, holds, RequestTable.of(outcomes), tokens, policy);
     }
 }

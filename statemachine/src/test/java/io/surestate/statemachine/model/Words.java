@@ -26,6 +26,7 @@ final class Words {
 
     static String of(Outcome outcome) {
         return switch (outcome.getResultCase()) {
+            case TENANT -> "tenant " + outcome.getTenant().getName();
             case TOKEN -> "token " + outcome.getToken().getId();
             case REJECTED -> outcome.getRejected().getCode().name().replace("ERROR_CODE_", "");
             case ACCEPTED -> "accepted";

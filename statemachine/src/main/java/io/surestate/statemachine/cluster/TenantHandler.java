@@ -1,0 +1,99 @@
+package io.surestate.statemachine.cluster;
+
+import io.surestate.api.Limits;
+import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.Tenant;
+import io.surestate.api.v1.TenantUpdate;
+import io.surestate.log.v1.Outcome;
+import io.surestate.log.v1.PutTenant;
+import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.decision.Outcomes;
+import io.surestate.statemachine.decision.StateTransaction;
+import io.surestate.statemachine.state.Change;
+import io.surestate.statemachine.state.SchedulingPolicy;
+import java.util.Optional;
+
+/** Creates, updates and deletes tenants. The leader has checked names and ranges. */
+public final class TenantHandler {
+    public Outcome put(StateTransaction txn, PutTenant command) {
+        if (!txn.hasLevel(FeatureLevels.TENANTS)) {
+            return Outcomes.needsLevel(txn.state().meta(), FeatureLevels.TENANTS);
+        }
+        TenantUpdate update = command.getTenant();
+        SchedulingPolicy policy = txn.state().policy();
+        Optional<Tenant> before = policy.tenant(update.getName());
+        if (command.getCreate() && before.isPresent()) {
+            return Outcomes.rejected(
+                    ErrorCode.ERROR_CODE_ALREADY_EXISTS, "tenant", update.getName(), "a new name, or ssctl tenant set");
+        }
+        if (!command.getCreate() && before.isEmpty()) {
+            return notFound(update.getName());
+        }
+        if (command.getCreate() && policy.tenants().size() >= Limits.TENANTS_MAX) {
+            return Outcomes.rejected(
+                    ErrorCode.ERROR_CODE_ILLEGAL_STATE,
+                    "tenants",
+                    Integer.toString(policy.tenants().size()),
+                    "fewer than " + Limits.TENANTS_MAX + "; delete one first");
+        }
+        Tenant tenant = updated(
+                        before.map(Tenant::toBuilder)
+                                .orElseGet(() -> Tenant.newBuilder().setWeight(1)),
+                        update)
+                .setRevision(txn.index())
+                .build();
+        Optional<String> problem = TenantRules.unknownDevices(
+                        update, txn.state().meta())
+                .or(() -> new TenantRules(policy, tenant).problem());
+        if (problem.isPresent()) {
+            return Outcomes.rejected(ErrorCode.ERROR_CODE_INVALID_ARGUMENT, problem.get());
+        }
+        txn.add(new Change.TenantPut(tenant));
+        return Outcome.newBuilder().setTenant(tenant).build();
+    }
+
+    private static Tenant.Builder updated(Tenant.Builder tenant, TenantUpdate update) {
+        if (update.hasParent()) {
+            tenant.setParent(update.getParent());
+        }
+        if (update.hasWeight()) {
+            tenant.setWeight(update.getWeight());
+        }
+        if (update.hasGuaranteed()) {
+            tenant.setGuaranteed(update.getGuaranteed());
+        }
+        if (update.hasMax()) {
+            tenant.setMax(update.getMax());
+        }
+        if (update.hasPreemptLowerPriority()) {
+            tenant.setPreemptLowerPriority(update.getPreemptLowerPriority());
+        }
+        return tenant.setName(update.getName());
+    }
+
+    public Outcome delete(StateTransaction txn, String name) {
+        if (!txn.hasLevel(FeatureLevels.TENANTS)) {
+            return Outcomes.needsLevel(txn.state().meta(), FeatureLevels.TENANTS);
+        }
+        SchedulingPolicy policy = txn.state().policy();
+        if (policy.tenant(name).isEmpty()) {
+            return notFound(name);
+        }
+        Optional<Tenant> child = policy.tenants().stream()
+                .filter(tenant -> tenant.getParent().equals(name))
+                .findFirst();
+        if (child.isPresent()) {
+            return Outcomes.rejected(
+                    ErrorCode.ERROR_CODE_ILLEGAL_STATE,
+                    "tenant",
+                    name,
+                    "one without children; move or delete " + child.get().getName() + " first");
+        }
+        txn.add(new Change.TenantRemoved(name));
+        return Outcomes.accepted();
+    }
+
+    private static Outcome notFound(String name) {
+        return Outcomes.rejected(ErrorCode.ERROR_CODE_NOT_FOUND, "tenant", name, "one that ssctl tenant list shows");
+    }
+}
