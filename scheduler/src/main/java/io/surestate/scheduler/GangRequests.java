@@ -58,25 +58,23 @@ final class GangRequests {
         return weights.counts(Rule.APART) ? Arrangement.APART : Arrangement.ANY;
     }
 
-    /** The slot index used by the ledger: spares follow the group's maximum task count. */
-    static int index(PendingGang gang, TaskPlacement task) {
-        TaskGroup group = group(gang, task);
+    /** The slot index that the ledger uses for a gang that starts: spares follow the group's maximum task count. */
+    static int index(JobSpec spec, TaskPlacement task) {
+        TaskGroup group = group(spec, task);
         int wanted = GroupSize.target(group);
-        return gang.joined().isEmpty() && task.index() >= wanted
-                ? group.getCount() + task.index() - wanted
-                : task.index();
+        return task.index() >= wanted ? group.getCount() + task.index() - wanted : task.index();
     }
 
     /** Consumable resources are claimed as requested; the commit splits them into node-local and cluster-wide. */
-    static Claim claim(PendingGang gang, TaskPlacement task, Claim ofNode) {
-        List<Countable> asked = group(gang, task).getResources().getCountablesList();
+    static Claim claim(JobSpec spec, TaskPlacement task, Claim ofNode) {
+        List<Countable> asked = group(spec, task).getResources().getCountablesList();
         return asked.isEmpty()
                 ? ofNode
                 : ofNode.toBuilder().clearCountables().addAllCountables(asked).build();
     }
 
-    private static TaskGroup group(PendingGang gang, TaskPlacement task) {
-        return gang.variants().get(0).getGroupsList().stream()
+    private static TaskGroup group(JobSpec spec, TaskPlacement task) {
+        return spec.getGroupsList().stream()
                 .filter(candidate -> candidate.getName().equals(task.group()))
                 .findFirst()
                 .orElseThrow();

@@ -6,7 +6,6 @@ import io.surestate.api.v1.Telemetry;
 import io.surestate.scheduler.PlacementView.NodeOffer;
 import io.surestate.scheduler.fabric.Fabric;
 import io.surestate.scheduler.gang.GangRequest;
-import io.surestate.scheduler.gang.GangResult;
 import io.surestate.scheduler.gang.GangSearch;
 import io.surestate.scheduler.gang.GroupRequest;
 import io.surestate.scheduler.gang.GrowthRequest;
@@ -48,13 +47,12 @@ final class PoolCache {
     private final Set<String> touched = new TreeSet<>();
     private List<NodeOffer> last = List.of();
     private NodeSet all = NodeSet.of();
-    /** All nodes outside the backfill reservation. */
-    private NodeSet open = NodeSet.of();
+    /** The nodes of the scopes that were used since the last view. */
+    private final Map<NodeScope, NodeSet> scopes = new LinkedHashMap<>();
 
     /** Cluster-wide resources, minus those used by the plan. */
     private ConsumableResources consumables = ConsumableResources.NONE;
 
-    private Set<String> reservedConsumables = Set.of();
     private Rules rules = Rules.STANDARD;
 
     private Optional<Policy> policy = Optional.empty();
@@ -91,14 +89,7 @@ final class PoolCache {
         all = NodeSet.range(0, pool.size());
         consumables = view.consumables();
         rules = view.rules();
-        reservedConsumables = view.reserved().countables();
-        open = view.reserved().nodes().isEmpty()
-                ? all
-                : NodeSet.of(all.stream()
-                        .filter(node -> !view.reserved()
-                                .nodes()
-                                .contains(pool.node(node).name()))
-                        .toArray());
+        scopes.clear();
         if (moved || !added.isEmpty() || search.isEmpty()) {
             Policy learned = policy.orElseGet(() -> factory.create(pool, random));
             policy = Optional.of(learned);
@@ -161,25 +152,35 @@ final class PoolCache {
         return Optional.ofNullable(shown.get(name)).orElseThrow();
     }
 
-    /** @param useReservation whether reserved nodes may be used */
-    GangResult place(GangRequest gang, boolean useReservation) {
+    /** Takes the gang's resources, if it fits. */
+    List<TaskPlacement> place(GangRequest gang, NodeScope scope) {
         for (GroupRequest group : gang.groups()) {
             policy.orElseThrow().observe(group.shape());
         }
-        GangResult result = search.orElseThrow().place(gang, room(useReservation), consumables(useReservation));
-        if (result instanceof GangResult.Placed placed) {
-            touch(placed.tasks());
-            gang.groups().forEach(group -> take(group.name(), group.shape(), placed.tasks()));
-        }
-        return result;
+        List<TaskPlacement> tasks = search.orElseThrow()
+                .find(gang, nodes(scope), consumables(scope))
+                .orElse(List.of());
+        touch(tasks);
+        gang.groups().forEach(group -> take(group.name(), group.shape(), tasks));
+        return tasks;
     }
 
-    List<TaskPlacement> grow(GrowthRequest request, boolean useReservation) {
-        GrowthRequest possible = request.upTo(consumables(useReservation).times(request.shape()));
-        List<TaskPlacement> tasks = growth.orElseThrow().place(possible, room(useReservation));
+    String reason(GangRequest gang, NodeScope scope) {
+        return search.orElseThrow().reason(gang, nodes(scope), consumables(scope));
+    }
+
+    List<TaskPlacement> grow(GrowthRequest request, NodeScope scope) {
+        GrowthRequest possible = request.upTo(consumables(scope).times(request.shape()));
+        List<TaskPlacement> tasks = growth.orElseThrow().place(possible, nodes(scope));
         touch(tasks);
         take(request.name(), request.shape(), tasks);
         return tasks;
+    }
+
+    /** Returns what these tasks took. */
+    void undo(List<TaskPlacement> tasks, ConsumableResources before) {
+        tasks.forEach(task -> pool.release(task.place().node(), task.place().fit()));
+        consumables = before;
     }
 
     private void take(String group, Shape shape, List<TaskPlacement> tasks) {
@@ -199,12 +200,16 @@ final class PoolCache {
         return rules.of(spec.getType());
     }
 
-    private ConsumableResources consumables(boolean useReservation) {
-        return useReservation ? consumables : consumables.without(reservedConsumables);
+    private ConsumableResources consumables(NodeScope scope) {
+        return consumables.without(scope.withheld());
     }
 
-    private NodeSet room(boolean useReservation) {
-        return useReservation ? all : open;
+    private NodeSet nodes(NodeScope scope) {
+        return scope.equals(NodeScope.ALL)
+                ? all
+                : scopes.computeIfAbsent(
+                        scope,
+                        same -> all.filter(node -> scope.allows(pool.node(node).name())));
     }
 
     private void touch(List<TaskPlacement> tasks) {

@@ -1,5 +1,6 @@
 package io.surestate.scheduler;
 
+import io.surestate.api.Names;
 import io.surestate.api.v1.Claim;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.JobSpec;
@@ -7,15 +8,16 @@ import io.surestate.api.v1.Placement;
 import io.surestate.api.v1.Plan;
 import io.surestate.api.v1.PlanMode;
 import io.surestate.scheduler.gang.GangRequest;
-import io.surestate.scheduler.gang.GangResult;
 import io.surestate.scheduler.gang.TaskPlacement;
+import io.surestate.scheduler.policy.Policies;
 import io.surestate.scheduler.policy.PolicyFactory;
+import io.surestate.scheduler.pool.ConsumableResources;
 import io.surestate.scheduler.pool.NodeRow;
 import io.surestate.scheduler.pool.Shape;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
@@ -25,6 +27,8 @@ import java.util.random.RandomGenerator;
 public final class PoolScheduler implements Scheduler {
     private final String name;
     private final PoolCache rows;
+    private List<TaskPlacement> lastTasks = List.of();
+    private ConsumableResources consumablesBeforeLast = ConsumableResources.NONE;
 
     /**
      * @param name the scheduler name that jobs ask for
@@ -35,78 +39,110 @@ public final class PoolScheduler implements Scheduler {
         this.rows = new PoolCache(policy, random);
     }
 
+    /** A scheduler that places jobs: its policy learns from them. */
+    public static PoolScheduler placing(RandomGenerator random) {
+        return new PoolScheduler(
+                Names.SCHEDULER_DEFAULT, new Policies().named("surestate").orElseThrow(), random);
+    }
+
+    /** A scheduler for asking whether jobs would fit; it neither learns nor draws. */
+    public static PoolScheduler probing() {
+        return new PoolScheduler(
+                Names.SCHEDULER_DEFAULT, new Policies().named("bestfit").orElseThrow(), () -> 0);
+    }
+
     @Override
     public Schedule place(PlacementView view, List<PendingGang> gangs) {
-        rows.show(view);
+        show(view);
         Plan.Builder plan = Plan.newBuilder()
                 .setScheduler(name)
                 .setSeenRevision(view.revision())
                 .setMode(PlanMode.PLAN_MODE_PER_GROUP);
+        NodeScope unreserved = NodeScope.ALL.without(view.reserved());
         Map<String, String> reasons = new LinkedHashMap<>();
-        // Free capacity only shrinks within a plan, so a request that did not fit will not fit later.
-        Map<Asked, GangResult.Waits> waiting = new LinkedHashMap<>();
         for (PendingGang gang : gangs) {
-            List<TaskPlacement> tasks = gang.joined().isEmpty() ? start(gang, waiting, reasons) : grow(gang);
-            if (!tasks.isEmpty()) {
-                plan.addGangs(placement(gang, tasks));
+            NodeScope scope = gang.mayUseReservation() ? NodeScope.ALL : unreserved;
+            Optional<GangPlacement> placed = take(gang, scope);
+            placed.ifPresent(plan::addGangs);
+            if (placed.isEmpty() && gang.joined().isEmpty()) {
+                reasons.put(gang.jobUid(), reason(gang, scope));
             }
         }
         return new Schedule(plan.build(), reasons);
     }
 
-    private record Asked(GangRequest gang, boolean useReservation) {}
+    /** Begins a plan that is built gang by gang, and discards the one before. */
+    public void show(PlacementView view) {
+        rows.show(view);
+        lastTasks = List.of();
+        consumablesBeforeLast = rows.consumables();
+    }
 
-    /** Places a pending gang. If nothing fits, the first alternative supplies the reason. */
-    private List<TaskPlacement> start(
-            PendingGang gang, Map<Asked, GangResult.Waits> waiting, Map<String, String> reasons) {
-        List<String> why = new ArrayList<>();
+    /** Places or grows a gang with the first alternative that fits. Later gangs of the plan cannot have its resources. */
+    public Optional<GangPlacement> take(PendingGang gang, NodeScope scope) {
+        consumablesBeforeLast = rows.consumables();
+        lastTasks = List.of();
         for (JobSpec variant : gang.variants()) {
-            String needed = "";
-            for (GangRequest request : GangRequests.starts(variant, rows.consumables(), rows.weights(variant))) {
-                Asked asked = new Asked(request, gang.mayUseReservation());
-                GangResult result =
-                        waiting.containsKey(asked) ? waiting.get(asked) : rows.place(request, gang.mayUseReservation());
-                if (result instanceof GangResult.Placed placed) {
-                    return placed.tasks();
-                }
-                if (result instanceof GangResult.Waits waits) {
-                    waiting.put(asked, waits);
-                    needed = waits.reason();
-                }
+            lastTasks = gang.joined().isEmpty() ? start(variant, scope) : grow(gang, variant, scope);
+            if (!lastTasks.isEmpty()) {
+                return Optional.of(placement(gang, variant, lastTasks));
             }
-            why.add(needed);
         }
-        reasons.put(gang.jobUid(), why.isEmpty() ? "no accelerator model satisfies the request" : why.get(0));
+        return Optional.empty();
+    }
+
+    /** Undoes the last {@link #take}. */
+    public void undo() {
+        rows.undo(lastTasks, consumablesBeforeLast);
+        lastTasks = List.of();
+    }
+
+    /** Why a pending gang does not fit, by its first alternative. */
+    public String reason(PendingGang gang, NodeScope scope) {
+        if (gang.variants().isEmpty()) {
+            return "no accelerator model satisfies the request";
+        }
+        List<GangRequest> requests = requests(gang.variants().get(0));
+        return rows.reason(requests.get(requests.size() - 1), scope);
+    }
+
+    private List<GangRequest> requests(JobSpec variant) {
+        return GangRequests.starts(variant, rows.consumables(), rows.weights(variant));
+    }
+
+    private List<TaskPlacement> start(JobSpec variant, NodeScope scope) {
+        for (GangRequest request : requests(variant)) {
+            List<TaskPlacement> tasks = rows.place(request, scope);
+            if (!tasks.isEmpty()) {
+                return tasks;
+            }
+        }
         return List.of();
     }
 
-    /** Places more tasks and spares of a running gang, using the first alternative that fits. */
-    private List<TaskPlacement> grow(PendingGang gang) {
-        return gang.variants().stream()
-                .map(variant -> new GrowthRequests(
-                                variant,
-                                asked -> Shape.of(asked, rows.consumables()).withPressureWeights(rows.weights(variant)),
-                                gang.joined(),
-                                rows::indexOf)
-                        .all().stream()
-                                .flatMap(request -> rows.grow(request, gang.mayUseReservation()).stream())
-                                .toList())
-                .filter(tasks -> !tasks.isEmpty())
-                .findFirst()
-                .orElse(List.of());
+    private List<TaskPlacement> grow(PendingGang gang, JobSpec variant, NodeScope scope) {
+        GrowthRequests requests = new GrowthRequests(
+                variant,
+                asked -> Shape.of(asked, rows.consumables()).withPressureWeights(rows.weights(variant)),
+                gang.joined(),
+                rows::indexOf);
+        return requests.all().stream()
+                .flatMap(request -> rows.grow(request, scope).stream())
+                .toList();
     }
 
-    private GangPlacement placement(PendingGang gang, List<TaskPlacement> tasks) {
+    private GangPlacement placement(PendingGang gang, JobSpec variant, List<TaskPlacement> tasks) {
         GangPlacement.Builder placed = GangPlacement.newBuilder()
                 .setJobUid(gang.jobUid())
                 .setGeneration(gang.generation())
                 .setAttempt(gang.attempt());
         for (TaskPlacement task : tasks) {
             NodeRow row = rows.row(task.place().node());
-            Claim claim = GangRequests.claim(gang, task, row.claim(task.place().fit()));
+            Claim claim =
+                    GangRequests.claim(variant, task, row.claim(task.place().fit()));
             Placement.Builder placement = placed.addPlacementsBuilder()
                     .setGroup(task.group())
-                    .setIndex(GangRequests.index(gang, task))
+                    .setIndex(gang.joined().isEmpty() ? GangRequests.index(variant, task) : task.index())
                     .setNode(row.name())
                     .setNodeEpoch(row.epoch())
                     .setClaim(claim);

@@ -11,10 +11,16 @@ import com.tngtech.archunit.lang.ArchRule;
 class ArchitectureTest {
     /** The state machine is an optional dependency. */
     @ArchTest
-    static final ArchRule ONLY_VIEWS_NEED_THE_STATE_MACHINE = noClasses()
+    static final ArchRule PLACEMENT_AND_QUEUE_DO_NOT_NEED_THE_STATE_MACHINE = noClasses()
             .that()
-            .resideOutsideOfPackage("..scheduler.view")
+            .resideOutsideOfPackages(
+                    "..scheduler.view", "..scheduler.cluster", "..scheduler.virtual", "..scheduler.forecast")
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage("io.surestate.statemachine..", "..scheduler.view");
+            .resideInAnyPackage(
+                    "io.surestate.statemachine..",
+                    "..scheduler.view",
+                    "..scheduler.cluster",
+                    "..scheduler.virtual",
+                    "..scheduler.forecast");
 }

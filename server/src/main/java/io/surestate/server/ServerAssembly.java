@@ -46,6 +46,8 @@ import io.surestate.server.log.ReplicatedLog;
 import io.surestate.server.node.AgentsService;
 import io.surestate.server.node.NodesService;
 import io.surestate.server.oidc.OidcVerifier;
+import io.surestate.server.queue.QueueQueries;
+import io.surestate.server.queue.SchedulingService;
 import io.surestate.server.raft.RaftSettings;
 import io.surestate.server.raft.RatisLog;
 import io.surestate.server.relay.ExecRelay;
@@ -134,6 +136,8 @@ public final class ServerAssembly implements AutoCloseable {
     private final ScheduledExecutorService backupThreads =
             Executors.newScheduledThreadPool(2, named("surestate-backup"));
 
+    private final ExecutorService forecasts = new ThreadPoolExecutor(
+            1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(QueueQueries.WAITING_MAX), named("surestate-forecast"));
     private final Server grpc;
     private final HttpEndpoint http;
     private final AtomicBoolean pollAsked = new AtomicBoolean();
@@ -280,6 +284,7 @@ public final class ServerAssembly implements AutoCloseable {
         ExecRelay execs = new ExecRelay(core.agents(), config.serverId());
         List<BindableService> services = List.of(
                 new JobsService(mutations, core.scheduling(), ServerCore.feasibility(), outputs, execs, api),
+                new SchedulingService(mutations, new QueueQueries(core.scheduling(), forecasts), api),
                 new NodesService(mutations, core.agents(), core.migration()::reason, api),
                 new LedgerService(mutations, api),
                 new RequestsService(core.commit(), memory, api),
@@ -491,6 +496,7 @@ public final class ServerAssembly implements AutoCloseable {
         leaderLoop.shutdownNow();
         historyReader.shutdownNow();
         backupThreads.shutdownNow();
+        forecasts.shutdownNow();
         tlsReloader.shutdown();
         grpc.shutdownNow();
         closeLog();

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  *     Default: {@code 2s}.
  * @param heartbeat Interval of agent heartbeats; 100ms to 1m, and at most {@code lease}. Fixed at cluster creation.
  *     Default: {@code 1s}.
- * @param reserveAfter How long a job waits before it can get the backfill reservation; 1s to 30d. Fixed at cluster
+ * @param reserveAfter How long a job waits for a backfill reservation where time limits give it no start; 1s to 30d. Fixed at cluster
  *     creation. Default: {@code 5m}.
  * @param holdDown How long a device must stay healthy after its second fault, doubling with each further one; 1s to 1d.
  *     Fixed at cluster creation. Default: {@code 1h}.

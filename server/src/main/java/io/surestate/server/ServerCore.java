@@ -2,8 +2,6 @@ package io.surestate.server;
 
 import io.surestate.log.v1.InitCluster;
 import io.surestate.scheduler.PoolScheduler;
-import io.surestate.scheduler.Scheduler;
-import io.surestate.scheduler.policy.Policies;
 import io.surestate.server.api.Refused;
 import io.surestate.server.apply.ApplyListeners;
 import io.surestate.server.apply.ApplyLoop;
@@ -32,7 +30,6 @@ import io.surestate.statemachine.StateEngine;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.SplittableRandom;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -43,13 +40,6 @@ import java.util.function.LongSupplier;
  * and calls {@link #poll}. Shared by the daemon and the simulation.
  */
 public final class ServerCore {
-    /** Places jobs and learns from arrivals. */
-    private static final String PLACEMENT_POLICY = "surestate";
-    /** Only checks whether a job fits; does not learn. */
-    private static final String FEASIBILITY_POLICY = "bestfit";
-    /** Random seed of the policies; equal on every server, so that equal states give equal plans. */
-    private static final long DRAWS_FROM = 1;
-
     /**
      * The core's dependencies.
      *
@@ -94,12 +84,13 @@ public final class ServerCore {
         clock = new ClusterClock(at.monotonicNanos(), at.wallMillis());
         ChangedNodes changedNodes = new ChangedNodes();
         ChangedJobs jobsToReconcile = new ChangedJobs();
+        ChangedJobs jobsToSchedule = new ChangedJobs();
         watchFeed = new WatchFeed(at.memory().watchedChanges());
         applyLoop = new ApplyLoop(
                 at.memory().committedEntries(),
                 at.engineOpener(),
                 clock::follow,
-                ApplyListeners.of(watchFeed, changedNodes, jobsToReconcile, at.applied()),
+                ApplyListeners.of(watchFeed, changedNodes, jobsToReconcile, jobsToSchedule, at.applied()),
                 at.onFault());
         log = openLog.apply(applyLoop);
         readIndex = new ReadIndexRounds(log::readIndex);
@@ -114,9 +105,8 @@ public final class ServerCore {
                 () -> at.notLeader().apply(log),
                 at.self(),
                 at.memory().desiredStates());
-        scheduling = new SchedulingLoop(
-                leading, scheduler(PLACEMENT_POLICY), scheduler(FEASIBILITY_POLICY), agents.telemetry());
-        migration = new MigrationLoop(leading, scheduler(FEASIBILITY_POLICY), scheduling, agents.telemetry());
+        scheduling = new SchedulingLoop(leading, jobsToSchedule, at.historyReader(), agents.telemetry());
+        migration = new MigrationLoop(leading, PoolScheduler.probing(), scheduling, agents.telemetry());
         duties = new LeaderDuties(
                 leading,
                 List.of(
@@ -140,12 +130,7 @@ public final class ServerCore {
 
     /** Checks whether a job could ever run on this cluster. */
     static Feasibility feasibility() {
-        return new Feasibility(scheduler(FEASIBILITY_POLICY));
-    }
-
-    private static Scheduler scheduler(String policy) {
-        return new PoolScheduler(
-                SchedulingLoop.SCHEDULER, new Policies().named(policy).orElseThrow(), new SplittableRandom(DRAWS_FROM));
+        return new Feasibility(PoolScheduler.probing());
     }
 
     /** Lets the leader duties see that time passed or something was applied. On the leader loop. */

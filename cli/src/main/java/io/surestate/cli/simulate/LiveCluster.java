@@ -6,6 +6,9 @@ import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.GetStatusRequest;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobsGrpc;
+import io.surestate.api.v1.ListReservationsRequest;
+import io.surestate.api.v1.ListTenantsRequest;
+import io.surestate.api.v1.SchedulingGrpc;
 import io.surestate.api.v1.SubmitJobRequest;
 import io.surestate.api.v1.WatchFilter;
 import io.surestate.api.v1.WatchRequest;
@@ -14,8 +17,8 @@ import io.surestate.cli.connect.Session;
 import io.surestate.client.ResumingWatch;
 import io.surestate.client.SurestateException;
 import io.surestate.client.WatchBatch;
+import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.sim.cluster.ClusterCopy;
-import io.surestate.sim.cluster.VirtualCluster;
 import java.util.Optional;
 
 /** Reads a consistent snapshot of a running cluster without changing it. Not thread-safe. */
@@ -47,11 +50,24 @@ final class LiveCluster {
                 }
                 batch.get().events().forEach(copy::add);
                 if (batch.get().kind() == WatchBatch.Kind.LIST_ENDS) {
+                    addPolicy(copy, meta);
                     return copy.build(batch.get().revision(), batch.get().timeMillis());
                 }
             }
         }
         throw CliException.refused("UNAVAILABLE: the list of the cluster ended early (expected: all of it)");
+    }
+
+    private void addPolicy(ClusterCopy copy, ClusterMeta meta) {
+        if (ClusterCopy.mayHavePolicy(meta)) {
+            copy.addPolicy(
+                    session.call(SchedulingGrpc.getListTenantsMethod(), ListTenantsRequest.getDefaultInstance())
+                            .getTenantsList(),
+                    session.call(
+                                    SchedulingGrpc.getListReservationsMethod(),
+                                    ListReservationsRequest.getDefaultInstance())
+                            .getReservationsList());
+        }
     }
 
     /**

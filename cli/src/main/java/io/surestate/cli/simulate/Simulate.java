@@ -10,7 +10,7 @@ import io.surestate.cli.connect.Session;
 import io.surestate.cli.input.ManifestFiles;
 import io.surestate.cli.output.OutputOption;
 import io.surestate.manifest.dialect.ManifestReader;
-import io.surestate.sim.cluster.ClusterRefusal;
+import io.surestate.scheduler.virtual.ClusterRefusal;
 import io.surestate.sim.openb.PolicyResult;
 import java.util.List;
 import java.util.Optional;

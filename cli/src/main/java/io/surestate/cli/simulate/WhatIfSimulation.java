@@ -1,7 +1,7 @@
 package io.surestate.cli.simulate;
 
 import io.surestate.cli.CliException;
-import io.surestate.sim.cluster.VirtualCluster;
+import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.sim.whatif.JobForecast;
 import io.surestate.sim.whatif.WhatIf;
 import java.util.ArrayList;

@@ -51,8 +51,10 @@ final class Explanation {
     /** Each group fits alone but not with the others: names the first that is left out. */
     private String together(GangRequest gang) {
         List<ScoredPlacement> taken = new ArrayList<>();
-        String why = "each group fits, but all " + gang.groups().size()
-                + " together do not fit within their topology constraints";
+        String why = gang.groups().size() == 1
+                ? "group " + gang.groups().get(0).name() + ": its tasks fit, but not within its topology constraints"
+                : "each group fits, but all " + gang.groups().size()
+                        + " together do not fit within their topology constraints";
         for (GroupRequest group : gang.groups()) {
             List<ScoredPlacement> placements = placer.placeUpTo(group.shape(), group.count(), all);
             taken.addAll(placements);

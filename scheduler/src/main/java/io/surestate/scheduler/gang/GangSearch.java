@@ -42,14 +42,21 @@ public final class GangSearch {
      * @param consumables the available cluster-wide resources
      */
     public GangResult place(GangRequest gang, NodeSet scope, ConsumableResources consumables) {
-        return whole(gang, scope, consumables)
-                .or(() -> gang.hasSpares() ? whole(gang.withoutSpares(), scope, consumables) : Optional.empty())
-                .or(() -> gang.elastic() ? part(gang, scope, consumables) : Optional.empty())
+        return find(gang, scope, consumables)
                 .<GangResult>map(GangResult.Placed::new)
-                .orElseGet(() -> new GangResult.Waits(reason(gang.smallest(), scope, consumables)));
+                .orElseGet(() -> new GangResult.Waits(reason(gang, scope, consumables)));
     }
 
-    private String reason(GangRequest gang, NodeSet scope, ConsumableResources consumables) {
+    /** As {@link #place}, without the cost of a reason. */
+    public Optional<List<TaskPlacement>> find(GangRequest gang, NodeSet scope, ConsumableResources consumables) {
+        return whole(gang, scope, consumables)
+                .or(() -> gang.hasSpares() ? whole(gang.withoutSpares(), scope, consumables) : Optional.empty())
+                .or(() -> gang.elastic() ? part(gang, scope, consumables) : Optional.empty());
+    }
+
+    /** Why a gang does not fit at its minimum size. */
+    public String reason(GangRequest asked, NodeSet scope, ConsumableResources consumables) {
+        GangRequest gang = asked.smallest();
         String lacking = lacking(gang, consumables);
         return !lacking.isEmpty() && fitsOnNodes(gang, scope)
                 ? lacking

@@ -10,7 +10,7 @@ import io.surestate.scheduler.pool.Shape;
  * An upper bound on how many tasks of one shape fit on each node at the time of creation. Fragmentation may make it
  * fewer.
  */
-final class TaskCapacity {
+public final class TaskCapacity {
     private static final int UNLIMITED = 1 << 20;
 
     private final int[] byNode;
@@ -23,7 +23,7 @@ final class TaskCapacity {
     }
 
     /** Upper bound on the tasks that fit on the node together. */
-    static int on(NodeRow row, Shape shape) {
+    public static int on(NodeRow row, Shape shape) {
         if (!row.fitsBesideDevices(shape)) {
             return 0;
         }

@@ -32,7 +32,7 @@ public enum Backfill {
     EASY("easy", false, Prediction.NONE) {
         @Override
         double key(QueueOrder order, QueuedJob job) {
-            return order.fill(job);
+            return order.key(job);
         }
     },
     /** As {@link #EASY}, the shortest first. */

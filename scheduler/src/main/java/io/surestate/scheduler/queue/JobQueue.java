@@ -1,40 +1,65 @@
 package io.surestate.scheduler.queue;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeSet;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
- * The queue of pending jobs under one order and backfill rule. A pass starts what can start now; it is linear in the
- * pending jobs if any can start, and nearly free otherwise. Not thread-safe; times in seconds.
+ * The queue of pending jobs under one order and backfill rule, for servers and simulator alike. A pass starts what can
+ * start now; it is linear in the pending jobs if any can start, and nearly free otherwise. Not thread-safe. All times
+ * have one unit: seconds, unless the caller sets its own starvation limit.
  */
 public final class JobQueue {
+    private static final Comparator<String> EQUAL_SHARES = Comparator.comparingInt(tenant -> 0);
+    /** Small jobs may pass overdue ones for this fraction of the starvation limit after an overdue job started. */
+    private static final long PASSING_DIVISOR = 36;
+    /** Of one user's jobs, so many are predicted anew per pass, in turns. */
+    private static final int REPREDICTED_MAX = 1_024;
+
     private final QueueOrder order;
     private final Backfill backfill;
     private final Prediction prediction;
-    private final RunHistory history = new RunHistory();
+    private final RunHistory history;
 
-    /** The same jobs three times: by the key of the order, by the key of the backfill, by arrival. */
-    private final TreeSet<Place> front = new TreeSet<>();
-
-    private final TreeSet<Place> fill = new TreeSet<>();
-    private final TreeSet<Place> arrivals = new TreeSet<>();
+    private final TreeMap<Integer, Map<String, TenantQueue>> byPriority = new TreeMap<>(Comparator.reverseOrder());
+    private final Map<Long, SortedJob> byId = new LinkedHashMap<>();
     private final WaitingSizes sizes = new WaitingSizes();
-    private final Map<Long, QueuedJob> waiting = new LinkedHashMap<>();
-    /** Ids of waiting jobs of users, where those may be predicted anew. */
-    private final Map<Integer, TreeSet<Long>> byUser = new LinkedHashMap<>();
+    /** The jobs whose position depends on their user's history. */
+    private final Map<Integer, Set<SortedJob>> byUser = new LinkedHashMap<>();
 
-    private Optional<Blocked> blocked = Optional.empty();
+    private final Set<Integer> usersWithNewHistory = new LinkedHashSet<>();
+    private long starvationLimit;
+    private long passes;
+    private Optional<Head> fixedHead = Optional.empty();
+
+    /** The first job that does not fit and has a reservation. */
+    private record Head(SortedJob entry, Reservation reservation) {}
 
     public JobQueue(QueueOrder order, Backfill backfill) {
+        this(order, backfill, new RunHistory());
+    }
+
+    public JobQueue(QueueOrder order, Backfill backfill, RunHistory history) {
         this.order = order;
         this.backfill = backfill;
+        this.history = history;
         this.prediction = order.prediction() == Prediction.NONE ? backfill.prediction() : order.prediction();
+        this.starvationLimit = order.guardSeconds();
+    }
+
+    /** Jobs that waited longer are overdue: they go first, oldest first. */
+    public void setStarvationLimit(long limit) {
+        starvationLimit = limit;
     }
 
     /** Whether a capacity for this queue should believe predicted run times. */
@@ -43,179 +68,232 @@ public final class JobQueue {
     }
 
     public int size() {
-        return front.size();
+        return byId.size();
     }
 
     public boolean isEmpty() {
-        return front.isEmpty();
+        return byId.isEmpty();
     }
 
     /** Enqueues a job and predicts its run time. */
     public void add(QueuedJob job) {
-        insert(predict(job));
+        SortedJob entry = new SortedJob(job);
+        byId.put(job.id(), entry);
+        insert(entry, prediction == Prediction.NONE ? job.predicted() : history.predict(prediction, job));
+        if (prediction == Prediction.MEDIAN_RATIO && job.hasUser() && job.hasLimit()) {
+            byUser.computeIfAbsent(job.user(), absent -> new LinkedHashSet<>()).add(entry);
+        }
     }
 
     /** Removes a job if it is pending. */
     public void remove(long id) {
-        QueuedJob job = waiting.get(id);
-        if (job != null) {
-            delete(job);
-            blocked = blocked.filter(head -> head.id != id);
+        SortedJob entry = byId.remove(id);
+        if (entry == null) {
+            return;
         }
+        QueuedJob job = entry.job;
+        extract(entry);
+        Map<String, TenantQueue> tenants = Objects.requireNonNull(byPriority.get(job.priority()));
+        if (queueOf(job).isEmpty()) {
+            tenants.remove(job.tenant());
+        }
+        if (tenants.isEmpty()) {
+            byPriority.remove(job.priority());
+        }
+        Set<SortedJob> ofUser = byUser.get(job.user());
+        if (ofUser != null && ofUser.remove(entry) && ofUser.isEmpty()) {
+            byUser.remove(job.user());
+            usersWithNewHistory.remove(job.user());
+        }
+        fixedHead = fixedHead.filter(head -> head.entry().job.id() != id);
     }
 
-    /** A job that this queue started ended after {@code ran} seconds. */
+    /** Learns from a job that ended after running for {@code ran}. */
     public void ended(QueuedJob job, long ran) {
         if (prediction != Prediction.NONE) {
             history.ended(job, ran);
-            TreeSet<Long> ofUser = byUser.get(job.user());
-            if (ofUser != null) {
-                predictAnew(List.copyOf(ofUser));
+            if (byUser.containsKey(job.user())) {
+                usersWithNewHistory.add(job.user());
             }
         }
     }
 
-    /** Jobs of one user; those that ask for the same are predicted the same. */
-    private void predictAnew(List<Long> ids) {
-        Map<Long, Long> predictions = new LinkedHashMap<>();
-        for (Long id : ids) {
-            QueuedJob old = waiting.get(id);
-            if (old != null) {
-                long predicted =
-                        predictions.computeIfAbsent(old.requested(), requested -> history.predict(prediction, old));
-                if (predicted != old.predicted()) {
-                    rekey(old, old.withPredicted(predicted));
-                }
-            }
-        }
+    /** Call after the history was changed from outside. */
+    public void historyChanged() {
+        usersWithNewHistory.addAll(byUser.keySet());
     }
 
-    /** Starts what may start now, in the order of the result; each was taken from {@code capacity}. */
+    /** A pass without fair share. */
     public List<QueuedJob> pass(long now, Capacity capacity) {
+        return pass(now, capacity, EQUAL_SHARES);
+    }
+
+    /**
+     * Starts what may start now, in the order of the result; each was taken from {@code capacity}.
+     *
+     * @param fairShare orders tenants; it may change with each job that is taken
+     */
+    public List<QueuedJob> pass(long now, Capacity capacity, Comparator<String> fairShare) {
+        passes++;
+        usersWithNewHistory.forEach(this::predictAnew);
+        usersWithNewHistory.clear();
         List<QueuedJob> started = new ArrayList<>();
-        Optional<QueuedJob> head = startFromFront(now, capacity, started);
-        if (head.isPresent() && backfill != Backfill.NONE && capacity.freeAtMost() > 0) {
-            fill(head.get(), now, capacity, started);
+        Optional<Head> head = startInOrder(now, capacity, fairShare, started);
+        if (head.isPresent() && backfill != Backfill.NONE) {
+            backfill(head.get(), now, capacity, fairShare, started);
         }
+        started.forEach(job -> remove(job.id()));
         return started;
     }
 
-    /** Starts from the front while it fits; the first job that does not is the head. */
-    private Optional<QueuedJob> startFromFront(long now, Capacity capacity, List<QueuedJob> started) {
-        while (!front.isEmpty()) {
-            QueuedJob next = blocked.map(head -> known(head.id)).orElseGet(() -> next(now));
-            if (!capacity.fits(next)) {
-                if (backfill.headStays() && blocked.isEmpty()) {
-                    blocked = Optional.of(new Blocked(next.id(), capacity.reserve(next, now)));
-                }
-                return Optional.of(next);
+    private Optional<Head> startInOrder(
+            long now, Capacity capacity, Comparator<String> fairShare, List<QueuedJob> started) {
+        if (fixedHead.isPresent()) {
+            if (!capacity.fits(fixedHead.get().entry().job)) {
+                return fixedHead;
             }
-            blocked = Optional.empty();
-            start(next, now, capacity, started);
+            start(fixedHead.get().entry(), now, capacity, started);
+            fixedHead = Optional.empty();
+        }
+        long overdueBefore = overdueBefore(now);
+        QueueCursor cursor = QueueCursor.inOrder(
+                byPriority.values(),
+                queue -> queue.withPassing(overdueBefore, now - starvationLimit / PASSING_DIVISOR, passes),
+                overdueBefore,
+                fairShare);
+        for (SortedJob entry = cursor.next(); entry != null && capacity.acceptsMore(); entry = cursor.next()) {
+            boolean passing = entry.passingIn == passes;
+            entry.passingIn = 0;
+            if (entry.started) {
+                continue;
+            }
+            if (capacity.fits(entry.job)) {
+                start(entry, now, capacity, started);
+                queueOf(entry.job).started(passing, entry.job.submitted() < overdueBefore, now);
+                cursor.reorder();
+                continue;
+            }
+            // A wrong prediction may delay a job only until it is overdue.
+            boolean tentative = order.prediction() != Prediction.NONE
+                    && backfill.usesSpare()
+                    && entry.job.submitted() >= overdueBefore;
+            Optional<Reservation> reservation =
+                    passing ? Optional.empty() : capacity.reserve(entry.job, now, tentative);
+            if (reservation.isPresent()) {
+                Optional<Head> head = Optional.of(new Head(entry, reservation.get()));
+                fixedHead = backfill.headStays() ? head : Optional.empty();
+                return head;
+            }
         }
         return Optional.empty();
     }
 
-    private QueuedJob next(long now) {
-        QueuedJob oldest = known(arrivals.first().job.id());
-        return now - oldest.submitted() > order.guardSeconds() ? oldest : front.first().job;
-    }
-
-    private void fill(QueuedJob head, long now, Capacity capacity, List<QueuedJob> started) {
-        Reservation reservation = blocked.map(Blocked::reservation).orElseGet(() -> capacity.reserve(head, now));
-        List<QueuedJob> fillers = new ArrayList<>();
-        Iterator<Place> keys = fill.iterator();
-        boolean more = mayFill(now, capacity, reservation);
-        while (more && keys.hasNext()) {
-            QueuedJob job = keys.next().job;
-            if (job.id() != head.id() && capacity.fits(job) && backfill.admits(job, now, reservation)) {
+    private void backfill(
+            Head head, long now, Capacity capacity, Comparator<String> fairShare, List<QueuedJob> started) {
+        Reservation reservation = head.reservation();
+        boolean more = mayBackfill(now, capacity, reservation);
+        if (!more) {
+            return;
+        }
+        QueueCursor cursor = QueueCursor.forBackfill(byPriority.values(), fairShare);
+        for (SortedJob entry = cursor.next(); entry != null && more && capacity.acceptsMore(); entry = cursor.next()) {
+            QueuedJob job = entry.job;
+            if (!entry.started
+                    && job.id() != head.entry().job.id()
+                    && backfill.admits(job, now, reservation)
+                    && capacity.fits(job)) {
                 if (reservation.endOf(job, now) > reservation.at()) {
                     reservation.spend(job);
                 }
-                capacity.take(job, now);
-                sizes.remove(job.processors(), estimated(job));
-                fillers.add(job);
-                more = mayFill(now, capacity, reservation);
+                start(entry, now, capacity, started);
+                cursor.reorder();
+                more = mayBackfill(now, capacity, reservation);
             }
         }
-        fillers.forEach(this::forget);
-        started.addAll(fillers);
     }
 
-    private boolean mayFill(long now, Capacity capacity, Reservation reservation) {
+    private boolean mayBackfill(long now, Capacity capacity, Reservation reservation) {
         long spare = backfill.usesSpare() ? reservation.spareAtMost() : 0;
         return sizes.any(capacity.freeAtMost(), reservation.at() - now, spare);
     }
 
-    private long estimated(QueuedJob job) {
-        return predictsEnds() ? job.predicted() : job.requested();
+    private void start(SortedJob entry, long now, Capacity capacity, List<QueuedJob> started) {
+        capacity.take(entry.job, now);
+        sizes.remove(entry.job.processors(), entry.job.predicted());
+        entry.started = true;
+        started.add(entry.job);
     }
 
-    private void start(QueuedJob job, long now, Capacity capacity, List<QueuedJob> started) {
-        capacity.take(job, now);
-        delete(job);
-        started.add(job);
-    }
-
-    private QueuedJob known(long id) {
-        return Objects.requireNonNull(waiting.get(id));
-    }
-
-    private QueuedJob predict(QueuedJob job) {
-        return prediction == Prediction.NONE ? job : job.withPredicted(history.predict(prediction, job));
-    }
-
-    private void insert(QueuedJob job) {
-        waiting.put(job.id(), job);
-        front.add(new Place(order.front(job), job));
-        fill.add(new Place(backfill.key(order, job), job));
-        arrivals.add(new Place(0, job));
-        sizes.add(job.processors(), estimated(job));
-        if (prediction == Prediction.MEDIAN_RATIO && job.hasUser()) {
-            byUser.computeIfAbsent(job.user(), absent -> new TreeSet<>()).add(job.id());
-        }
-    }
-
-    /** The arrival order keeps the job as it was submitted. */
-    private void rekey(QueuedJob old, QueuedJob renewed) {
-        waiting.put(old.id(), renewed);
-        front.remove(new Place(order.front(old), old));
-        front.add(new Place(order.front(renewed), renewed));
-        fill.remove(new Place(backfill.key(order, old), old));
-        fill.add(new Place(backfill.key(order, renewed), renewed));
-        sizes.remove(old.processors(), estimated(old));
-        sizes.add(renewed.processors(), estimated(renewed));
-    }
-
-    private void delete(QueuedJob job) {
-        sizes.remove(job.processors(), estimated(job));
-        forget(job);
-    }
-
-    /** All but its size. */
-    private void forget(QueuedJob job) {
-        waiting.remove(job.id());
-        front.remove(new Place(order.front(job), job));
-        fill.remove(new Place(backfill.key(order, job), job));
-        arrivals.remove(new Place(0, job));
-        TreeSet<Long> ofUser = byUser.get(job.user());
-        if (ofUser != null && ofUser.remove(job.id()) && ofUser.isEmpty()) {
-            byUser.remove(job.user());
-        }
-    }
-
-    /** A blocked head of the queue with its fixed reservation. */
-    private record Blocked(long id, Reservation reservation) {}
-
-    private record Place(double key, QueuedJob job) implements Comparable<Place> {
-        @Override
-        public int compareTo(Place other) {
-            int byKey = Double.compare(key, other.key);
-            if (byKey != 0) {
-                return byKey;
+    /**
+     * Visits the jobs in queue order.
+     *
+     * @param reordered for so many jobs the visitor may change the shares
+     */
+    public void visit(long now, Comparator<String> fairShare, int reordered, Consumer<QueuedJob> visitor) {
+        QueueCursor cursor = QueueCursor.inOrder(
+                byPriority.values(), queue -> queue.inOrder(overdueBefore(now)), overdueBefore(now), fairShare);
+        int visited = 0;
+        for (SortedJob entry = cursor.next(); entry != null; entry = cursor.next()) {
+            visitor.accept(entry.job);
+            if (++visited <= reordered) {
+                cursor.reorder();
             }
-            int bySubmission = Long.compare(job.submitted(), other.job.submitted());
-            return bySubmission != 0 ? bySubmission : Long.compare(job.id(), other.job.id());
         }
+    }
+
+    /** The first jobs of each of these tenants at each priority, highest priority first. */
+    public List<QueuedJob> firstOf(Predicate<String> tenants, int each, long now) {
+        List<QueuedJob> first = new ArrayList<>();
+        byPriority.values().stream()
+                .flatMap(queues -> queues.values().stream())
+                .filter(queue -> tenants.test(queue.tenant))
+                .forEach(queue -> {
+                    Iterator<SortedJob> entries = queue.inOrder(overdueBefore(now));
+                    for (int i = 0; i < each && entries.hasNext(); i++) {
+                        first.add(entries.next().job);
+                    }
+                });
+        return first;
+    }
+
+    private long overdueBefore(long now) {
+        return starvationLimit == Long.MAX_VALUE ? Long.MIN_VALUE : now - starvationLimit;
+    }
+
+    private void predictAnew(int user) {
+        Set<SortedJob> ofUser = byUser.getOrDefault(user, Set.of());
+        Map<List<Long>, Long> predictions = new LinkedHashMap<>();
+        for (SortedJob entry : ofUser.stream().limit(REPREDICTED_MAX).toList()) {
+            QueuedJob job = entry.job;
+            long predicted = predictions.computeIfAbsent(
+                    List.of((long) job.kind(), job.requested()), same -> history.predict(prediction, job));
+            if (predicted != job.predicted()) {
+                extract(entry);
+                insert(entry, predicted);
+            }
+            ofUser.remove(entry);
+            ofUser.add(entry);
+        }
+    }
+
+    private void insert(SortedJob entry, long predicted) {
+        entry.job = entry.job.withPredicted(predicted);
+        entry.orderKey = order.key(entry.job);
+        entry.backfillKey = backfill.key(order, entry.job);
+        queueOf(entry.job).add(entry);
+        sizes.add(entry.job.processors(), entry.job.predicted());
+    }
+
+    private void extract(SortedJob entry) {
+        queueOf(entry.job).remove(entry);
+        if (!entry.started) {
+            sizes.remove(entry.job.processors(), entry.job.predicted());
+        }
+    }
+
+    private TenantQueue queueOf(QueuedJob job) {
+        return byPriority
+                .computeIfAbsent(job.priority(), absent -> new TreeMap<>())
+                .computeIfAbsent(job.tenant(), tenant -> new TenantQueue(tenant, backfill == Backfill.EASY));
     }
 }

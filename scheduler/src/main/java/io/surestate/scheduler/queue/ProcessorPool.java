@@ -4,6 +4,7 @@ import io.surestate.api.Names;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeSet;
 
 /** A number of equal processors. Not thread-safe. */
@@ -11,7 +12,8 @@ public final class ProcessorPool implements Capacity {
     private final int total;
     private final boolean predicting;
     private final Map<Long, Running> running = new LinkedHashMap<>();
-    private final TreeSet<Running> byEnd = new TreeSet<>();
+    private final TreeSet<Running> byPredictedEnd = new TreeSet<>();
+    private final TreeSet<Running> byRequestedEnd = new TreeSet<>();
     private int free;
 
     /**
@@ -50,11 +52,12 @@ public final class ProcessorPool implements Capacity {
         if (!fits(job)) {
             throw new IllegalStateException("job " + job.id() + " does not fit");
         }
-        Running started = new Running(now + estimated(job), job.id(), now + job.requested(), job.processors());
+        Running started = new Running(now + job.predicted(), job.id(), now + job.requested(), job.processors());
         if (running.putIfAbsent(job.id(), started) != null) {
             throw new IllegalStateException("job " + job.id() + " runs already");
         }
-        byEnd.add(started);
+        byPredictedEnd.add(started);
+        byRequestedEnd.add(started.atLimit());
         free -= job.processors();
     }
 
@@ -64,20 +67,22 @@ public final class ProcessorPool implements Capacity {
         if (ended == null) {
             throw new IllegalStateException("job " + id + " does not run");
         }
-        byEnd.remove(ended);
+        byPredictedEnd.remove(ended);
+        byRequestedEnd.remove(ended.atLimit());
         free += ended.processors;
     }
 
     @Override
-    public Reservation reserve(QueuedJob head, long now) {
+    public Optional<Reservation> reserve(QueuedJob head, long now, boolean tentative) {
         if (head.processors() > total) {
             throw new IllegalArgumentException(
                     Names.message("processors", Integer.toString(head.processors()), "at most " + total));
         }
+        boolean predicted = predicting || tentative;
         correct(now);
         long available = free;
         long at = now;
-        for (Running job : byEnd) {
+        for (Running job : predicted ? byPredictedEnd : byRequestedEnd) {
             // Whatever ends at the same moment is there for the head too.
             if (available >= head.processors() && job.end != at) {
                 break;
@@ -85,24 +90,26 @@ public final class ProcessorPool implements Capacity {
             available += job.processors;
             at = job.end;
         }
-        return new Spare(at, available - head.processors());
+        return Optional.of(new Spare(at, tentative ? 0 : available - head.processors(), predicted));
     }
 
     /** A running job that outlived its prediction will take what it asked for. */
     private void correct(long now) {
-        while (!byEnd.isEmpty() && byEnd.first().end <= now && byEnd.first().end < byEnd.first().requestedEnd) {
-            Running wrong = Objects.requireNonNull(byEnd.pollFirst());
-            Running corrected = new Running(wrong.requestedEnd, wrong.id, wrong.requestedEnd, wrong.processors);
-            byEnd.add(corrected);
+        while (!byPredictedEnd.isEmpty()
+                && byPredictedEnd.first().end <= now
+                && byPredictedEnd.first().end < byPredictedEnd.first().requestedEnd) {
+            Running wrong = Objects.requireNonNull(byPredictedEnd.pollFirst());
+            Running corrected = wrong.atLimit();
+            byPredictedEnd.add(corrected);
             running.put(wrong.id, corrected);
         }
     }
 
-    private long estimated(QueuedJob job) {
-        return predicting ? job.predicted() : job.requested();
-    }
-
     private record Running(long end, long id, long requestedEnd, int processors) implements Comparable<Running> {
+        Running atLimit() {
+            return new Running(requestedEnd, id, requestedEnd, processors);
+        }
+
         @Override
         public int compareTo(Running other) {
             int byEnd = Long.compare(end, other.end);
@@ -111,11 +118,13 @@ public final class ProcessorPool implements Capacity {
     }
 
     /** A head's start, and the processors that it leaves over then. */
-    private final class Spare implements Reservation {
+    private static final class Spare implements Reservation {
         private final long at;
+        private final boolean predicted;
         private long left;
 
-        Spare(long at, long left) {
+        Spare(long at, long left, boolean predicted) {
+            this.predicted = predicted;
             this.at = at;
             this.left = left;
         }
@@ -127,7 +136,7 @@ public final class ProcessorPool implements Capacity {
 
         @Override
         public long endOf(QueuedJob job, long now) {
-            return now + estimated(job);
+            return now + (predicted ? job.predicted() : job.requested());
         }
 
         @Override

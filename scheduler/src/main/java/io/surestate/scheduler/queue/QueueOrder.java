@@ -5,21 +5,21 @@ public enum QueueOrder {
     /** First come, first served. */
     FCFS("fcfs") {
         @Override
-        double fill(QueuedJob job) {
+        double key(QueuedJob job) {
             return 0;
         }
     },
     /** The shortest request first. */
     SJF("sjf") {
         @Override
-        double fill(QueuedJob job) {
+        double key(QueuedJob job) {
             return (double) job.requested();
         }
     },
     /** The published learned formula F1: few processors and short, and old. */
     F1("f1") {
         @Override
-        double fill(QueuedJob job) {
+        double key(QueuedJob job) {
             return Math.log10((double) Math.max(1, job.requested())) * job.processors()
                     + F1_AGE_WEIGHT * Math.log10((double) Math.max(1, job.submitted()));
         }
@@ -27,30 +27,17 @@ public enum QueueOrder {
     /** The smallest area of processors and requested time first; what waited for a day comes before all else. */
     AREA("area", Prediction.NONE, 24) {
         @Override
-        double fill(QueuedJob job) {
-            return area(job, 0);
-        }
-
-        @Override
-        double front(QueuedJob job) {
-            return area(job, SHORT_SECONDS);
+        double key(QueuedJob job) {
+            return area(job);
         }
     },
     /** The smallest area of processors and expected time first; what waited for a day and a half comes before all else. */
     AREA_LEARNED("area-learned", Prediction.MEDIAN_RATIO, 36) {
         @Override
-        double fill(QueuedJob job) {
-            return area(job, 0);
-        }
-
-        @Override
-        double front(QueuedJob job) {
-            return area(job, SHORT_SECONDS);
+        double key(QueuedJob job) {
+            return area(job);
         }
     };
-
-    /** Below this a job is too short for its slowdown to mean anything. */
-    private static final long SHORT_SECONDS = 10;
 
     private static final double F1_AGE_WEIGHT = 870;
     private static final long HOUR_SECONDS = 3_600;
@@ -86,15 +73,11 @@ public enum QueueOrder {
         return guardSeconds;
     }
 
-    /** The sort key of a backfill candidate. */
-    abstract double fill(QueuedJob job);
+    /** The sort key; lowest first. */
+    abstract double key(QueuedJob job);
 
-    /** The key of a job in the queue. */
-    double front(QueuedJob job) {
-        return fill(job);
-    }
-
-    private static double area(QueuedJob job, long secondsMin) {
-        return (double) Math.max(secondsMin, job.predicted()) * job.processors();
+    /** Jobs without a time limit follow all others, in order of arrival. */
+    private static double area(QueuedJob job) {
+        return job.hasLimit() ? (double) job.predicted() * job.processors() : Double.MAX_VALUE;
     }
 }

@@ -3,17 +3,29 @@ package io.surestate.scheduler.queue;
 import io.surestate.api.Names;
 
 /**
- * A job that waits, as the rules of queues see it. Immutable; times in seconds.
+ * A job that waits, as the rules of queues see it. Immutable. Times are in the queue's unit.
  *
  * @param id in order of arrival; unique among the jobs of one queue
  * @param user whose job it is; {@link #USER_UNKNOWN} if nobody knows
+ * @param kind equal for jobs of a user that are likely to run equally long
  * @param submitted when it came
- * @param requested run time that its owner asked for, at least 0; it may be ended after that
- * @param predicted run time that is expected of it, at least 0
- * @param processors it needs all at once, at least 1
+ * @param requested its time limit, 0 to {@link #UNLIMITED}
+ * @param predicted its expected run time; {@link #UNLIMITED} = unknown
+ * @param processors its size, at least 1
  */
-public record QueuedJob(long id, int user, long submitted, long requested, long predicted, int processors) {
+public record QueuedJob(
+        long id,
+        String tenant,
+        int priority,
+        int user,
+        int kind,
+        long submitted,
+        long requested,
+        long predicted,
+        int processors) {
     public static final int USER_UNKNOWN = -1;
+    /** Longer than any time limit, and small enough to add to a time. */
+    public static final long UNLIMITED = 1L << 50;
 
     public QueuedJob {
         require(requested >= 0, "requested", requested, "at least 0");
@@ -21,17 +33,21 @@ public record QueuedJob(long id, int user, long submitted, long requested, long 
         require(processors > 0, "processors", processors, "at least 1");
     }
 
-    /** One of which nothing but the request is known. */
+    /** A job of a log, which has no tenants, priorities or kinds. */
     public static QueuedJob requesting(long id, int user, long submitted, long requested, int processors) {
-        return new QueuedJob(id, user, submitted, requested, requested, processors);
+        return new QueuedJob(id, "", 0, user, 0, submitted, requested, requested, processors);
     }
 
     public boolean hasUser() {
         return user != USER_UNKNOWN;
     }
 
-    QueuedJob withPredicted(long seconds) {
-        return new QueuedJob(id, user, submitted, requested, seconds, processors);
+    public boolean hasLimit() {
+        return requested < UNLIMITED;
+    }
+
+    QueuedJob withPredicted(long time) {
+        return new QueuedJob(id, tenant, priority, user, kind, submitted, requested, time, processors);
     }
 
     private static void require(boolean holds, String field, long value, String expected) {

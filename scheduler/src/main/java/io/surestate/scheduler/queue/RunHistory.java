@@ -1,39 +1,54 @@
 package io.surestate.scheduler.queue;
 
 import io.surestate.api.Limits;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * The ratios of actual to requested run time by user, request or both, newest {@value #KEPT} of each. The kinds that
- * were not seen for longest are forgotten beyond {@link Limits#RUN_KINDS_MAX}. Not thread-safe.
+ * The ratios of actual to requested run time by tenant, user, kind of job and request, newest {@value #KEPT} of each.
+ * The keys that were not seen for longest are forgotten beyond {@link Limits#RUN_KINDS_MAX}. Thread-safe.
  */
-final class RunHistory {
+public final class RunHistory {
     private static final int KEPT = 16;
     /** The minimum sample size. */
     private static final int ENOUGH = 3;
 
-    private static final long ANY = -1;
+    private static final long ANY = Long.MIN_VALUE;
 
-    private final Rings<Kind> ratios = new Rings<>();
+    private final Rings<Key> ratios = new Rings<>();
     private final Rings<Integer> times = new Rings<>();
 
-    private record Kind(long user, long requested) {}
+    private record Key(String tenant, long user, long kind, long requested) {}
 
-    /** A job ended after {@code ran} seconds. */
-    void ended(QueuedJob job, long ran) {
+    /** Learns from a job that ended after running for {@code ran}. */
+    public synchronized void ended(QueuedJob job, long ran) {
         double ratio = job.requested() == 0 ? 1 : (double) ran / job.requested();
-        ratios.push(new Kind(ANY, job.requested()), ratio);
+        keys(job).forEach(key -> ratios.push(key, ratio));
         if (job.hasUser()) {
-            ratios.push(new Kind(job.user(), job.requested()), ratio);
-            ratios.push(new Kind(job.user(), ANY), ratio);
             times.push(job.user(), (double) ran);
         }
     }
 
-    long predict(Prediction prediction, QueuedJob job) {
+    /** Most specific first. A job without a limit says nothing about how its user sets limits. */
+    private static List<Key> keys(QueuedJob job) {
+        List<Key> keys = new ArrayList<>();
+        if (job.hasUser()) {
+            keys.add(new Key(job.tenant(), job.user(), job.kind(), job.requested()));
+            keys.add(new Key(job.tenant(), job.user(), ANY, job.requested()));
+            if (job.hasLimit()) {
+                keys.add(new Key(job.tenant(), job.user(), ANY, ANY));
+            }
+        }
+        keys.add(new Key(job.tenant(), ANY, ANY, job.requested()));
+        return keys;
+    }
+
+    /** The requested time where nothing better is known. */
+    public synchronized long predict(Prediction prediction, QueuedJob job) {
         return switch (prediction) {
             case NONE -> job.requested();
             case MEDIAN_RATIO -> clamp(medianRatio(job) * job.requested(), job.requested());
@@ -41,18 +56,22 @@ final class RunHistory {
         };
     }
 
-    private double medianRatio(QueuedJob job) {
-        Optional<Ring> known = Optional.empty();
-        if (job.hasUser()) {
-            known = telling(new Kind(job.user(), job.requested())).or(() -> telling(new Kind(job.user(), ANY)));
-        }
-        return known.or(() -> telling(new Kind(ANY, job.requested())))
-                .map(Ring::lowerMedian)
-                .orElse(1.0);
+    /** Replaces what it knows with what another one knows, which is not used afterwards. */
+    public synchronized void replaceWith(RunHistory other) {
+        ratios.rings.clear();
+        ratios.rings.putAll(other.ratios.rings);
+        times.rings.clear();
+        times.rings.putAll(other.times.rings);
     }
 
-    private Optional<Ring> telling(Kind kind) {
-        return ratios.get(kind).filter(ring -> ring.size >= ENOUGH);
+    private double medianRatio(QueuedJob job) {
+        for (Key key : keys(job)) {
+            Optional<Ring> ring = ratios.get(key).filter(known -> known.size >= ENOUGH);
+            if (ring.isPresent()) {
+                return ring.get().lowerMedian();
+            }
+        }
+        return 1;
     }
 
     private long lastTwo(QueuedJob job) {
@@ -62,23 +81,23 @@ final class RunHistory {
                 .orElse(job.requested());
     }
 
-    private static long clamp(double seconds, long requested) {
-        return Math.min(requested, Math.max(1, (long) Math.floor(seconds)));
+    private static long clamp(double time, long requested) {
+        return Math.min(requested, Math.max(1, (long) Math.floor(time)));
     }
 
-    /** Rings by kind, the one that was pushed to longest ago first. */
+    /** Rings by key, the one that was pushed to longest ago first. */
     private static final class Rings<K> {
         private final Map<K, Ring> rings = new LinkedHashMap<>();
 
-        Optional<Ring> get(K kind) {
-            return Optional.ofNullable(rings.get(kind));
+        Optional<Ring> get(K key) {
+            return Optional.ofNullable(rings.get(key));
         }
 
-        void push(K kind, double value) {
-            Ring known = rings.remove(kind);
+        void push(K key, double value) {
+            Ring known = rings.remove(key);
             Ring ring = known == null ? new Ring() : known;
             ring.push(value);
-            rings.put(kind, ring);
+            rings.put(key, ring);
             if (rings.size() > Limits.RUN_KINDS_MAX) {
                 rings.remove(rings.keySet().iterator().next());
             }

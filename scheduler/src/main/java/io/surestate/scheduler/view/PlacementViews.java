@@ -33,7 +33,7 @@ public final class PlacementViews {
         return ConsumableResources.of(state.countables().offered(free));
     }
 
-    private static Rules rules(ClusterState state) {
+    static Rules rules(ClusterState state) {
         return Rules.of(state.meta().getRulesList());
     }
 
@@ -98,7 +98,7 @@ public final class PlacementViews {
     }
 
     /** Services and named allocations may never end. */
-    private static boolean ends(ClusterState state, Allocation allocation) {
+    public static boolean ends(ClusterState state, Allocation allocation) {
         return allocation.hasTask()
                 && state.job(allocation.getTask().getJobUid())
                         .filter(entry -> entry.job().getSpec().getType() != JobType.JOB_TYPE_SERVICE)
@@ -176,7 +176,7 @@ public final class PlacementViews {
                 () -> row(entry, entry.capacity()).build());
     }
 
-    private static NodeRow.Builder row(NodeEntry entry, Amounts free) {
+    static NodeRow.Builder row(NodeEntry entry, Amounts free) {
         Node node = entry.node();
         return NodeRows.of(node.getName(), node.getSpec(), free)
                 .epoch(node.getStatus().getEpoch());

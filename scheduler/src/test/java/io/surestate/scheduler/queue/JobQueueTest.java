@@ -2,8 +2,11 @@ package io.surestate.scheduler.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Six jobs on five processors, each schedule worked out by hand. */
@@ -59,7 +62,7 @@ class JobQueueTest {
 
     @Test
     void startsTheSmallestAreaFirst() {
-        assertThat(starts(QueueOrder.AREA, Backfill.EASY)).isEqualTo(at(0, 13, 2, 3, 9, 10));
+        assertThat(starts(QueueOrder.AREA, Backfill.EASY)).isEqualTo(at(0, 16, 2, 10, 3, 7));
     }
 
     @Test
@@ -104,8 +107,44 @@ class JobQueueTest {
         queue.add(QueuedJob.requesting(1, 8, 0, 50, 2));
         assertThat(queue.pass(0, pool)).extracting(QueuedJob::predicted).containsExactly(30L);
 
-        assertThat(pool.reserve(QueuedJob.requesting(1, 8, 0, 50, 2), 0).at()).isEqualTo(30);
-        assertThat(pool.reserve(QueuedJob.requesting(1, 8, 0, 50, 2), 30).at()).isEqualTo(100);
+        assertThat(pool.reserve(QueuedJob.requesting(1, 8, 0, 50, 2), 0, false)
+                        .orElseThrow()
+                        .at())
+                .isEqualTo(30);
+        assertThat(pool.reserve(QueuedJob.requesting(1, 8, 0, 50, 2), 30, false)
+                        .orElseThrow()
+                        .at())
+                .isEqualTo(100);
+    }
+
+    @Test
+    void backfillsByPredictionsUntilTheHeadIsOverdue() {
+        for (long now : new long[] {1, QueueOrder.AREA_LEARNED.guardSeconds() + 1}) {
+            JobQueue queue = new JobQueue(QueueOrder.AREA_LEARNED, Backfill.EASY);
+            ProcessorPool pool = new ProcessorPool(2, false);
+            pool.take(QueuedJob.requesting(0, 1, 0, 100, 1), now);
+            IntStream.range(0, 3).forEach(run -> queue.ended(QueuedJob.requesting(9, 7, 0, 1_000, 1), 50));
+            queue.add(QueuedJob.requesting(1, 8, 0, 10, 2));
+            queue.add(QueuedJob.requesting(2, 7, now, 1_000, 1));
+
+            assertThat(queue.pass(now, pool)).hasSize(now == 1 ? 1 : 0);
+        }
+    }
+
+    @Test
+    void letsEightSmallJobsPassBetweenTwoOverdueOnes() {
+        JobQueue queue = new JobQueue(QueueOrder.AREA, Backfill.EASY);
+        ProcessorPool pool = new ProcessorPool(1, false);
+        long now = QueueOrder.AREA.guardSeconds() + 1;
+        LongStream.range(0, 2).forEach(id -> queue.add(QueuedJob.requesting(id, 1, 0, 1_000, 1)));
+        LongStream.range(2, 12).forEach(id -> queue.add(QueuedJob.requesting(id, 1, now, 10, 1)));
+        List<Long> order = new ArrayList<>();
+        while (!queue.isEmpty()) {
+            order.add(queue.pass(now, pool).get(0).id());
+            pool.release(order.get(order.size() - 1));
+        }
+
+        assertThat(order).containsExactly(0L, 2L, 3L, 4L, 5L, 6L, 7L, 8L, 9L, 1L, 10L, 11L);
     }
 
     @Test

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** Plays jobs on a pool of processors, moment by moment, and keeps what happened. */
@@ -86,10 +87,10 @@ final class Played {
             }
 
             @Override
-            public Reservation reserve(QueuedJob head, long now) {
-                Reservation reservation = pool.reserve(head, now);
+            public Optional<Reservation> reserve(QueuedJob head, long now, boolean tentative) {
+                Reservation reservation = pool.reserve(head, now, tentative).orElseThrow();
                 promises.computeIfAbsent(head.id(), absent -> new ArrayList<>()).add(reservation.at());
-                return reservation;
+                return Optional.of(reservation);
             }
         };
     }

@@ -19,6 +19,7 @@ public enum Permission {
             Jobs/GetJob Jobs/ListJobs Jobs/ListJobEvents
             Nodes/GetNode Nodes/ListNodes Nodes/ListTelemetry Nodes/ListRefusedAgents
             Ledger/ListAllocations Ledger/ListHolds Ledger/ListHistory
+            Scheduling/ListTenants Scheduling/ListReservations Scheduling/GetQueue Scheduling/ExplainJob
             Watch/WatchChanges ServerReflection/ServerReflectionInfo"""),
     OWN_REQUESTS("admin operator scheduler user", "Requests/GetOutcome Requests/AcknowledgeOutcomes"),
     JOBS("admin user", "Jobs/SubmitJob Jobs/CancelJob Jobs/ResizeJob Jobs/UpdateJob Jobs/ReadOutput Jobs/FetchFiles"),
@@ -29,7 +30,9 @@ public enum Permission {
     OPERATE("admin operator", """
             Nodes/FenceNode Nodes/CordonNode Nodes/UncordonNode Nodes/PlanNode Nodes/RemoveNode
             Cluster/AddServer Cluster/RemoveServer Cluster/Freeze Cluster/Unfreeze Cluster/SetAccelerator
-            Cluster/SetCountable Cluster/SetRules Cluster/RaiseFeatureLevel Cluster/SetHistoryLimits"""),
+            Cluster/SetCountable Cluster/SetRules Cluster/RaiseFeatureLevel Cluster/SetHistoryLimits
+            Scheduling/CreateTenant Scheduling/UpdateTenant Scheduling/DeleteTenant
+            Scheduling/CreateReservation Scheduling/DeleteReservation Scheduling/SetQueueSettings"""),
     TOKENS("admin", "Access/CreateToken Access/ListTokens Access/RevokeToken"),
     AUDIT("admin server", "Access/ListAuditRecords"),
     BACKUP("admin server", "Backups/CreateBackup"),

@@ -44,6 +44,7 @@ import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.ResizeJob;
 import io.surestate.log.v1.SubmitJob;
 import io.surestate.log.v1.UpdateJob;
+import io.surestate.scheduler.cluster.GateReason;
 import io.surestate.server.api.ApiContext;
 import io.surestate.server.api.Authorizer;
 import io.surestate.server.api.Callers;
@@ -54,7 +55,6 @@ import io.surestate.server.api.Problems;
 import io.surestate.server.api.Reads;
 import io.surestate.server.api.Refused;
 import io.surestate.server.api.Replies;
-import io.surestate.server.batch.GateReason;
 import io.surestate.server.relay.ExecRelay;
 import io.surestate.server.relay.OutputRelay;
 import io.surestate.server.request.Mutations;
@@ -262,9 +262,12 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                     .map(JobEntry::job)
                     .orElse(reply.getJob());
             scheduling
-                    .reason(queued.getUid())
+                    .reason(view, queued)
                     .map(why -> reply.getPendingReason().isEmpty() ? why : reply.getPendingReason() + "; " + why)
                     .ifPresent(reply::setPendingReason);
+            if (reply.getJob().getStatus().getPhase() == JobPhase.JOB_PHASE_PENDING) {
+                scheduling.predict(queued).ifPresent(reply.getJobBuilder().getStatusBuilder()::setPredictedRunMillis);
+            }
             return CompletableFuture.completedFuture(reply.build());
         }
         if (request.getRead().getStale() || leader.leaderHint().isEmpty()) {

@@ -23,6 +23,7 @@ import io.surestate.api.v1.NodesGrpc;
 import io.surestate.api.v1.NodesPage;
 import io.surestate.api.v1.RequestsGrpc;
 import io.surestate.api.v1.ResizeJobResponse;
+import io.surestate.api.v1.SchedulingGrpc;
 import io.surestate.api.v1.SubmitJobResponse;
 import io.surestate.api.v1.TelemetryPage;
 import io.surestate.api.v1.UncordonNodeRequest;
@@ -35,7 +36,7 @@ import java.util.stream.Stream;
 
 /** Every route of the HTTP API. The OpenAPI document and the reference page are derived from this list. */
 final class Routes {
-    static final List<Route<?, ?>> ALL = Stream.of(jobs(), nodes(), ledger(), cluster())
+    static final List<Route<?, ?>> ALL = Stream.of(jobs(), nodes(), ledger(), scheduling(), cluster())
             .flatMap(List::stream)
             .toList();
 
@@ -165,6 +166,25 @@ final class Routes {
                         .bind("id=hold"),
                 new Route<>("DELETE /v1/holds/{id}", LedgerGrpc.getReleaseHoldMethod(), "Release a hold")
                         .bind("id=hold"));
+    }
+
+    private static List<Route<?, ?>> scheduling() {
+        return List.of(
+                new Route<>(
+                                "GET /v1/queue",
+                                SchedulingGrpc.getGetQueueMethod(),
+                                "Get the usage of tenants and the next jobs")
+                        .bind("tenant", "limit"),
+                new Route<>(
+                                "GET /v1/jobs/{job}/explanation",
+                                SchedulingGrpc.getExplainJobMethod(),
+                                "Explain why a job waits")
+                        .bind("job", "tenant"),
+                new Route<>("GET /v1/tenants", SchedulingGrpc.getListTenantsMethod(), "List tenants"),
+                new Route<>(
+                        "GET /v1/reservations",
+                        SchedulingGrpc.getListReservationsMethod(),
+                        "List advance reservations"));
     }
 
     private static List<Route<?, ?>> cluster() {

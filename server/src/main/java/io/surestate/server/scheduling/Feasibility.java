@@ -10,6 +10,7 @@ import io.surestate.api.v1.TaskGroup;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.Schedule;
 import io.surestate.scheduler.Scheduler;
+import io.surestate.scheduler.cluster.UnitsReason;
 import io.surestate.scheduler.fabric.Fabric;
 import io.surestate.scheduler.view.PlacementViews;
 import io.surestate.server.api.Refused;

@@ -199,7 +199,8 @@ public final class MigrationLoop implements LeaderDuty {
         List<JobSpec> variants = view.state().accelerators().alternatives(job.getSpec());
         PendingGang pending = new PendingGang(
                 job.getUid(), job.getGeneration(), job.getStatus().getAttempt(), variants, List.of(), false);
-        PlacementView placementView = PlacementViews.without(view.state(), telemetry, scheduling.reserved(), entry);
+        PlacementView placementView =
+                PlacementViews.without(view.state(), telemetry, scheduling.reservedAgainst(job), entry);
         Schedule schedule = scheduler.place(
                 gang.underPressure() ? withoutPressured(placementView) : placementView, List.of(pending));
         if (schedule.plan().getGangsCount() == 0) {

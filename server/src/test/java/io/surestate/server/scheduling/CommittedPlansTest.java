@@ -52,7 +52,9 @@ class CommittedPlansTest {
             boolean waits = job.getStatus().getPhase() == JobPhase.JOB_PHASE_PENDING;
             Statistics.collect(waits ? "waits" : "placed");
             if (waits) {
-                assertThat(server.core().scheduling().reason(job.getUid()))
+                assertThat(server.core()
+                                .scheduling()
+                                .reason(server.core().applyLoop().views().newest(), job))
                         .hasValueSatisfying(why -> assertThat(why).startsWith("group g: "));
             }
         }

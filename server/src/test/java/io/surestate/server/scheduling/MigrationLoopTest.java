@@ -141,7 +141,11 @@ class MigrationLoopTest {
         server.advance(200);
         assertThat(status("train").getPhase()).isEqualTo(JobPhase.JOB_PHASE_PENDING);
         String uid = job("train").job().getUid();
-        assertThat(server.core().scheduling().reason(uid))
+        assertThat(server.core()
+                        .scheduling()
+                        .reason(
+                                server.core().applyLoop().views().newest(),
+                                server.state().job(uid).orElseThrow().job()))
                 .hasValueSatisfying(why -> assertThat(why).contains("1 node cordoned (kernel upgrade)"));
         propose(Envelope.newBuilder()
                 .setUncordonNode(UncordonNode.newBuilder().setNode("n1").setDrain(true)));

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.surestate.api.Names;
 import io.surestate.api.v1.Countable;
 import io.surestate.api.v1.Domain;
-import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Heartbeat;
 import io.surestate.api.v1.Hello;
 import io.surestate.api.v1.Job;
@@ -13,27 +12,17 @@ import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobType;
 import io.surestate.api.v1.NodeCondition;
 import io.surestate.api.v1.NodeConditionList;
-import io.surestate.api.v1.Placement;
-import io.surestate.api.v1.Plan;
-import io.surestate.api.v1.PlanMode;
 import io.surestate.api.v1.StatusReport;
 import io.surestate.api.v1.Topology;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.SetCountable;
 import io.surestate.log.v1.SubmitJob;
-import io.surestate.scheduler.PendingGang;
-import io.surestate.scheduler.PlacementView;
-import io.surestate.scheduler.Schedule;
-import io.surestate.server.commit.ClusterClock;
 import io.surestate.server.fixture.LoneServer;
 import io.surestate.server.fixture.NoAgent;
 import io.surestate.server.job.JobAdmission;
-import io.surestate.server.leader.LeaderEnvironment;
-import io.surestate.server.leader.Proposals;
-import io.surestate.server.log.ReadIndexRounds;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
+import io.surestate.statemachine.StateView;
+import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class SchedulingLoopTest {
@@ -72,8 +61,7 @@ class SchedulingLoopTest {
                 .orElseThrow()
                 .job()
                 .getUid();
-        assertThat(server.core().scheduling().reason(first))
-                .hasValueSatisfying(why -> assertThat(why).isNotBlank());
+        assertThat(reason(first)).hasValueSatisfying(why -> assertThat(why).isNotBlank());
     }
 
     @Test
@@ -108,60 +96,18 @@ class SchedulingLoopTest {
         assertThat(phase("waits")).isEqualTo(JobPhase.JOB_PHASE_RUNNING);
     }
 
-    @Test
-    void whereSchedulerAndLedgerDisagreeAJobIsTriedEverLessOften() {
-        server.core().agents().hello(new NoAgent(), LoneServer.hello("n1", "i", 4));
-        server.settle();
-        server.submit(LoneServer.job("never", 1, 64_000));
-        planWronglyForAHundredSeconds();
-        assertThat(server.planConflicts()).hasSizeBetween(5, 15);
+    private Optional<String> reason(String uid) {
+        StateView view = server.core().applyLoop().views().newest();
+        return server.core()
+                .scheduling()
+                .reason(view, view.state().job(uid).orElseThrow().job());
     }
 
-    @Test
-    void soIsAGangThatWantsMoreThoughNothingElseHappens() {
-        server.core().agents().hello(new NoAgent(), LoneServer.hello("n1", "i", 4));
-        server.settle();
-        server.submit(elastic("elastic", 1, 6));
-        assertThat(placed("elastic")).isEqualTo(4);
-        planWronglyForAHundredSeconds();
-        assertThat(server.planConflicts()).hasSizeBetween(5, 15);
-    }
-
-    private void planWronglyForAHundredSeconds() {
-        AtomicLong nanos = new AtomicLong();
-        Proposals proposals = new Proposals(server.core().commit(), Runnable::run);
-        proposals.duty().begin(1);
-        SchedulingLoop loop = new SchedulingLoop(
-                new LeaderEnvironment(
-                        server.core().applyLoop().views(),
-                        new ClusterClock(nanos::get, () -> 0),
-                        proposals,
-                        new ReadIndexRounds(server.log()::readIndex),
-                        Runnable::run,
-                        nanos::get),
-                SchedulingLoopTest::onTheFirstNode,
-                SchedulingLoopTest::onTheFirstNode,
-                server.core().agents().telemetry());
-        for (int poll = 0; poll < 10_000; poll++) {
-            loop.poll();
-            server.settle();
-            nanos.addAndGet(10_000_000);
-        }
-    }
-
-    /** Whether there is room or not. */
-    private static Schedule onTheFirstNode(PlacementView view, List<PendingGang> gangs) {
-        Plan.Builder plan = Plan.newBuilder().setMode(PlanMode.PLAN_MODE_PER_GROUP);
-        for (PendingGang gang : gangs) {
-            plan.addGangs(GangPlacement.newBuilder()
-                    .setJobUid(gang.jobUid())
-                    .setGeneration(gang.generation())
-                    .setAttempt(gang.attempt())
-                    .addPlacements(Placement.newBuilder()
-                            .setGroup("g")
-                            .setNode(view.nodes().get(0).name())));
-        }
-        return new Schedule(plan.build(), Map.of());
+    private Set<String> reservedNodes() {
+        return server.core()
+                .scheduling()
+                .reservedAgainst(Job.getDefaultInstance())
+                .nodes();
     }
 
     private static Job elastic(String name, int fewest, int count) {
@@ -185,8 +131,7 @@ class SchedulingLoopTest {
         assertThat(placed("elastic")).isEqualTo(4);
         String uid =
                 server.state().liveJob("default", "elastic").orElseThrow().job().getUid();
-        assertThat(server.core().scheduling().reason(uid))
-                .hasValueSatisfying(why -> assertThat(why).startsWith("more tasks: "));
+        assertThat(reason(uid)).hasValueSatisfying(why -> assertThat(why).startsWith("more tasks: "));
         server.submit(LoneServer.job("waits", 3, 1_000));
         server.core().agents().hello(new NoAgent(), LoneServer.hello("n2", "i", 4));
         server.advance(500);
@@ -195,7 +140,7 @@ class SchedulingLoopTest {
         server.core().agents().hello(new NoAgent(), LoneServer.hello("n3", "i", 4));
         server.advance(500);
         assertThat(placed("elastic")).isEqualTo(8);
-        assertThat(server.core().scheduling().reason(uid)).isEmpty();
+        assertThat(reason(uid)).isEmpty();
     }
 
     @Test
@@ -223,7 +168,7 @@ class SchedulingLoopTest {
         assertThat(phase("urgent")).isEqualTo(JobPhase.JOB_PHASE_RUNNING);
         String behind =
                 server.state().liveJob("default", "behind").orElseThrow().job().getUid();
-        assertThat(server.core().scheduling().reason(behind))
+        assertThat(reason(behind))
                 .hasValueSatisfying(
                         why -> assertThat(why).contains("reserved for job large, which comes before it: 2 nodes"));
     }
@@ -245,7 +190,7 @@ class SchedulingLoopTest {
                 .tasks()
                 .get(0)
                 .getNode();
-        assertThat(server.core().scheduling().reserved().nodes()).containsExactly(there);
+        assertThat(reservedNodes()).containsExactly(there);
     }
 
     @Test
@@ -256,7 +201,7 @@ class SchedulingLoopTest {
         server.advance(100);
         String uid =
                 server.state().liveJob("default", "foreign").orElseThrow().job().getUid();
-        assertThat(server.core().scheduling().reason(uid)).contains("a plan of scheduler nobody");
+        assertThat(reason(uid)).contains("a plan of scheduler nobody");
     }
 
     @Test
@@ -336,13 +281,13 @@ class SchedulingLoopTest {
             server.submit(LoneServer.job("large-" + i, 1, 4_000));
         }
         server.advance(LoneServer.KEEP_ROOM_AFTER_MILLIS + 600);
-        assertThat(server.core().scheduling().reserved().nodes()).containsExactly("n1");
-        while (!server.core().scheduling().reserved().nodes().isEmpty()) {
+        assertThat(reservedNodes()).containsExactly("n1");
+        while (!reservedNodes().isEmpty()) {
             server.advance(50);
         }
         beat(agent, 1);
         server.advance(600);
-        assertThat(server.core().scheduling().reserved().nodes()).containsExactly("n1");
+        assertThat(reservedNodes()).containsExactly("n1");
         server.submit(LoneServer.job("behind", 1, 1_000));
         for (int second = 2; second < 12; second++) {
             beat(agent, second);
@@ -361,7 +306,7 @@ class SchedulingLoopTest {
 
     private String why(String job) {
         String uid = server.state().liveJob("default", job).orElseThrow().job().getUid();
-        return server.core().scheduling().reason(uid).orElseThrow();
+        return reason(uid).orElseThrow();
     }
 
     @Test
@@ -385,8 +330,7 @@ class SchedulingLoopTest {
                 server.state().liveJob("default", "gang").orElseThrow().job().getUid();
         assertThat(phase("gang")).isEqualTo(JobPhase.JOB_PHASE_RUNNING);
         assertThat(server.state().sparesOf(uid)).isEmpty();
-        assertThat(server.core().scheduling().reason(uid))
-                .hasValueSatisfying(why -> assertThat(why).startsWith("spares: "));
+        assertThat(reason(uid)).hasValueSatisfying(why -> assertThat(why).startsWith("spares: "));
         server.core().agents().hello(new NoAgent(), LoneServer.hello("n2", "i", 4));
         server.advance(500);
         assertThat(server.state().sparesOf(uid)).extracting("node").containsExactly("n2");
@@ -431,7 +375,7 @@ class SchedulingLoopTest {
         assertThat(phase("small")).isEqualTo(JobPhase.JOB_PHASE_PENDING);
         String uid =
                 server.state().liveJob("default", "small").orElseThrow().job().getUid();
-        assertThat(server.core().scheduling().reason(uid))
+        assertThat(reason(uid))
                 .hasValueSatisfying(
                         why -> assertThat(why).endsWith("; reserved for job large, which comes before it: licenses"));
         setLicenses(5);

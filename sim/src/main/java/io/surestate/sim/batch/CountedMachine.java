@@ -3,6 +3,7 @@ package io.surestate.sim.batch;
 import io.surestate.scheduler.queue.ProcessorPool;
 import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.queue.Reservation;
+import java.util.Optional;
 
 /** Equal processors that are only counted. Not thread-safe. */
 final class CountedMachine implements Machine {
@@ -38,8 +39,8 @@ final class CountedMachine implements Machine {
     }
 
     @Override
-    public Reservation reserve(QueuedJob head, long now) {
-        return pool.reserve(head, now);
+    public Optional<Reservation> reserve(QueuedJob head, long now, boolean tentative) {
+        return pool.reserve(head, now, tentative);
     }
 
     @Override

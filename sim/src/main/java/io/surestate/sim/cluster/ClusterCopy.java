@@ -1,6 +1,7 @@
 package io.surestate.sim.cluster;
 
 import io.surestate.api.Limits;
+import io.surestate.api.v1.AdvanceReservation;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.ErrorCode;
@@ -10,7 +11,10 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.Settings;
 import io.surestate.api.v1.Task;
+import io.surestate.api.v1.Tenant;
 import io.surestate.api.v1.WatchEvent;
+import io.surestate.scheduler.virtual.ClusterRefusal;
+import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.Conservation;
@@ -42,6 +46,17 @@ public final class ClusterCopy {
                 // Events of jobs are history.
             }
         }
+    }
+
+    /** Whether the cluster's servers know tenants and advance reservations. */
+    public static boolean mayHavePolicy(ClusterMeta meta) {
+        return meta.getFeatureLevel() >= FeatureLevels.TENANTS;
+    }
+
+    /** Watches do not list tenants and advance reservations. */
+    public void addPolicy(List<Tenant> tenants, List<AdvanceReservation> reservations) {
+        tenants.forEach(loader::add);
+        reservations.forEach(loader::add);
     }
 
     private void job(Job job) {
@@ -77,10 +92,13 @@ public final class ClusterCopy {
                 .setHistoryId(CLUSTER)
                 .setFeatureLevel(FeatureLevels.NEWEST)
                 .setTimeMillis(timeMillis)
+                .setWallOffsetMillis(original.getWallOffsetMillis())
+                .setQueueSettings(original.getQueueSettings())
                 .addAllAccelerators(original.getAcceleratorsList())
                 .addAllCountables(original.getCountablesList())
                 .addAllRules(original.getRulesList())
                 .setSettings(Settings.newBuilder()
+                        .setKeepRoomAfterMillis(original.getSettings().getKeepRoomAfterMillis())
                         .setLeaseMillis(Limits.LEASE_MILLIS_DEFAULT)
                         .setLeaseMarginMillis(Limits.LEASE_MARGIN_MILLIS_DEFAULT)
                         .setHeartbeatMillis(Limits.HEARTBEAT_MILLIS_DEFAULT))

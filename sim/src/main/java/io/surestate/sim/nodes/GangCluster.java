@@ -6,7 +6,7 @@ import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.scheduler.fabric.Fabric;
-import io.surestate.sim.cluster.VirtualCluster;
+import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.statemachine.state.Amounts;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;

@@ -12,9 +12,9 @@ import io.surestate.scheduler.policy.Policies;
 import io.surestate.scheduler.queue.ProcessorPool;
 import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.queue.Reservation;
+import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.sim.batch.Machine;
 import io.surestate.sim.cluster.CachedPlacementViews;
-import io.surestate.sim.cluster.VirtualCluster;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -131,8 +131,8 @@ public final class NodeMachine implements Machine {
     }
 
     @Override
-    public Reservation reserve(QueuedJob head, long now) {
-        return counted.reserve(head, now);
+    public Optional<Reservation> reserve(QueuedJob head, long now, boolean tentative) {
+        return counted.reserve(head, now, tentative);
     }
 
     @Override

@@ -19,7 +19,7 @@ import io.surestate.api.v1.TaskGroup;
 import io.surestate.scheduler.pool.Fit;
 import io.surestate.scheduler.pool.NodeRow;
 import io.surestate.scheduler.pool.Pool;
-import io.surestate.sim.cluster.VirtualCluster;
+import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -6,7 +6,7 @@ import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.Task;
-import io.surestate.sim.cluster.VirtualCluster;
+import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.sim.whatif.JobForecast.Lost;
 import io.surestate.sim.whatif.JobForecast.NodeTasks;
 import io.surestate.statemachine.state.JobEntry;
@@ -75,7 +75,7 @@ public final class WhatIf {
     /**
      * A job, checked and with its defaults as servers make them, joins those that wait.
      *
-     * @throws io.surestate.sim.cluster.ClusterRefusal a cluster would not take it
+     * @throws io.surestate.scheduler.virtual.ClusterRefusal a cluster would not take it
      */
     public JobForecast submitted(Job job) {
         Job taken = cluster.submit(job);

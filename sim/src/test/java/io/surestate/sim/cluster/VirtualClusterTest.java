@@ -18,6 +18,8 @@ import io.surestate.api.v1.Placement;
 import io.surestate.api.v1.Plan;
 import io.surestate.api.v1.Resources;
 import io.surestate.api.v1.TaskGroup;
+import io.surestate.scheduler.virtual.ClusterRefusal;
+import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.statemachine.state.Conservation;
 import org.junit.jupiter.api.Test;
 

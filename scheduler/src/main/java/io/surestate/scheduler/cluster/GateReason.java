@@ -1,4 +1,4 @@
-package io.surestate.server.batch;
+package io.surestate.scheduler.cluster;
 
 import io.surestate.api.Dependency;
 import io.surestate.api.ElementName;

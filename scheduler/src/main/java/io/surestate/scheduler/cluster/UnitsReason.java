@@ -1,4 +1,4 @@
-package io.surestate.server.scheduling;
+package io.surestate.scheduler.cluster;
 
 import io.surestate.api.v1.AcceleratorModel;
 import io.surestate.api.v1.ClusterMeta;
@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Optional;
 
 /** Explains why no model in the accelerator table serves a request for a class or for compute units. */
-final class UnitsReason {
+public final class UnitsReason {
     private UnitsReason() {}
 
-    static String of(ClusterMeta meta, JobSpec spec) {
+    public static String of(ClusterMeta meta, JobSpec spec) {
         return spec.getGroupsList().stream()
                 .flatMap(group -> group.getResources().getDevicesList().stream()
                         .flatMap(line -> of(meta, line).stream().map(why -> "group " + group.getName() + ": " + why)))

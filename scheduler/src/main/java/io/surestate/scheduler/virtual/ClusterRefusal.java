@@ -1,4 +1,4 @@
-package io.surestate.sim.cluster;
+package io.surestate.scheduler.virtual;
 
 import io.surestate.api.v1.ErrorCode;
 
@@ -8,7 +8,7 @@ public final class ClusterRefusal extends RuntimeException {
 
     private final ErrorCode code;
 
-    ClusterRefusal(ErrorCode code, String message) {
+    public ClusterRefusal(ErrorCode code, String message) {
         super(message);
         this.code = code;
     }

@@ -1,12 +1,11 @@
-package io.surestate.server.scheduling;
+package io.surestate.scheduler.cluster;
 
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.function.Predicate;
 
 /**
  * Backoff for jobs whose plans the ledger refuses. A race with another scheduler resolves on the next try, but a
- * disagreement between scheduler and ledger would fill the log. Leader loop only.
+ * disagreement between scheduler and ledger would fill the log. Not thread-safe.
  */
 final class PlanBackoff {
     private static final int TRIES_AT_ONCE = 3;
@@ -14,7 +13,7 @@ final class PlanBackoff {
     private static final long WAIT_MILLIS_MAX = 60_000;
     private static final int DOUBLINGS_MAX = 10;
 
-    private final Map<String, Refused> byJob = new HashMap<>();
+    private final Map<String, Refused> byJob = new LinkedHashMap<>();
 
     private record Refused(int times, long untilMillis) {}
 
@@ -30,8 +29,7 @@ final class PlanBackoff {
         return byJob.containsKey(jobUid) ? byJob.get(jobUid).untilMillis() : 0;
     }
 
-    /** Forgets the others. */
-    void keep(Predicate<String> waits) {
-        byJob.keySet().removeIf(waits.negate());
+    void forget(String jobUid) {
+        byJob.remove(jobUid);
     }
 }

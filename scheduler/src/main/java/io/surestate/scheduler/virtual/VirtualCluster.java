@@ -1,4 +1,4 @@
-package io.surestate.sim.cluster;
+package io.surestate.scheduler.virtual;
 
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.ErrorCode;
@@ -25,12 +25,14 @@ import io.surestate.log.v1.SuspectNode;
 import io.surestate.statemachine.CommittedEntry;
 import io.surestate.statemachine.Core;
 import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.Conservation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * A cluster without servers and agents: commands go straight to the core that servers apply them with, and conservation is checked after each
@@ -44,6 +46,7 @@ public final class VirtualCluster {
     private final Core core = new Core((index, command, fault) -> {
         throw new IllegalStateException("command " + command + " at index " + index, fault);
     });
+    private Consumer<Job> listener = job -> {};
     private ClusterState state;
     private long timeMillis;
 
@@ -56,13 +59,21 @@ public final class VirtualCluster {
     public static VirtualCluster empty() {
         VirtualCluster cluster = new VirtualCluster(ClusterState.empty());
         cluster.apply(Envelope.newBuilder()
-                .setInitCluster(InitCluster.newBuilder().setClusterId(CLUSTER).setHistoryId(CLUSTER)));
+                .setInitCluster(InitCluster.newBuilder()
+                        .setClusterId(CLUSTER)
+                        .setHistoryId(CLUSTER)
+                        .setFeatureLevel(FeatureLevels.NEWEST)));
         return cluster;
     }
 
     /** A virtual cluster that starts from an existing state. */
     public static VirtualCluster of(ClusterState state) {
         return new VirtualCluster(state);
+    }
+
+    /** From now on reports each version of a job that an entry writes, once the state has that entry. */
+    public void onJobChange(Consumer<Job> changed) {
+        listener = changed;
     }
 
     /** The current state. */
@@ -115,10 +126,12 @@ public final class VirtualCluster {
         }
     }
 
-    /** Reports all tasks of a placed job as succeeded. */
+    /** Reports the tasks of a placed job as succeeded, on nodes that have an agent. */
     public void finish(String jobUid) {
         List<Task> placed = state.job(jobUid).orElseThrow().tasks().stream()
-                .filter(task -> task.getState() != TaskState.TASK_STATE_PENDING)
+                .filter(task ->
+                        state.allocation(task.getNode(), task.getAllocationId()).isPresent())
+                .filter(task -> state.node(task.getNode()).orElseThrow().ready())
                 .toList();
         report(placed, TaskState.TASK_STATE_SUCCEEDED);
     }
@@ -176,7 +189,8 @@ public final class VirtualCluster {
                 .setFenceNode(FenceNode.newBuilder().setNode(name).setReason(reason)));
     }
 
-    private Outcome apply(Envelope.Builder command) {
+    /** Applies any command. */
+    public Outcome apply(Envelope.Builder command) {
         return apply(List.of(command.build())).get(0);
     }
 
@@ -199,6 +213,13 @@ public final class VirtualCluster {
             }
         }
         state = decision.next();
+        for (Change change : decision.changes()) {
+            if (change instanceof Change.JobPut put) {
+                listener.accept(put.job());
+            } else if (change instanceof Change.JobFinished finished) {
+                listener.accept(finished.job());
+            }
+        }
         return decision.outcomes();
     }
 }

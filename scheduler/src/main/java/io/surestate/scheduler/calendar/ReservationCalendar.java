@@ -1,0 +1,50 @@
+package io.surestate.scheduler.calendar;
+
+import io.surestate.api.v1.AdvanceReservation;
+import io.surestate.scheduler.NodeScope;
+import java.util.Collection;
+import java.util.List;
+
+/** The present or next window of each advance reservation, at one moment. Immutable. */
+public record ReservationCalendar(List<Window> windows, long now) {
+    public static ReservationCalendar at(Collection<AdvanceReservation> reservations, long now) {
+        return new ReservationCalendar(
+                reservations.stream()
+                        .flatMap(reservation -> Window.notEndedAt(reservation, now).stream())
+                        .toList(),
+                now);
+    }
+
+    /**
+     * The windows whose nodes a job cannot use if it runs from now on for this long.
+     *
+     * @param path its tenant and the ancestors
+     */
+    public List<Window> closedTo(List<String> path, long duration) {
+        return windows.isEmpty()
+                ? windows
+                : windows.stream()
+                        .filter(window -> window.start() < now + duration && !window.admits(path))
+                        .toList();
+    }
+
+    /** The windows that have begun. */
+    public List<Window> active() {
+        return windows.stream().filter(window -> window.start() <= now).toList();
+    }
+
+    /** When the next window starts or ends; {@link Long#MAX_VALUE} = never. */
+    public long nextChange() {
+        return windows.stream()
+                .mapToLong(window -> window.start() > now ? window.start() : window.end())
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    /** All nodes outside these windows. */
+    public static NodeScope outside(List<Window> closed) {
+        return closed.isEmpty()
+                ? NodeScope.ALL
+                : NodeScope.ALL.filter(node -> closed.stream().noneMatch(window -> window.hasNode(node)));
+    }
+}

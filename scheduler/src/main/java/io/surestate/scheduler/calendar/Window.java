@@ -1,0 +1,77 @@
+package io.surestate.scheduler.calendar;
+
+import io.surestate.api.Words;
+import io.surestate.api.v1.AdvanceReservation;
+import io.surestate.api.v1.Recurrence;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+
+/** One window of an advance reservation; the end is not part of it. */
+public record Window(AdvanceReservation reservation, long start, long end) {
+    /**
+     * The first window that has not ended at this time. Recurring windows keep their local time. One that falls into a
+     * daylight-saving gap starts later by the gap's length; one at a repeated time starts at the first of the two.
+     */
+    public static Optional<Window> notEndedAt(AdvanceReservation reservation, long time) {
+        Window first = at(reservation, reservation.getStartMillis());
+        if (first.end > time || reservation.getRepeat() == Recurrence.RECURRENCE_UNSPECIFIED) {
+            return Optional.of(first).filter(window -> window.end > time);
+        }
+        int days = periodDays(reservation.getRepeat());
+        ZoneId zone = zone(reservation);
+        LocalDateTime local = LocalDateTime.ofInstant(Instant.ofEpochMilli(first.start), zone);
+        // Offsets change by at most a day, so no earlier window is still open.
+        long periods = Math.max(1, (time - first.end) / TimeUnit.DAYS.toMillis(days) - 1);
+        return LongStream.iterate(periods, count -> count + 1)
+                .mapToObj(count -> at(
+                        reservation,
+                        local.plusDays(count * days).atZone(zone).toInstant().toEpochMilli()))
+                .filter(window -> window.end > time)
+                .findFirst();
+    }
+
+    /** Of a reservation that recurs. */
+    public static int periodDays(Recurrence repeat) {
+        return repeat == Recurrence.RECURRENCE_WEEKLY ? 7 : 1;
+    }
+
+    /** A new leader with an older time-zone database must not fail. */
+    private static ZoneId zone(AdvanceReservation reservation) {
+        try {
+            return reservation.getTimeZone().isEmpty() ? ZoneOffset.UTC : ZoneId.of(reservation.getTimeZone());
+        } catch (DateTimeException unknown) {
+            return ZoneOffset.UTC;
+        }
+    }
+
+    private static Window at(AdvanceReservation reservation, long start) {
+        return new Window(reservation, start, start + reservation.getDurationMillis());
+    }
+
+    public String name() {
+        return reservation.getName();
+    }
+
+    public boolean hasNode(String node) {
+        return Collections.binarySearch(reservation.getNodesList(), node) >= 0;
+    }
+
+    /** Whether it admits a tenant, given with its ancestors. */
+    public boolean admits(List<String> path) {
+        return !Collections.disjoint(reservation.getTenantsList(), path);
+    }
+
+    /** For display. */
+    public String describe() {
+        return "reservation " + name() + " (" + Words.counted(reservation.getNodesCount(), "node") + ", "
+                + Instant.ofEpochSecond(start / 1_000) + " to " + Instant.ofEpochSecond(end / 1_000) + ")";
+    }
+}

@@ -1,0 +1,185 @@
+package io.surestate.scheduler.cluster;
+
+import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.Countable;
+import io.surestate.api.v1.Placement;
+import io.surestate.scheduler.NodeScope;
+import io.surestate.scheduler.PendingGang;
+import io.surestate.scheduler.PlacementView;
+import io.surestate.scheduler.PlacementView.Reserved;
+import io.surestate.scheduler.PoolScheduler;
+import io.surestate.scheduler.calendar.ReservationCalendar;
+import io.surestate.scheduler.calendar.Window;
+import io.surestate.scheduler.tenant.Quantities;
+import io.surestate.scheduler.tenant.TenantUsage;
+import io.surestate.scheduler.view.FutureViews;
+import io.surestate.scheduler.view.PlacementViews;
+import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.NodeEntry;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** Finds the nodes that a blocked job will get, and when. Not thread-safe. */
+final class BackfillPlanner {
+    /** Advance reservations that one search looks past. */
+    private static final int WINDOWS_MAX = 8;
+
+    private final UsageTracker tracker;
+    private final PoolScheduler byLimits = PoolScheduler.probing();
+    private final PoolScheduler openEnded = PoolScheduler.probing();
+    private final PoolScheduler empty = PoolScheduler.probing();
+    private long emptyShownAt = -1;
+
+    /** Allocations that end by a timestamp. */
+    record End(long time, Supplier<List<Allocation>> allocations) {}
+
+    BackfillPlanner(UsageTracker tracker) {
+        this.tracker = tracker;
+    }
+
+    /** Whether the job would fit if all registered nodes were empty and ready. */
+    boolean isFeasible(PendingJobs.Entry job) {
+        if (emptyShownAt != tracker.inventory()) {
+            emptyShownAt = tracker.inventory();
+            empty.show(PlacementViews.empty(tracker.state()));
+        }
+        boolean fits = empty.take(job.gang(tracker).smallest(), NodeScope.ALL).isPresent();
+        empty.undo();
+        return fits;
+    }
+
+    /**
+     * The earliest start after the ends of running jobs and advance reservations.
+     *
+     * @param ends earliest first
+     * @param planned allocations that are not committed yet
+     */
+    Optional<BackfillReservation> timed(
+            PendingJobs.Entry job, List<End> ends, List<Allocation> planned, long now, boolean tentative) {
+        FutureViews views = new FutureViews(tracker.state(), planned, tentative);
+        long from = now;
+        for (int round = 0; round < WINDOWS_MAX; round++) {
+            List<Window> closed = closedTo(job, from);
+            Optional<BackfillReservation> found =
+                    earliest(job, views, ends, ReservationCalendar.outside(closed), from, tentative);
+            long start =
+                    found.map(reservation -> reservation.start().orElseThrow()).orElse(Long.MAX_VALUE);
+            long reopens = closed.stream().mapToLong(Window::end).min().orElse(Long.MAX_VALUE);
+            if (found.isPresent() && start <= reopens && isClear(found.get(), closedTo(job, start))) {
+                return found;
+            }
+            from = Math.min(start, reopens);
+            if (from == Long.MAX_VALUE) {
+                break;
+            }
+        }
+        return Optional.empty();
+    }
+
+    private List<Window> closedTo(PendingJobs.Entry job, long start) {
+        return ReservationCalendar.at(tracker.state().policy().reservations(), start)
+                .closedTo(tracker.tree().path(job.job().getTenant()), JobFacts.limit(job.job()));
+    }
+
+    private static boolean isClear(BackfillReservation reservation, List<Window> closed) {
+        return reservation.reserved().nodes().stream().allMatch(ReservationCalendar.outside(closed)::allows);
+    }
+
+    private Optional<BackfillReservation> earliest(
+            PendingJobs.Entry job, FutureViews views, List<End> ends, NodeScope scope, long from, boolean tentative) {
+        PendingGang gang = job.gang(tracker).smallest();
+        IntFunction<Set<String>> nodesAfter = count -> nodes(
+                byLimits,
+                views.after(ends.subList(0, count).stream()
+                        .flatMap(end -> end.allocations().get().stream())
+                        .toList()),
+                gang,
+                scope);
+        int over = (int) ends.stream().takeWhile(end -> end.time() <= from).count();
+        Map<Integer, Set<String>> probes = new LinkedHashMap<>();
+        OptionalInt needed = Bisection.first(
+                over,
+                ends.size() + 1,
+                count -> !probes.computeIfAbsent(count, nodesAfter::apply).isEmpty());
+        if (needed.isEmpty()) {
+            return Optional.empty();
+        }
+        int count = needed.getAsInt();
+        long start = count == over ? from : ends.get(count - 1).time();
+        Reserved reserved = new Reserved(probes.getOrDefault(count, Set.of()), clusterWide(job));
+        return Optional.of(new BackfillReservation(job.job(), reserved, OptionalLong.of(start), tentative));
+    }
+
+    /**
+     * The least loaded nodes on which the job fits once their jobs have ended. While it lacks cluster-wide resources,
+     * which may take days to return, only those are reserved.
+     */
+    Optional<BackfillReservation> openEnded(PendingJobs.Entry job, long now) {
+        ClusterState state = tracker.state();
+        PendingGang gang = job.gang(tracker).smallest();
+        NodeScope scope = ReservationCalendar.outside(closedTo(job, now));
+        Set<String> names = clusterWide(job);
+        Set<String> nodes = nodes(
+                openEnded, PlacementViews.emptied(state, state.countables().free()), gang, scope);
+        boolean possible = !nodes.isEmpty()
+                || (!names.isEmpty()
+                        && !nodes(
+                                        openEnded,
+                                        PlacementViews.emptied(
+                                                state, state.countables().capacity()),
+                                        gang,
+                                        scope)
+                                .isEmpty());
+        return possible
+                ? Optional.of(
+                        new BackfillReservation(job.job(), new Reserved(nodes, names), OptionalLong.empty(), false))
+                : Optional.empty();
+    }
+
+    /** An open-ended reservation must keep its nodes, or they would never drain. */
+    boolean stillHolds(BackfillReservation reservation, PendingJobs.Entry job, long now) {
+        Set<String> nodes = reservation.reserved().nodes();
+        return reservation.start().isEmpty()
+                && !nodes.isEmpty()
+                && isClear(reservation, closedTo(job, now))
+                && nodes.stream()
+                        .allMatch(name -> tracker.state()
+                                .node(name)
+                                .filter(NodeEntry::schedulable)
+                                .isPresent());
+    }
+
+    /** Whether the job's quota suffices once all jobs have ended that will end. */
+    boolean quotaWillSuffice(String tenant, Quantities request) {
+        TenantUsage staying = new TenantUsage(tracker.tree());
+        tracker.allocations()
+                .filter(allocation -> !PlacementViews.ends(tracker.state(), allocation))
+                .forEach(allocation -> staying.add(allocation.getTenant(), tracker.measure(allocation)));
+        return staying.violation(tenant, request).isEmpty();
+    }
+
+    private static Set<String> nodes(PoolScheduler scheduler, PlacementView view, PendingGang gang, NodeScope scope) {
+        scheduler.show(view);
+        return scheduler.take(gang, scope).stream()
+                .flatMap(placed -> placed.getPlacementsList().stream())
+                .map(Placement::getNode)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private Set<String> clusterWide(PendingJobs.Entry job) {
+        return job.job().getSpec().getGroupsList().stream()
+                .flatMap(group -> group.getResources().getCountablesList().stream())
+                .map(Countable::getName)
+                .filter(tracker.state().countables()::counts)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+}

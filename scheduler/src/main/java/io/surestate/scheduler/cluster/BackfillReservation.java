@@ -1,0 +1,31 @@
+package io.surestate.scheduler.cluster;
+
+import io.surestate.api.Words;
+import io.surestate.api.v1.Job;
+import io.surestate.scheduler.PlacementView.Reserved;
+import io.surestate.scheduler.queue.QueuedJob;
+import java.util.OptionalLong;
+
+/**
+ * Whole nodes and cluster-wide resources that are reserved for the first job in the queue that does not fit.
+ *
+ * @param start timestamp by which running jobs free them; empty = unknown, so nothing is backfilled on them
+ * @param tentative whether that counts on predicted run times instead of time limits
+ */
+public record BackfillReservation(Job job, Reserved reserved, OptionalLong start, boolean tentative) {
+    /** Whether a job that starts now may use them meanwhile; never without a time limit. */
+    public boolean lendsTo(long limit, long predicted, long now) {
+        return start.isPresent()
+                && limit < QueuedJob.UNLIMITED
+                && now + (tentative ? predicted : limit) <= start.getAsLong();
+    }
+
+    /** For display: {@code 2 nodes and licenses/ansys}. */
+    public String describe() {
+        String names = String.join(", ", reserved.countables());
+        if (reserved.nodes().isEmpty()) {
+            return names;
+        }
+        return Words.counted(reserved.nodes().size(), "node") + (names.isEmpty() ? "" : " and " + names);
+    }
+}

@@ -1,0 +1,363 @@
+package io.surestate.scheduler.cluster;
+
+import io.surestate.api.JobGates;
+import io.surestate.api.Names;
+import io.surestate.api.v1.GangPlacement;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobPhase;
+import io.surestate.api.v1.JobStatus;
+import io.surestate.api.v1.JobType;
+import io.surestate.api.v1.Plan;
+import io.surestate.api.v1.PlanMode;
+import io.surestate.scheduler.PlacementView.Reserved;
+import io.surestate.scheduler.PoolScheduler;
+import io.surestate.scheduler.calendar.ReservationCalendar;
+import io.surestate.scheduler.queue.QueueOrder;
+import io.surestate.scheduler.queue.QueuedJob;
+import io.surestate.scheduler.queue.RunHistory;
+import io.surestate.scheduler.tenant.DecayedUsage;
+import io.surestate.scheduler.tenant.Quantities;
+import io.surestate.scheduler.tenant.TenantUsage;
+import io.surestate.scheduler.view.NodeSignals;
+import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.JobEntry;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+
+/**
+ * The built-in scheduler of a cluster: runs a {@link JobQueue} over its nodes, then preempts, then grows running gangs.
+ * The caller shows it each new state and each changed job, commits the plans and reports their results. Times are
+ * cluster time. Not thread-safe, except {@link #reason} and {@link #predict}.
+ */
+public final class ClusterQueue {
+    /** While jobs keep starting, preemption gets a turn this often; it never gets one more often without success. */
+    private static final long PREEMPTION_INTERVAL_MILLIS = 500;
+
+    private final RunHistory history;
+    private final boolean learns;
+    private final UsageTracker tracker;
+    private final PendingJobs pending;
+    private final Timers expiries = new Timers();
+    private final Timers delayed = new Timers();
+    private final PlanBackoff backoff = new PlanBackoff();
+    private final SchedulingPass.Parts parts;
+    private final Preemptor preemptor;
+    private final Growth growth;
+    private final Map<String, String> conflicts = new ConcurrentHashMap<>();
+    private volatile Optional<BackfillReservation> head = Optional.empty();
+    /** Why the head did not fit; its class also records the failures of jobs behind it. */
+    private volatile String headReason = "";
+
+    private long now;
+    private boolean changed;
+    private long passedAt = -1;
+    private long wakeAt = Long.MAX_VALUE;
+    private long calendarChangeAt = Long.MAX_VALUE;
+    private boolean lastPlanStarted;
+    private boolean preemptionDue;
+    private long nextPreemptionAt;
+
+    /** A queue that knows nothing of the past. The same draws give the same plans. */
+    public ClusterQueue(RandomGenerator random) {
+        this(new RunHistory(), true, new DecayedUsage(1), PoolScheduler.placing(random));
+    }
+
+    private ClusterQueue(RunHistory history, boolean learns, DecayedUsage past, PoolScheduler scheduler) {
+        this.history = history;
+        this.learns = learns;
+        this.tracker = new UsageTracker(past);
+        this.pending = new PendingJobs(history, tracker);
+        BackfillPlanner planner = new BackfillPlanner(tracker);
+        this.parts = new SchedulingPass.Parts(
+                tracker,
+                pending,
+                scheduler,
+                planner,
+                new HeadReservations(tracker, planner, expiries),
+                new SearchBudget());
+        this.preemptor = new Preemptor(tracker, pending);
+        this.growth = new Growth(tracker, scheduler, backoff);
+    }
+
+    /** A queue for simulations that has the snapshot's running jobs and none that are pending. It does not learn. */
+    public static ClusterQueue continuing(QueueSnapshot snapshot) {
+        ClusterQueue queue =
+                new ClusterQueue(snapshot.history(), false, snapshot.past().copy(), PoolScheduler.probing());
+        queue.follow(snapshot.state(), snapshot.clusterMillis());
+        snapshot.state().jobs().stream()
+                .map(JobEntry::job)
+                .filter(job -> job.getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING)
+                .forEach(queue::update);
+        queue.head = snapshot.head();
+        queue.parts.heads().adopt(snapshot.head());
+        return queue;
+    }
+
+    /** Moves on to a state and a time. */
+    public void follow(ClusterState state, long clusterMillis) {
+        now = clusterMillis;
+        if (!state.equals(tracker.state())) {
+            changed |= !state.growing().isEmpty();
+            tracker.follow(state, now + state.meta().getWallOffsetMillis());
+            pending.queue().setStarvationLimit(JobFacts.settings(state.meta()).getStarvationLimitMillis());
+        }
+        delayed.takeDue(now).forEach(this::reload);
+    }
+
+    /** Takes the latest version of a job that is new, changed or finished. */
+    public void update(Job job) {
+        String uid = job.getUid();
+        JobStatus status = job.getStatus();
+        long notBefore = Math.max(status.getNotBeforeMillis(), backoff.untilMillis(uid));
+        boolean waits = JobFacts.isOwn(job) && JobGates.isSchedulable(job);
+        delayed.clear(uid);
+        if (waits && notBefore <= now) {
+            pending.put(job);
+            changed = true;
+        } else {
+            withdraw(uid);
+            if (waits) {
+                delayed.set(uid, notBefore);
+            }
+        }
+        if (status.getPhase() == JobPhase.JOB_PHASE_RUNNING && status.getExpiresMillis() != 0) {
+            expiries.set(uid, status.getExpiresMillis());
+        } else {
+            expiries.clear(uid);
+        }
+        if (status.getFinishedMillis() != 0) {
+            finished(job);
+        }
+    }
+
+    /** Takes a job out of the queue until its next update. */
+    public void withdraw(String uid) {
+        changed |= pending.remove(uid);
+    }
+
+    private void finished(Job job) {
+        backoff.forget(job.getUid());
+        conflicts.remove(job.getUid());
+        if (learns) {
+            JobFacts.runTime(job)
+                    .ifPresent(ran -> pending.queue().ended(JobFacts.queued(0, job, Quantities.ZERO), ran));
+        }
+    }
+
+    private void reload(String uid) {
+        tracker.state().job(uid).map(JobEntry::job).ifPresent(this::update);
+    }
+
+    /** Replaces what the queue has learned so far. */
+    public void learn(PastJobs past) {
+        history.replaceWith(past.runTimes());
+        pending.queue().historyChanged();
+        tracker.restore(past.usage(), timestamp());
+        changed = true;
+    }
+
+    /** The number of queued jobs. */
+    public int size() {
+        return pending.queue().size();
+    }
+
+    /** When {@link #plan} has work without a further change; {@link Long#MAX_VALUE} = never. */
+    public long nextPlanMillis() {
+        if (changed || passedAt != tracker.releases()) {
+            return now;
+        }
+        long timed = Math.min(wakeAt, calendarChangeAt);
+        long offset = tracker.state().meta().getWallOffsetMillis();
+        return Math.min(
+                Math.min(timed == Long.MAX_VALUE ? timed : timed - offset, delayed.earliest()),
+                preemptionDue ? nextPreemptionAt : Long.MAX_VALUE);
+    }
+
+    /** The next plan, if there is any. Its result must reach {@link #planned} before the next call. */
+    public Optional<Plan> plan(NodeSignals signals) {
+        if (nextPlanMillis() > now) {
+            return Optional.empty();
+        }
+        if (calendarChangeAt <= timestamp()) {
+            tracker.released();
+        }
+        ReservationCalendar calendar =
+                ReservationCalendar.at(tracker.state().policy().reservations(), timestamp());
+        calendarChangeAt = calendar.nextChange();
+        preemptionDue |= (changed || passedAt != tracker.releases()) && canPreempt();
+        boolean preemptionLate =
+                preemptionDue && now >= nextPreemptionAt + PREEMPTION_INTERVAL_MILLIS && lastPlanStarted;
+        List<GangPlacement> gangs = preemptionLate ? preempt(calendar) : List.of();
+        gangs = gangs.isEmpty() ? start(calendar, signals) : gangs;
+        lastPlanStarted = !gangs.isEmpty();
+        gangs = gangs.isEmpty() && preemptionDue && now >= nextPreemptionAt ? preempt(calendar) : gangs;
+        if (gangs.isEmpty()) {
+            gangs = growth.grow(calendar, head, signals);
+            wakeAt = Math.min(wakeAt, growth.wakeAt());
+        }
+        return Optional.of(gangs)
+                .filter(some -> !some.isEmpty())
+                .map(some -> Plan.newBuilder()
+                        .setScheduler(Names.SCHEDULER_DEFAULT)
+                        .setSeenRevision(tracker.state().revision())
+                        .setMode(PlanMode.PLAN_MODE_PER_GROUP)
+                        .addAllGangs(some)
+                        .build());
+    }
+
+    private boolean canPreempt() {
+        return !tracker.tree().created().isEmpty()
+                || !tracker.state().policy().reservations().isEmpty();
+    }
+
+    private List<GangPlacement> start(ReservationCalendar calendar, NodeSignals signals) {
+        SchedulingPass pass = new SchedulingPass(parts, calendar, signals);
+        List<PlannedGang> started = pass.run();
+        if (!pass.isFull() || pass.head().isPresent()) {
+            headReason = pass.headReason();
+            head = pass.head();
+        }
+        if (!started.isEmpty()) {
+            parts.heads().adopt(head);
+        }
+        changed = parts.budget().exceeded();
+        passedAt = tracker.releases();
+        wakeAt = parts.heads().wakeAt();
+        return dequeue(started);
+    }
+
+    private List<GangPlacement> preempt(ReservationCalendar calendar) {
+        List<GangPlacement> gangs = preemptor.clearReservedNodes(calendar);
+        gangs = gangs.isEmpty()
+                ? dequeue(preemptor.preempt(calendar, head).stream().toList())
+                : gangs;
+        preemptionDue = !gangs.isEmpty() || preemptor.isUnfinished();
+        nextPreemptionAt = gangs.isEmpty() ? now + PREEMPTION_INTERVAL_MILLIS : now;
+        return gangs;
+    }
+
+    private List<GangPlacement> dequeue(List<PlannedGang> started) {
+        started.forEach(gang -> pending.remove(gang.placement().getJobUid()));
+        return started.stream().map(PlannedGang::withPrediction).toList();
+    }
+
+    /**
+     * Takes the result of a plan, after {@link #follow} has shown a state that holds it.
+     *
+     * @param refused the message for each job that the ledger refused; these back off
+     */
+    public void planned(Plan plan, Map<String, String> refused) {
+        changed = true;
+        for (GangPlacement gang : plan.getGangsList()) {
+            String uid = gang.getJobUid();
+            Optional<Job> job = tracker.state().job(uid).map(JobEntry::job);
+            if (refused.containsKey(uid) && job.isPresent()) {
+                backoff.refused(uid, now);
+                conflicts.put(uid, refused.get(uid));
+            } else {
+                backoff.forget(uid);
+                conflicts.remove(uid);
+            }
+            if (refused.containsKey(uid) || job.filter(JobGates::isSchedulable).isPresent()) {
+                tracker.released();
+            }
+            job.ifPresent(this::update);
+        }
+        if (!refused.isEmpty()) {
+            nextPreemptionAt = now + PREEMPTION_INTERVAL_MILLIS;
+        }
+    }
+
+    /** Whether a pass would start this version of a job now, without preemption. For simulations. */
+    public boolean wouldStart(Job job) {
+        Optional<BackfillReservation> before = head;
+        pending.put(job);
+        List<GangPlacement> gangs =
+                start(ReservationCalendar.at(tracker.state().policy().reservations(), timestamp()), NodeSignals.NONE);
+        if (!gangs.isEmpty()) {
+            tracker.released();
+        }
+        gangs.forEach(gang -> reload(gang.getJobUid()));
+        parts.heads().adopt(before);
+        return gangs.stream().anyMatch(gang -> gang.getJobUid().equals(job.getUid()));
+    }
+
+    /** The maximum quota that a queued job exceeded when its request was last tried. */
+    public Optional<TenantUsage.Violation> violation(String uid) {
+        return pending.named(uid).map(entry -> entry.requests().lastFailure).flatMap(RequestClass.Failure::violation);
+    }
+
+    /** What a running job that moves must leave to others. */
+    public Reserved reservedAgainst(Job job) {
+        Reserved backfill = head.map(BackfillReservation::reserved).orElse(Reserved.NOTHING);
+        Set<String> nodes = new TreeSet<>(backfill.nodes());
+        ReservationCalendar.at(tracker.state().policy().reservations(), timestamp())
+                .closedTo(tracker.tree().path(job.getTenant()), JobFacts.limit(job))
+                .forEach(window -> nodes.addAll(window.reservation().getNodesList()));
+        return new Reserved(nodes, backfill.countables());
+    }
+
+    /** The present backfill reservation. */
+    public Optional<BackfillReservation> head() {
+        return head;
+    }
+
+    /** Why a job did not fit when its request was last tried; empty if it is not queued or was not tried yet. */
+    public Optional<String> reason(String uid) {
+        Optional<BackfillReservation> reservation = head;
+        if (reservation.filter(own -> own.job().getUid().equals(uid)).isPresent()
+                && pending.named(uid).isPresent()) {
+            return Optional.of(headReason);
+        }
+        return pending.named(uid)
+                .flatMap(entry -> Optional.ofNullable(entry.requests().lastFailure)
+                        .map(failure -> failure.reason()
+                                + reservation
+                                        .filter(other -> failure.behindHead()
+                                                && failure.violation().isEmpty())
+                                        .map(other -> "; reserved for " + JobFacts.nameFor(entry.job(), other.job())
+                                                + ", which comes before it: " + other.describe())
+                                        .orElse("")))
+                .or(() -> Optional.ofNullable(conflicts.get(uid)));
+    }
+
+    /** A job's expected run time in milliseconds; empty = unknown. */
+    public OptionalLong predict(Job job) {
+        return predict(history, job);
+    }
+
+    static OptionalLong predict(RunHistory history, Job job) {
+        long predicted =
+                history.predict(QueueOrder.AREA_LEARNED.prediction(), JobFacts.queued(0, job, Quantities.ZERO));
+        return predicted < QueuedJob.UNLIMITED && job.getSpec().getType() != JobType.JOB_TYPE_SERVICE
+                ? OptionalLong.of(predicted)
+                : OptionalLong.empty();
+    }
+
+    /** Lists the first {@code limit} of the selected jobs. */
+    public QueueSnapshot snapshot(Predicate<Job> selected, int limit) {
+        return new SnapshotBuilder(tracker, pending, this::reason, timestamp())
+                .build(now, history, head, selected, limit);
+    }
+
+    /** As {@link #snapshot}, with a job that is not submitted as the selected one. */
+    public QueueSnapshot snapshotWith(Job draft) {
+        pending.put(draft.toBuilder().setCreatedMillis(timestamp()).build());
+        try {
+            return snapshot(job -> job.getUid().equals(draft.getUid()), 1);
+        } finally {
+            pending.remove(draft.getUid());
+        }
+    }
+
+    private long timestamp() {
+        return now + tracker.state().meta().getWallOffsetMillis();
+    }
+}

@@ -1,0 +1,155 @@
+package io.surestate.scheduler.cluster;
+
+import io.surestate.api.GroupSize;
+import io.surestate.api.Limits;
+import io.surestate.api.v1.ClusterMeta;
+import io.surestate.api.v1.GangPlacement;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.TaskState;
+import io.surestate.scheduler.NodeScope;
+import io.surestate.scheduler.PendingGang;
+import io.surestate.scheduler.PlacementView.Reserved;
+import io.surestate.scheduler.PoolScheduler;
+import io.surestate.scheduler.calendar.ReservationCalendar;
+import io.surestate.scheduler.queue.QueuedJob;
+import io.surestate.scheduler.tenant.TenantUsage;
+import io.surestate.scheduler.view.NodeSignals;
+import io.surestate.scheduler.view.PlacementViews;
+import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.JobEntry;
+import io.surestate.statemachine.state.PendingJob;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Adds tasks and spares to running gangs. They yield to pending jobs of equal or higher priority until those have waited
+ * for {@code reserveAfter}, and then to the backfill reservation. Not thread-safe.
+ */
+final class Growth {
+    private static final int GANGS_PER_TURN = 64;
+
+    private final UsageTracker tracker;
+    private final PoolScheduler scheduler;
+    private final PlanBackoff backoff;
+    /** The last gang of the turn before; empty = the next turn begins at the first. */
+    private Optional<PendingJob> cursor = Optional.empty();
+
+    private long wakeAt = Long.MAX_VALUE;
+
+    Growth(UsageTracker tracker, PoolScheduler scheduler, PlanBackoff backoff) {
+        this.tracker = tracker;
+        this.scheduler = scheduler;
+        this.backoff = backoff;
+    }
+
+    /** When to call {@link #grow} again even if nothing changes, as a timestamp. */
+    long wakeAt() {
+        return wakeAt;
+    }
+
+    List<GangPlacement> grow(ReservationCalendar calendar, Optional<BackfillReservation> head, NodeSignals signals) {
+        List<JobEntry> gangs = next(calendar.now());
+        if (gangs.isEmpty()) {
+            return List.of();
+        }
+        ClusterState state = tracker.state();
+        scheduler.show(PlacementViews.of(state, signals, Reserved.NOTHING));
+        TenantUsage usage = tracker.usage().overlay();
+        List<GangPlacement> grown = new ArrayList<>();
+        int placements = 0;
+        for (JobEntry entry : gangs) {
+            Job job = entry.job();
+            placements += GroupSize.places(job.getSpec());
+            if (!grown.isEmpty() && placements > Limits.PLACEMENTS_PER_PLAN_MAX) {
+                break;
+            }
+            long expires = job.getStatus().getExpiresMillis();
+            long left =
+                    expires == 0 ? QueuedJob.UNLIMITED : expires + state.meta().getWallOffsetMillis() - calendar.now();
+            NodeScope scope = ReservationCalendar.outside(
+                            calendar.closedTo(tracker.tree().path(job.getTenant()), left))
+                    .without(head.filter(reservation -> !reservation.lendsTo(left, left, calendar.now()))
+                            .map(BackfillReservation::reserved)
+                            .orElse(Reserved.NOTHING));
+            new QuotaPlacer(scheduler, tracker)
+                    .place(gang(state, entry), job.getTenant(), usage, scope)
+                    .placement()
+                    .ifPresent(placement -> {
+                        usage.add(job.getTenant(), tracker.measure(placement));
+                        grown.add(placement);
+                    });
+        }
+        return grown;
+    }
+
+    private List<JobEntry> next(long now) {
+        ClusterState state = tracker.state();
+        wakeAt = Long.MAX_VALUE;
+        if (state.growing().isEmpty()) {
+            cursor = Optional.empty();
+            return List.of();
+        }
+        int yieldsTo = highestWaitingPriority(now);
+        List<PendingJob> part = cursor.map(last -> state.growing().tailSet(last)).orElseGet(state::growing).stream()
+                .filter(next -> cursor.filter(next::equals).isEmpty())
+                .takeWhile(next -> next.priority() > yieldsTo)
+                .filter(next -> JobFacts.isOwn(job(next)) && isDue(backoff.untilMillis(next.uid()), now))
+                .limit(GANGS_PER_TURN)
+                .toList();
+        cursor = part.size() < GANGS_PER_TURN ? Optional.empty() : Optional.of(part.get(part.size() - 1));
+        wakeAt = cursor.isPresent() ? now : wakeAt;
+        return part.stream().map(next -> state.job(next.uid()).orElseThrow()).toList();
+    }
+
+    private int highestWaitingPriority(long now) {
+        ClusterMeta meta = tracker.state().meta();
+        for (PendingJob next : tracker.state().pending()) {
+            Job job = job(next);
+            boolean startable =
+                    JobFacts.isOwn(job) && job.getStatus().getNotBeforeMillis() + meta.getWallOffsetMillis() <= now;
+            if (startable
+                    && !isReached(job.getCreatedMillis() + meta.getSettings().getKeepRoomAfterMillis(), now)) {
+                return next.priority();
+            }
+        }
+        return Integer.MIN_VALUE;
+    }
+
+    private boolean isDue(long clusterMillis, long now) {
+        return isReached(clusterMillis + tracker.state().meta().getWallOffsetMillis(), now);
+    }
+
+    private boolean isReached(long time, long now) {
+        if (time > now) {
+            wakeAt = Math.min(wakeAt, time);
+        }
+        return time <= now;
+    }
+
+    private Job job(PendingJob next) {
+        return tracker.state().job(next.uid()).orElseThrow().job();
+    }
+
+    private static PendingGang gang(ClusterState state, JobEntry entry) {
+        Job job = entry.job();
+        List<PendingGang.Joined> joined = Stream.concat(
+                        entry.tasks().stream()
+                                .filter(task -> task.getState() != TaskState.TASK_STATE_PENDING)
+                                .map(task -> new PendingGang.Joined(task.getGroup(), task.getIndex(), task.getNode())),
+                        state.sparesOf(job.getUid()).stream()
+                                .map(spare -> new PendingGang.Joined(
+                                        spare.getTask().getGroup(),
+                                        spare.getTask().getIndex(),
+                                        spare.getNode())))
+                .toList();
+        return new PendingGang(
+                job.getUid(),
+                job.getGeneration(),
+                job.getStatus().getAttempt(),
+                state.accelerators().alternatives(job.getSpec()),
+                joined,
+                true);
+    }
+}

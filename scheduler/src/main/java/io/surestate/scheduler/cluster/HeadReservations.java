@@ -1,0 +1,177 @@
+package io.surestate.scheduler.cluster;
+
+import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.JobStatus;
+import io.surestate.scheduler.tenant.Quantities;
+import io.surestate.statemachine.state.ClusterState;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides which blocked job gets the backfill reservation: one whose start is known from time limits at once, any other
+ * when it has waited for {@code reserveAfter}. Soft state, which a new leader recomputes. Not thread-safe.
+ */
+final class HeadReservations {
+    /** Searches per pass, for jobs that have waited long and for the others. */
+    private static final int SEARCHES_MAX = 8;
+    /** Until a job that services or advance reservations block is tried again. */
+    private static final long RETRY_MILLIS = 60_000;
+    /** Until the next pass, if this one could not try all. */
+    private static final long CONTINUE_MILLIS = 50;
+
+    private final UsageTracker tracker;
+    private final BackfillPlanner planner;
+    private final Timers expiries;
+    private Optional<BackfillReservation> last = Optional.empty();
+    private long lastAt = -1;
+    private boolean lastTentative;
+    /** The first predicted end that it counts on. */
+    private long lastValidUntil = Long.MAX_VALUE;
+
+    private int youngSearches;
+    private int oldSearches;
+    private long wakeAt;
+
+    /** @param expiries when running jobs reach their time limits, in cluster time */
+    HeadReservations(UsageTracker tracker, BackfillPlanner planner, Timers expiries) {
+        this.tracker = tracker;
+        this.planner = planner;
+        this.expiries = expiries;
+    }
+
+    void beginPass() {
+        youngSearches = 0;
+        oldSearches = 0;
+        wakeAt = Long.MAX_VALUE;
+    }
+
+    /** When another job may become eligible, as a timestamp. */
+    long wakeAt() {
+        return wakeAt;
+    }
+
+    /** Continues with this reservation, whose start is computed again. */
+    void adopt(Optional<BackfillReservation> reservation) {
+        last = reservation;
+        lastAt = -1;
+    }
+
+    /** @param started the jobs that this pass has placed ahead of it */
+    Optional<BackfillReservation> reserve(
+            PendingJobs.Entry job, List<PlannedGang> started, long now, boolean tentative) {
+        Optional<BackfillReservation> own =
+                last.filter(reservation -> reservation.job().equals(job.job()));
+        if (own.isPresent()
+                && lastAt == tracker.releases()
+                && started.isEmpty()
+                && lastTentative == tentative
+                && now < lastValidUntil) {
+            return own;
+        }
+        Optional<BackfillReservation> found = timed(job, started, now, tentative)
+                .or(() -> own.filter(reservation -> planner.stillHolds(reservation, job, now)))
+                .or(() -> maySearchOpenEnded(job, now) ? openEnded(job, now) : Optional.empty());
+        if (found.isPresent()) {
+            last = found;
+            lastAt = tracker.releases();
+            lastTentative = tentative;
+        }
+        return found;
+    }
+
+    /** Whether later jobs must leave the quota that this one lacks. */
+    boolean reservesQuota(PendingJobs.Entry job, Quantities request, long now) {
+        if (!maySearchOpenEnded(job, now)) {
+            return false;
+        }
+        boolean possible = planner.quotaWillSuffice(job.job().getTenant(), request);
+        if (!possible) {
+            unreservable(job.requests(), now);
+        }
+        return possible;
+    }
+
+    private Optional<BackfillReservation> timed(
+            PendingJobs.Entry job, List<PlannedGang> started, long now, boolean tentative) {
+        boolean noEnds = expiries.all().isEmpty()
+                && tracker.state().policy().reservations().isEmpty()
+                && started.stream().noneMatch(gang -> gang.job().hasLimit());
+        if (noEnds || job.requests().noStartTimeAt == tracker.releases() || !maySearch(hasWaitedLong(job, now), now)) {
+            return Optional.empty();
+        }
+        ClusterState state = tracker.state();
+        List<BackfillPlanner.End> ends = new ArrayList<>();
+        for (Timers.Timer expiry : expiries.all()) {
+            long limit = expiry.time() + state.meta().getWallOffsetMillis();
+            state.job(expiry.uid()).ifPresent(entry -> {
+                JobStatus status = entry.job().getStatus();
+                long predicted = status.getAllocatedMillis() + status.getPredictedRunMillis();
+                ends.add(new BackfillPlanner.End(
+                        tentative && predicted > now ? Math.min(predicted, limit) : limit,
+                        () -> JobFacts.allocations(state, entry)));
+            });
+        }
+        List<Allocation> planned = new ArrayList<>();
+        for (PlannedGang gang : started) {
+            List<Allocation> allocations = gang.allocations(state);
+            planned.addAll(allocations);
+            if (gang.job().hasLimit()) {
+                ends.add(new BackfillPlanner.End(
+                        now + (tentative ? gang.job().predicted() : gang.job().requested()), () -> allocations));
+            }
+        }
+        ends.sort(Comparator.comparingLong(BackfillPlanner.End::time));
+        Optional<BackfillReservation> found = planner.timed(job, ends, planned, now, tentative);
+        lastValidUntil =
+                found.isPresent() && tentative && !ends.isEmpty() ? ends.get(0).time() : Long.MAX_VALUE;
+        if (found.isEmpty()) {
+            job.requests().noStartTimeAt = tracker.releases();
+        }
+        return found;
+    }
+
+    private boolean maySearchOpenEnded(PendingJobs.Entry job, long now) {
+        RequestClass requests = job.requests();
+        long notBefore =
+                Math.max(longAt(job), requests.unreservableAt == tracker.inventory() ? requests.unreservableUntil : 0);
+        if (notBefore > now) {
+            wakeAt = Math.min(wakeAt, notBefore);
+        }
+        return notBefore <= now;
+    }
+
+    private Optional<BackfillReservation> openEnded(PendingJobs.Entry job, long now) {
+        if (!maySearch(true, now)) {
+            return Optional.empty();
+        }
+        Optional<BackfillReservation> found = planner.openEnded(job, now);
+        if (found.isEmpty()) {
+            unreservable(job.requests(), now);
+        }
+        return found;
+    }
+
+    private void unreservable(RequestClass requests, long now) {
+        requests.unreservableAt = tracker.inventory();
+        requests.unreservableUntil = now + RETRY_MILLIS;
+    }
+
+    private boolean maySearch(boolean old, long now) {
+        boolean may = old ? oldSearches++ < 2 * SEARCHES_MAX : youngSearches++ < SEARCHES_MAX;
+        if (!may) {
+            wakeAt = Math.min(wakeAt, now + CONTINUE_MILLIS);
+        }
+        return may;
+    }
+
+    private boolean hasWaitedLong(PendingJobs.Entry job, long now) {
+        return longAt(job) <= now;
+    }
+
+    private long longAt(PendingJobs.Entry job) {
+        return job.job().getCreatedMillis()
+                + tracker.state().meta().getSettings().getKeepRoomAfterMillis();
+    }
+}

@@ -1,0 +1,140 @@
+package io.surestate.scheduler.cluster;
+
+import io.surestate.api.Names;
+import io.surestate.api.Roles;
+import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.AllocationState;
+import io.surestate.api.v1.ClusterMeta;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.JobStatus;
+import io.surestate.api.v1.QueueSettings;
+import io.surestate.api.v1.TaskGroup;
+import io.surestate.scheduler.queue.QueueOrder;
+import io.surestate.scheduler.queue.QueuedJob;
+import io.surestate.scheduler.tenant.Quantities;
+import io.surestate.scheduler.tenant.QuotaMeter;
+import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.JobEntry;
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** What the queue reads from jobs and settings. Times are timestamps in milliseconds. Pure. */
+public final class JobFacts {
+    private static final long STARVATION_LIMIT_DEFAULT =
+            TimeUnit.SECONDS.toMillis(QueueOrder.AREA_LEARNED.guardSeconds());
+    private static final long HALF_LIFE_DEFAULT = TimeUnit.DAYS.toMillis(1);
+
+    private static final Pattern DIGITS = Pattern.compile("[0-9]+");
+    private static final int WORD_CHARS_MAX = 256;
+
+    private JobFacts() {}
+
+    /** With the defaults filled in. */
+    public static QueueSettings settings(ClusterMeta meta) {
+        return QueueSettings.newBuilder()
+                .setStarvationLimitMillis(STARVATION_LIMIT_DEFAULT)
+                .setHalfLifeMillis(HALF_LIFE_DEFAULT)
+                .mergeFrom(meta.getQueueSettings())
+                .build();
+    }
+
+    /** Whether the built-in scheduler places the job. */
+    public static boolean isOwn(Job job) {
+        return job.getSpec().getScheduler().equals(Names.SCHEDULER_DEFAULT);
+    }
+
+    /** {@link QueuedJob#UNLIMITED} = none. */
+    public static long limit(Job job) {
+        return job.getSpec().getTimeLimitMillis() == 0
+                ? QueuedJob.UNLIMITED
+                : job.getSpec().getTimeLimitMillis();
+    }
+
+    /** When its last attempt got its resources, or else when it first ran; 0 = unknown. */
+    public static long startedAt(Job job) {
+        JobStatus status = job.getStatus();
+        return status.getAllocatedMillis() != 0 ? status.getAllocatedMillis() : status.getStartedMillis();
+    }
+
+    /** What placement depends on, without programs and policies. */
+    static JobSpec needs(JobSpec spec) {
+        JobSpec.Builder needs = JobSpec.newBuilder().setType(spec.getType()).setTopology(spec.getTopology());
+        for (TaskGroup group : spec.getGroupsList()) {
+            needs.addGroups(TaskGroup.newBuilder()
+                    .setName(group.getName())
+                    .setCount(group.getCount())
+                    .setMinCount(group.getMinCount())
+                    .setTargetCount(group.getTargetCount())
+                    .setSpares(group.getSpares())
+                    .setResources(group.getResources())
+                    .addAllNodeSelector(group.getNodeSelectorList())
+                    .setExclusive(group.getExclusive())
+                    .setTopology(group.getTopology()));
+        }
+        return needs.build();
+    }
+
+    /** What the job takes at its minimum size, on the preferred model. */
+    public static Quantities request(ClusterState state, QuotaMeter meter, JobSpec spec) {
+        return meter.atLeast(
+                state.accelerators().alternatives(spec).stream().findFirst().orElse(spec));
+    }
+
+    /**
+     * Jobs are of one kind if they have the same type and image, and the same program with its first argument,
+     * digits aside. Size is left out: on real logs it makes predictions worse.
+     */
+    public static QueuedJob queued(long id, Job job, Quantities request) {
+        int size = QuotaMeter.size(request);
+        TaskGroup first = job.getSpec().getGroups(0);
+        List<String> program = first.getCommandList().stream()
+                .limit(2)
+                .map(word -> DIGITS.matcher(word.substring(0, Math.min(word.length(), WORD_CHARS_MAX)))
+                        .replaceAll(""))
+                .toList();
+        int kind = Objects.hash(job.getSpec().getTypeValue(), first.getImage(), program);
+        int user = Objects.hash(job.getTenant(), job.getPrincipal(), first.getUser()) & Integer.MAX_VALUE;
+        return new QueuedJob(
+                id,
+                job.getTenant(),
+                job.getSpec().getPriority(),
+                user,
+                kind,
+                job.getCreatedMillis(),
+                limit(job),
+                limit(job),
+                size);
+    }
+
+    /** The run time to learn from a finished job. A job that was restarted has none: it may have resumed from a checkpoint. */
+    public static OptionalLong runTime(Job finished) {
+        JobStatus status = finished.getStatus();
+        boolean ranOnce = startedAt(finished) != 0 && status.getAttempt() == 1 && !status.hasArray();
+        return ranOnce
+                ? OptionalLong.of(Math.max(0, status.getFinishedMillis() - startedAt(finished)))
+                : OptionalLong.empty();
+    }
+
+    /** The bound allocations and spares of a running job. */
+    public static List<Allocation> allocations(ClusterState state, JobEntry entry) {
+        return Stream.concat(
+                        entry.tasks().stream()
+                                .flatMap(task -> state.allocation(task.getNode(), task.getAllocationId()).stream())
+                                .filter(allocation -> allocation.getState() == AllocationState.ALLOCATION_STATE_BOUND),
+                        state.sparesOf(entry.job().getUid()).stream())
+                .toList();
+    }
+
+    /** Where identities are on, what a job's owner reads does not name the jobs of other tenants. */
+    public static String nameFor(Job reader, Job other) {
+        return reader.getPrincipal().equals(Roles.ANONYMOUS)
+                        || reader.getTenant().equals(other.getTenant())
+                ? "job " + other.getName()
+                : "a job of another tenant";
+    }
+}

@@ -1,0 +1,58 @@
+package io.surestate.scheduler.cluster;
+
+import io.surestate.api.v1.Job;
+import io.surestate.scheduler.queue.QueuedJob;
+import io.surestate.scheduler.queue.RunHistory;
+import io.surestate.scheduler.tenant.DecayedUsage;
+import io.surestate.scheduler.tenant.Quantities;
+import io.surestate.scheduler.tenant.QuotaMeter;
+import io.surestate.statemachine.state.ClusterState;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/** Run times and usage, learned from finished jobs. Not thread-safe. */
+public final class PastJobs {
+    private final ClusterState state;
+    private final QuotaMeter meter;
+    private final long now;
+    private final DecayedUsage usage;
+    private final List<Run> runs = new ArrayList<>();
+
+    private record Run(long finished, QueuedJob job, long ran) {}
+
+    /** @param now a timestamp */
+    public PastJobs(ClusterState state, long now) {
+        this.state = state;
+        this.meter = new QuotaMeter(state.meta().getAcceleratorsList());
+        this.now = now;
+        this.usage = new DecayedUsage(JobFacts.settings(state.meta()).getHalfLifeMillis());
+    }
+
+    /** In any order. Usage counts the minimum request over the last attempt. */
+    public void add(Job finished) {
+        long started = JobFacts.startedAt(finished);
+        if (started == 0
+                || finished.getStatus().hasArray()
+                || finished.getSpec().getGroupsCount() == 0) {
+            return;
+        }
+        long ended = finished.getStatus().getFinishedMillis();
+        Quantities request = JobFacts.request(state, meter, finished.getSpec());
+        usage.charge(finished.getTenant(), request, started, ended, now);
+        JobFacts.runTime(finished)
+                .ifPresent(ran -> runs.add(new Run(ended, JobFacts.queued(0, finished, request), ran)));
+    }
+
+    DecayedUsage usage() {
+        return usage;
+    }
+
+    RunHistory runTimes() {
+        RunHistory history = new RunHistory();
+        runs.stream()
+                .sorted(Comparator.comparingLong(Run::finished))
+                .forEach(run -> history.ended(run.job(), run.ran()));
+        return history;
+    }
+}

@@ -1,0 +1,88 @@
+package io.surestate.scheduler.cluster;
+
+import io.surestate.api.v1.Job;
+import io.surestate.scheduler.PendingGang;
+import io.surestate.scheduler.queue.Backfill;
+import io.surestate.scheduler.queue.JobQueue;
+import io.surestate.scheduler.queue.QueueOrder;
+import io.surestate.scheduler.queue.QueuedJob;
+import io.surestate.scheduler.queue.RunHistory;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The jobs that wait for the built-in scheduler, in the queue and by request class. Not thread-safe, except {@link #named}. */
+final class PendingJobs {
+    /** A job in the queue. */
+    record Entry(long id, Job job, RequestClass requests) {
+        PendingGang gang(UsageTracker tracker) {
+            return new PendingGang(
+                    job.getUid(),
+                    job.getGeneration(),
+                    job.getStatus().getAttempt(),
+                    requests.variants(tracker),
+                    List.of(),
+                    true);
+        }
+    }
+
+    private final JobQueue queue;
+    private final UsageTracker tracker;
+    private final Map<String, Entry> byUid = new ConcurrentHashMap<>();
+    private final Map<Long, Entry> byId = new LinkedHashMap<>();
+    private final Map<RequestClass.Key, RequestClass> classes = new LinkedHashMap<>();
+    private long nextId;
+
+    PendingJobs(RunHistory history, UsageTracker tracker) {
+        this.queue = new JobQueue(QueueOrder.AREA_LEARNED, Backfill.EASY, history);
+        this.tracker = tracker;
+    }
+
+    JobQueue queue() {
+        return queue;
+    }
+
+    Collection<RequestClass> classes() {
+        return classes.values();
+    }
+
+    Optional<Entry> named(String uid) {
+        return Optional.ofNullable(byUid.get(uid));
+    }
+
+    Entry of(QueuedJob job) {
+        return Objects.requireNonNull(byId.get(job.id()));
+    }
+
+    /** Adds a job, or replaces an older version of it. */
+    void put(Job job) {
+        RequestClass requests = classes.computeIfAbsent(
+                new RequestClass.Key(job.getTenant(), JobFacts.needs(job.getSpec())), RequestClass::new);
+        requests.add(JobFacts.limit(job));
+        long id = named(job.getUid()).map(Entry::id).orElseGet(() -> nextId++);
+        remove(job.getUid());
+        Entry entry = new Entry(id, job, requests);
+        byUid.put(job.getUid(), entry);
+        byId.put(id, entry);
+        queue.add(JobFacts.queued(id, job, requests.request(tracker)));
+    }
+
+    /** Whether it was queued. */
+    boolean remove(String uid) {
+        Entry entry = byUid.remove(uid);
+        if (entry == null) {
+            return false;
+        }
+        byId.remove(entry.id());
+        queue.remove(entry.id());
+        entry.requests().remove(JobFacts.limit(entry.job()));
+        if (entry.requests().isEmpty()) {
+            classes.remove(entry.requests().key);
+        }
+        return true;
+    }
+}

@@ -1,0 +1,170 @@
+package io.surestate.scheduler.cluster;
+
+import io.surestate.api.Limits;
+import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.GangPlacement;
+import io.surestate.api.v1.Job;
+import io.surestate.scheduler.NodeScope;
+import io.surestate.scheduler.PlacementView.Reserved;
+import io.surestate.scheduler.PoolScheduler;
+import io.surestate.scheduler.calendar.ReservationCalendar;
+import io.surestate.scheduler.calendar.Window;
+import io.surestate.scheduler.queue.QueuedJob;
+import io.surestate.scheduler.tenant.Quantities;
+import io.surestate.scheduler.tenant.TenantTree;
+import io.surestate.scheduler.view.FutureViews;
+import io.surestate.statemachine.state.ClusterState;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Preempts gangs for advance reservations, to reclaim guaranteed quota, and by priority within a tenant. Not thread-safe. */
+final class Preemptor {
+    /** Of each tenant and priority, the jobs that may preempt. */
+    private static final int CANDIDATES_PER_QUEUE = 32;
+
+    private static final int SEARCHES_MAX = 8;
+    /** A job that reaches its time limit this soon ends instead of being requeued. */
+    private static final long EXPIRING_MILLIS = 60_000;
+
+    private final UsageTracker tracker;
+    private final PendingJobs pending;
+    private final PoolScheduler scheduler = PoolScheduler.probing();
+    private boolean unfinished;
+
+    Preemptor(UsageTracker tracker, PendingJobs pending) {
+        this.tracker = tracker;
+        this.pending = pending;
+    }
+
+    /** Whether the last call left jobs untried. */
+    boolean isUnfinished() {
+        return unfinished;
+    }
+
+    /** Evicts the jobs of other tenants from the nodes of windows that have begun. */
+    List<GangPlacement> clearReservedNodes(ReservationCalendar calendar) {
+        ClusterState state = tracker.state();
+        Map<String, Window> intruders = new TreeMap<>();
+        for (Window window : calendar.active()) {
+            window.reservation().getNodesList().stream()
+                    .flatMap(node -> state.node(node).stream())
+                    .flatMap(node -> node.allocations().stream())
+                    .filter(allocation -> allocation.hasTask()
+                            && !window.admits(tracker.tree().path(allocation.getTenant())))
+                    .forEach(allocation ->
+                            intruders.putIfAbsent(allocation.getTask().getJobUid(), window));
+        }
+        long soon = calendar.now() - state.meta().getWallOffsetMillis() + EXPIRING_MILLIS;
+        List<GangPlacement> gangs = new ArrayList<>();
+        int evictions = 0;
+        for (Map.Entry<String, Window> intruder : intruders.entrySet()) {
+            List<Allocation> allocations = state.job(intruder.getKey())
+                    .filter(entry -> Victim.isStoppable(entry.job()) && !expiresBy(entry.job(), soon))
+                    .map(entry -> JobFacts.allocations(state, entry))
+                    .orElse(List.of());
+            if (!allocations.isEmpty() && evictions + allocations.size() <= Limits.PLACEMENTS_PER_PLAN_MAX) {
+                evictions += allocations.size();
+                gangs.add(GangPlacement.newBuilder()
+                        .addAllEvictions(Victim.evictions(
+                                allocations,
+                                "reservation " + intruder.getValue().name() + " has begun"))
+                        .build());
+            }
+        }
+        return gangs;
+    }
+
+    private static boolean expiresBy(Job job, long clusterMillis) {
+        return job.getStatus().getExpiresMillis() != 0 && job.getStatus().getExpiresMillis() <= clusterMillis;
+    }
+
+    /** The first job that can start by preempting others, with its evictions. */
+    Optional<PlannedGang> preempt(ReservationCalendar calendar, Optional<BackfillReservation> head) {
+        List<QueuedJob> candidates = candidates(calendar.now());
+        unfinished = candidates.size() > SEARCHES_MAX;
+        if (candidates.isEmpty()) {
+            return Optional.empty();
+        }
+        List<Victim> running = Victim.all(tracker, calendar.now());
+        FutureViews views = new FutureViews(tracker.state(), List.of(), true);
+        for (QueuedJob job : candidates.subList(0, Math.min(SEARCHES_MAX, candidates.size()))) {
+            PendingJobs.Entry entry = pending.of(job);
+            NodeScope scope = ReservationCalendar.outside(
+                            calendar.closedTo(tracker.tree().path(job.tenant()), job.requested()))
+                    .without(head.filter(reservation -> yieldsTo(entry.job(), reservation.job()))
+                            .map(BackfillReservation::reserved)
+                            .orElse(Reserved.NOTHING));
+            for (int level : levels(job)) {
+                Optional<GangPlacement> gang =
+                        new VictimSearch(tracker, scheduler, views, entry, scope, level).among(running);
+                if (gang.isPresent()) {
+                    return Optional.of(new PlannedGang(job, gang.get()));
+                }
+            }
+            entry.requests().noVictims(tracker.releases(), job.priority());
+        }
+        return Optional.empty();
+    }
+
+    /** A guarantee overrides the backfill reservation of another tenant only. */
+    private static boolean yieldsTo(Job job, Job head) {
+        return head.getTenant().equals(job.getTenant())
+                && !head.getUid().equals(job.getUid())
+                && head.getSpec().getPriority() >= job.getSpec().getPriority();
+    }
+
+    /** One job of each class that did not fit, by priority; if there are too many, those that were tried longest ago. */
+    private List<QueuedJob> candidates(long now) {
+        if (tracker.tree().created().isEmpty()) {
+            return List.of();
+        }
+        Set<RequestClass> seen = new LinkedHashSet<>();
+        List<QueuedJob> all = pending
+                .queue()
+                .firstOf(tenant -> !tracker.tree().ancestry(tenant).isEmpty(), CANDIDATES_PER_QUEUE, now)
+                .stream()
+                .filter(job -> {
+                    RequestClass requests = pending.of(job).requests();
+                    return seen.add(requests)
+                            && requests.lastFailure != null
+                            && requests.infeasibleAt != tracker.inventory()
+                            && requests.mayHaveVictims(tracker.releases(), job.priority())
+                            && !levels(job).isEmpty();
+                })
+                .toList();
+        return all.size() <= SEARCHES_MAX
+                ? all
+                : all.stream()
+                        .sorted(Comparator.comparingLong(
+                                job -> pending.of(job).requests().noVictimsAt()))
+                        .toList();
+    }
+
+    /** The guarantee levels at which the job might start, deepest first. */
+    private List<Integer> levels(QueuedJob job) {
+        List<TenantTree.Member> ancestry = tracker.tree().ancestry(job.tenant());
+        boolean byPriority = ancestry.get(ancestry.size() - 1).tenant().getPreemptLowerPriority();
+        Quantities request = pending.of(job).requests().request(tracker);
+        List<Integer> levels = new ArrayList<>();
+        for (int level = ancestry.size(); level > 0; level--) {
+            TenantTree.Member member = ancestry.get(level - 1);
+            Quantities after = tracker.usage().total(member.name()).plus(request);
+            boolean hasRoom = request.resources().stream()
+                    .allMatch(resource ->
+                            after.clamped(resource) <= member.guaranteed().getOrDefault(resource, Long.MAX_VALUE));
+            if (!member.guaranteed().isEmpty() && (hasRoom || byPriority)) {
+                levels.add(level);
+            }
+        }
+        if (byPriority) {
+            levels.add(0);
+        }
+        return levels;
+    }
+}

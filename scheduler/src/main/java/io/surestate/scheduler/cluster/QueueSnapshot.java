@@ -1,0 +1,55 @@
+package io.surestate.scheduler.cluster;
+
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.TenantStatus;
+import io.surestate.scheduler.queue.RunHistory;
+import io.surestate.scheduler.tenant.DecayedUsage;
+import io.surestate.statemachine.state.ClusterState;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * What a forecast needs of a queue, for use on another thread.
+ *
+ * @param clusterMillis when it was taken
+ * @param history shared with the queue; only read
+ * @param past a copy of its own
+ * @param first the first jobs in queue order, at most {@link Limits#FORECAST_JOBS_MAX}
+ * @param selected the first of the jobs that were asked for
+ * @param selectedJobs how many such jobs are queued
+ */
+public record QueueSnapshot(
+        ClusterState state,
+        long clusterMillis,
+        RunHistory history,
+        DecayedUsage past,
+        Optional<BackfillReservation> head,
+        List<Position> first,
+        List<Position> selected,
+        int selectedJobs,
+        List<TenantStatus> tenants) {
+    /**
+     * A queued job.
+     *
+     * @param position from 1
+     * @param workAhead the sum of size times predicted run time of the jobs before it; infinite if one has no prediction, or
+     *     if the job does not fit the empty cluster
+     */
+    public record Position(Job job, int position, double workAhead, String reason) {}
+
+    /** The same queue on a later state. */
+    public QueueSnapshot withState(ClusterState later) {
+        return new QueueSnapshot(later, clusterMillis, history, past, head, first, selected, selectedJobs, tenants);
+    }
+
+    /** As a timestamp. */
+    public long now() {
+        return clusterMillis + state.meta().getWallOffsetMillis();
+    }
+
+    /** In milliseconds; empty = unknown. */
+    public OptionalLong predict(Job job) {
+        return ClusterQueue.predict(history, job);
+    }
+}

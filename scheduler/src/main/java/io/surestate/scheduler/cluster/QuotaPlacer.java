@@ -1,0 +1,133 @@
+package io.surestate.scheduler.cluster;
+
+import io.surestate.api.GroupSize;
+import io.surestate.api.Quotas;
+import io.surestate.api.v1.GangPlacement;
+import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.TaskGroup;
+import io.surestate.scheduler.NodeScope;
+import io.surestate.scheduler.PendingGang;
+import io.surestate.scheduler.PoolScheduler;
+import io.surestate.scheduler.tenant.Quantities;
+import io.surestate.scheduler.tenant.TenantUsage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/** Places gangs within the maximum quotas of their tenants. An elastic gang shrinks to fit, and spares go first. */
+final class QuotaPlacer {
+    private final PoolScheduler scheduler;
+    private final UsageTracker tracker;
+
+    /** A placement whose resources are taken from the scheduler, or else the maximum that prevents one, if any does. */
+    record Result(Optional<GangPlacement> placement, Optional<TenantUsage.Violation> violation) {}
+
+    QuotaPlacer(PoolScheduler scheduler, UsageTracker tracker) {
+        this.scheduler = scheduler;
+        this.tracker = tracker;
+    }
+
+    /**
+     * Only the placement shows the class of devices that a request leaves open. If that class is over its quota, the
+     * gang is tried at a size that the quota allows, then on nodes without that class.
+     */
+    Result place(PendingGang gang, String tenant, TenantUsage usage, NodeScope scope) {
+        if (usage.tree().ancestry(tenant).stream()
+                .allMatch(member -> member.max().isEmpty())) {
+            return new Result(scheduler.take(gang, scope), Optional.empty());
+        }
+        Result first = attempt(gang, tenant, usage, scope, Set.of());
+        Set<String> classes = new TreeSet<>();
+        Result last = first;
+        while (last.violation()
+                .filter(violation -> isClass(violation.resource()) && classes.add(violation.resource()))
+                .isPresent()) {
+            Result smaller = attempt(gang, tenant, usage, scope, classes);
+            Set<String> avoided = new TreeSet<>(classes);
+            last = smaller.placement().isPresent()
+                    ? smaller
+                    : attempt(
+                            gang,
+                            tenant,
+                            usage,
+                            scope.filter(node -> !tracker.meter().hasAny(tracker.spec(node), avoided)),
+                            Set.of());
+        }
+        return last.placement().isPresent() ? last : first;
+    }
+
+    private static boolean isClass(String resource) {
+        return Quotas.isDevice(resource) && !Quotas.DEVICE_KINDS.contains(resource);
+    }
+
+    /** @param assumed classes that all devices are counted under */
+    private Result attempt(PendingGang gang, String tenant, TenantUsage usage, NodeScope scope, Set<String> assumed) {
+        List<JobSpec> variants = new ArrayList<>();
+        Optional<TenantUsage.Violation> violation = Optional.empty();
+        for (JobSpec variant : gang.variants()) {
+            Quantities needed = variant.getGroupsList().stream()
+                    .map(group -> perTask(group, assumed).times(gang.joined().isEmpty() ? GroupSize.min(group) : 0))
+                    .reduce(Quantities.ZERO, Quantities::plus);
+            violation = usage.violation(tenant, needed);
+            if (violation.isEmpty()) {
+                variants.add(shrunk(
+                        gang,
+                        variant,
+                        needed,
+                        more -> usage.violation(tenant, more).isEmpty(),
+                        assumed));
+            }
+        }
+        if (variants.isEmpty()) {
+            return new Result(Optional.empty(), violation);
+        }
+        Optional<GangPlacement> placement = scheduler.take(gang.withVariants(variants), scope);
+        violation = placement.flatMap(placed -> usage.violation(tenant, tracker.measure(placed)));
+        if (violation.isPresent()) {
+            scheduler.undo();
+            return new Result(Optional.empty(), violation);
+        }
+        return new Result(placement, Optional.empty());
+    }
+
+    private JobSpec shrunk(
+            PendingGang gang, JobSpec variant, Quantities needed, Predicate<Quantities> allowed, Set<String> assumed) {
+        JobSpec.Builder shrunk = variant.toBuilder();
+        Quantities taken = needed;
+        for (int i = 0; i < variant.getGroupsCount(); i++) {
+            TaskGroup group = variant.getGroups(i);
+            List<PendingGang.Joined> members = gang.joined().stream()
+                    .filter(one -> one.group().equals(group.getName()))
+                    .toList();
+            int spares = (int) members.stream()
+                    .filter(one -> GroupSize.isSpare(group, one.index()))
+                    .count();
+            int tasks = gang.joined().isEmpty() ? GroupSize.min(group) : members.size() - spares;
+            int wanted =
+                    Math.max(0, GroupSize.target(group) - tasks) + Math.max(0, GroupSize.wantedSpares(group) - spares);
+            Quantities before = taken;
+            Quantities each = perTask(group, assumed);
+            int more = Bisection.first(0, wanted, count -> !allowed.test(before.plus(each.times(count + 1L))))
+                    .orElse(wanted);
+            if (more < wanted) {
+                int step = Math.max(1, group.getTopology().getSliceTasks());
+                int target = Math.min(GroupSize.target(group), (tasks + more) / step * step);
+                shrunk.getGroupsBuilder(i).setSpares(0).setTargetCount(Math.max(GroupSize.min(group), target));
+            }
+            taken = taken.plus(each.times(more));
+        }
+        return shrunk.build();
+    }
+
+    private Quantities perTask(TaskGroup group, Set<String> assumed) {
+        Quantities certain = tracker.meter().perTask(group.getResources());
+        Map<String, Long> open = new TreeMap<>();
+        assumed.forEach(name -> open.put(name, certain.devices().longValue() - certain.clamped(name)));
+        return certain.plus(Quantities.of(open));
+    }
+}

@@ -1,0 +1,132 @@
+package io.surestate.scheduler.cluster;
+
+import io.surestate.api.v1.JobSpec;
+import io.surestate.scheduler.tenant.Quantities;
+import io.surestate.scheduler.tenant.TenantUsage;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The queued jobs of one tenant with equal requests. They fit or fail alike, so a long queue costs one search per class,
+ * and none until something is released. Not thread-safe, except {@link #lastFailure}.
+ */
+final class RequestClass {
+    private static final int FAILURES_KEPT = 16;
+    private static final long NEVER = -1;
+
+    record Key(String tenant, JobSpec needs) {}
+
+    /**
+     * Why a search failed.
+     *
+     * @param behindHead whether the backfill reservation was excluded
+     */
+    record Failure(String reason, Optional<TenantUsage.Violation> violation, boolean behindHead) {}
+
+    final Key key;
+    /** The {@link UsageTracker#inventory} with which it did not fit the empty cluster. */
+    long infeasibleAt = NEVER;
+    /** The inventory with which that was last checked. */
+    long feasibilityCheckedAt = NEVER;
+    /** The {@link UsageTracker#releases} at which time limits gave it no start time. */
+    long noStartTimeAt = NEVER;
+    /** It gets no open-ended reservation before this time, unless the inventory changes. */
+    long unreservableUntil;
+
+    long unreservableAt = NEVER;
+    volatile @Nullable Failure lastFailure;
+
+    private final TreeMap<Long, Integer> jobsByLimit = new TreeMap<>();
+    private final Map<Object, Failure> failures = new LinkedHashMap<>();
+    private long failedAt = NEVER;
+    private long noVictimsAt = NEVER;
+    private int noVictimsPriority;
+    private long resolvedAt = NEVER;
+    private List<JobSpec> variants = List.of();
+    private Quantities request = Quantities.ZERO;
+
+    RequestClass(Key key) {
+        this.key = key;
+    }
+
+    String tenant() {
+        return key.tenant();
+    }
+
+    void add(long limit) {
+        jobsByLimit.merge(limit, 1, Integer::sum);
+    }
+
+    void remove(long limit) {
+        jobsByLimit.computeIfPresent(limit, (same, count) -> count == 1 ? null : count - 1);
+    }
+
+    boolean isEmpty() {
+        return jobsByLimit.isEmpty();
+    }
+
+    int jobs() {
+        return jobsByLimit.values().stream().mapToInt(Integer::intValue).sum();
+    }
+
+    long shortestLimit() {
+        return jobsByLimit.firstKey();
+    }
+
+    /** Empty if no model of the accelerator table qualifies. */
+    List<JobSpec> variants(UsageTracker tracker) {
+        resolve(tracker);
+        return variants;
+    }
+
+    /** What one job takes at its minimum size. */
+    Quantities request(UsageTracker tracker) {
+        resolve(tracker);
+        return request;
+    }
+
+    private void resolve(UsageTracker tracker) {
+        if (resolvedAt != tracker.inventory()) {
+            resolvedAt = tracker.inventory();
+            variants = tracker.state().accelerators().alternatives(key.needs());
+            request = tracker.meter().atLeast(variants.isEmpty() ? key.needs() : variants.get(0));
+        }
+    }
+
+    /** The failure under these restrictions, if nothing was released since. */
+    Optional<Failure> failure(long releases, Object restrictions) {
+        return failedAt == releases ? Optional.ofNullable(failures.get(restrictions)) : Optional.empty();
+    }
+
+    void failed(long releases, Object restrictions, Failure failure) {
+        if (failedAt != releases || failures.size() >= FAILURES_KEPT) {
+            failures.clear();
+        }
+        failedAt = releases;
+        failures.put(restrictions, failure);
+        lastFailure = failure;
+    }
+
+    /** The releases at its last failure; negative if there was none. */
+    long failedAt() {
+        return failedAt;
+    }
+
+    /** Records that a job of this priority cannot start by preemption. */
+    void noVictims(long releases, int priority) {
+        noVictimsAt = releases;
+        noVictimsPriority = priority;
+    }
+
+    boolean mayHaveVictims(long releases, int priority) {
+        return noVictimsAt != releases || priority > noVictimsPriority;
+    }
+
+    long noVictimsAt() {
+        return noVictimsAt;
+    }
+}

@@ -1,0 +1,348 @@
+package io.surestate.scheduler.cluster;
+
+import io.surestate.api.GroupSize;
+import io.surestate.api.Limits;
+import io.surestate.api.v1.GangPlacement;
+import io.surestate.api.v1.Job;
+import io.surestate.scheduler.NodeScope;
+import io.surestate.scheduler.PendingGang;
+import io.surestate.scheduler.PlacementView.Reserved;
+import io.surestate.scheduler.PoolScheduler;
+import io.surestate.scheduler.calendar.ReservationCalendar;
+import io.surestate.scheduler.calendar.Window;
+import io.surestate.scheduler.queue.Capacity;
+import io.surestate.scheduler.queue.QueuedJob;
+import io.surestate.scheduler.queue.Reservation;
+import io.surestate.scheduler.tenant.FairShare;
+import io.surestate.scheduler.tenant.Quantities;
+import io.surestate.scheduler.tenant.TenantUsage;
+import io.surestate.scheduler.view.NodeSignals;
+import io.surestate.scheduler.view.PlacementViews;
+import io.surestate.statemachine.ledger.NodeEligibility;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The nodes of a cluster as the capacity for one pass of the queue. Single use. */
+final class SchedulingPass implements Capacity, Reservation {
+    private static final int GANGS_PER_PLAN_MAX = 256;
+
+    /** What outlives a pass. */
+    record Parts(
+            UsageTracker tracker,
+            PendingJobs pending,
+            PoolScheduler scheduler,
+            BackfillPlanner planner,
+            HeadReservations heads,
+            SearchBudget budget) {}
+
+    /**
+     * What a job may not use, as the key of remembered failures.
+     *
+     * @param backfill identifies the excluded backfill reservation; 0 = none
+     * @param quota identifies the jobs that quota is reserved for
+     */
+    private record Restrictions(List<String> windows, long backfill, long quota) {}
+
+    private final Parts parts;
+    private final UsageTracker tracker;
+    private final ReservationCalendar calendar;
+    private final NodeSignals signals;
+    private final long now;
+    private final FairShare shares;
+    /** With this pass's placements and reserved quota. */
+    private final TenantUsage quota;
+
+    private final List<PlannedGang> planned = new ArrayList<>();
+    private final Map<Restrictions, NodeScope> scopes = new LinkedHashMap<>();
+    private final Map<List<Object>, NodeScope> preferredScopes = new LinkedHashMap<>();
+    private final Set<String> tenantsWithReservedQuota = new LinkedHashSet<>();
+    /** During backfill: the classes of which a job may still start. */
+    private final Set<RequestClass> open = new LinkedHashSet<>();
+
+    private Optional<BackfillReservation> head = Optional.empty();
+    private String headReason = "";
+    private long headKey;
+    private long quotaKey;
+    private Optional<GangPlacement> found = Optional.empty();
+    private Optional<String> withheld = Optional.empty();
+    private boolean shown;
+    private int placements;
+    private boolean full;
+
+    SchedulingPass(Parts parts, ReservationCalendar calendar, NodeSignals signals) {
+        this.parts = parts;
+        this.tracker = parts.tracker();
+        this.calendar = calendar;
+        this.signals = signals;
+        this.now = calendar.now();
+        this.shares = tracker.fairShare(now);
+        this.quota = tracker.usage().overlay();
+    }
+
+    /** Runs the pass. */
+    List<PlannedGang> run() {
+        parts.budget().beginPass(tracker.releases());
+        parts.heads().beginPass();
+        parts.pending().queue().pass(now, this, shares);
+        return planned;
+    }
+
+    Optional<BackfillReservation> head() {
+        return head;
+    }
+
+    String headReason() {
+        return headReason;
+    }
+
+    /** Whether the pass ended early, because its plan must be committed first. */
+    boolean isFull() {
+        return full;
+    }
+
+    @Override
+    public boolean acceptsMore() {
+        return !full && (head.isEmpty() || !open.isEmpty());
+    }
+
+    @Override
+    public boolean fits(QueuedJob job) {
+        PendingJobs.Entry entry = parts.pending().of(job);
+        RequestClass requests = entry.requests();
+        if (isBlocked(requests, restrictions(requests, job))) {
+            return false;
+        }
+        full = !planned.isEmpty()
+                && placements + GroupSize.places(requests.key.needs()) > Limits.PLACEMENTS_PER_PLAN_MAX;
+        found = !full && parts.budget().allows(requests) && isCurrent(entry.job())
+                ? search(entry, restrictions(requests, job))
+                : Optional.empty();
+        if (found.isEmpty() && isBlocked(requests)) {
+            open.remove(requests);
+        }
+        return found.isPresent();
+    }
+
+    /** The queue hears of a change a moment after the state has it. */
+    private boolean isCurrent(Job job) {
+        return tracker.state()
+                .job(job.getUid())
+                .filter(entry -> entry.job().getRevision() == job.getRevision())
+                .isPresent();
+    }
+
+    /** Whether even its shortest job is. */
+    private boolean isBlocked(RequestClass requests) {
+        return isBlocked(requests, restrictions(requests, requests.shortestLimit(), 1));
+    }
+
+    private boolean isBlocked(RequestClass requests, Restrictions restrictions) {
+        return requests.infeasibleAt == tracker.inventory()
+                || requests.failure(tracker.releases(), restrictions).isPresent();
+    }
+
+    private List<Window> closedTo(RequestClass requests, long limit) {
+        return calendar.closedTo(tracker.tree().path(requests.tenant()), limit);
+    }
+
+    private Restrictions restrictions(RequestClass requests, QueuedJob job) {
+        return restrictions(requests, job.requested(), job.predicted());
+    }
+
+    private Restrictions restrictions(RequestClass requests, long limit, long predicted) {
+        List<Window> closed = closedTo(requests, limit);
+        boolean excluded = head.isPresent() && !head.get().lendsTo(limit, predicted, now);
+        return new Restrictions(
+                closed.isEmpty() ? List.of() : closed.stream().map(Window::name).toList(),
+                excluded ? headKey : 0,
+                quotaKey);
+    }
+
+    private Optional<GangPlacement> search(PendingJobs.Entry entry, Restrictions restrictions) {
+        if (!shown) {
+            shown = true;
+            parts.scheduler().show(PlacementViews.of(tracker.state(), signals, Reserved.NOTHING));
+        }
+        RequestClass requests = entry.requests();
+        long limit = JobFacts.limit(entry.job());
+        NodeScope scope = scopes.computeIfAbsent(
+                restrictions,
+                same -> ReservationCalendar.outside(closedTo(requests, limit))
+                        .without(
+                                restrictions.backfill() == 0
+                                        ? Reserved.NOTHING
+                                        : head.orElseThrow().reserved()));
+        QuotaPlacer placer = new QuotaPlacer(parts.scheduler(), tracker);
+        PendingGang gang = entry.gang(tracker);
+        QuotaPlacer.Result result = preferred(requests, restrictions, scope)
+                .filter(nodes -> gang.isRigid())
+                .map(nodes -> placer.place(gang, requests.tenant(), quota, nodes))
+                .filter(first -> first.placement().isPresent())
+                .orElseGet(() -> placer.place(gang, requests.tenant(), quota, scope));
+        if (result.placement().isEmpty()) {
+            failed(entry, restrictions, scope, result.violation());
+        }
+        return result.placement();
+    }
+
+    /** Reserved nodes that this job may use and most others may not, so that the others find free nodes. */
+    private Optional<NodeScope> preferred(RequestClass requests, Restrictions restrictions, NodeScope scope) {
+        List<Window> own = calendar.active().stream()
+                .filter(window -> window.admits(tracker.tree().path(requests.tenant())))
+                .toList();
+        Set<String> lent = head.filter(reservation -> restrictions.backfill() == 0)
+                .map(reservation -> reservation.reserved().nodes())
+                .orElse(Set.of());
+        if (own.isEmpty() && lent.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(preferredScopes.computeIfAbsent(
+                List.of(scope, own.stream().map(Window::name).toList(), lent.size()),
+                same -> scope.filter(
+                        node -> lent.contains(node) || own.stream().anyMatch(window -> window.hasNode(node)))));
+    }
+
+    private void failed(
+            PendingJobs.Entry entry,
+            Restrictions restrictions,
+            NodeScope scope,
+            Optional<TenantUsage.Violation> violation) {
+        RequestClass requests = entry.requests();
+        if (requests.feasibilityCheckedAt != tracker.inventory()) {
+            requests.feasibilityCheckedAt = tracker.inventory();
+            requests.infeasibleAt = parts.planner().isFeasible(entry) ? -1 : tracker.inventory();
+        }
+        String reason = violation
+                .map(exceeded -> exceeded.describe()
+                        + (quotaKey == 0
+                                        || tracker.usage()
+                                                        .total(exceeded.tenant())
+                                                        .clamped(exceeded.resource())
+                                                == exceeded.used()
+                                ? ""
+                                : ", counting jobs ahead of it"))
+                .orElseGet(() -> reason(entry, scope));
+        parts.budget().failed(requests);
+        requests.failed(
+                tracker.releases(),
+                restrictions,
+                new RequestClass.Failure(reason, violation, restrictions.backfill() != 0));
+    }
+
+    private String reason(PendingJobs.Entry entry, NodeScope scope) {
+        PendingGang gang = entry.gang(tracker);
+        if (gang.variants().isEmpty()) {
+            return UnitsReason.of(tracker.state().meta(), entry.job().getSpec());
+        }
+        withheld = withheld.or(() -> Optional.of(NodeEligibility.withheld(tracker.state())));
+        Stream<String> windows = closedTo(entry.requests(), JobFacts.limit(entry.job())).stream()
+                .limit(1)
+                .map(window -> "it cannot use " + window.describe());
+        return Stream.concat(Stream.of(parts.scheduler().reason(gang, scope), withheld.orElseThrow()), windows)
+                .filter(part -> !part.isEmpty())
+                .collect(Collectors.joining("; "));
+    }
+
+    @Override
+    public void take(QueuedJob job, long time) {
+        GangPlacement placement = found.orElseThrow();
+        Quantities taken = tracker.measure(placement);
+        shares.charge(job.tenant(), taken);
+        quota.add(job.tenant(), taken);
+        planned.add(new PlannedGang(job, placement));
+        placements += placement.getPlacementsCount();
+        full = planned.size() >= GANGS_PER_PLAN_MAX || isPartlyLent(job, placement);
+    }
+
+    /** The head can then get this gang's other nodes instead of free ones, so the next pass reserves anew. */
+    private boolean isPartlyLent(QueuedJob job, GangPlacement placement) {
+        return placement.getPlacementsCount() > 1
+                && head.filter(reservation -> reservation.lendsTo(job.requested(), job.predicted(), now))
+                        .filter(reservation -> !placement.getPlacementsList().stream()
+                                .allMatch(task -> reservation.reserved().nodes().contains(task.getNode())))
+                        .isPresent();
+    }
+
+    @Override
+    public Optional<Reservation> reserve(QueuedJob job, long time, boolean tentative) {
+        PendingJobs.Entry entry = parts.pending().of(job);
+        RequestClass requests = entry.requests();
+        Optional<RequestClass.Failure> failure = requests.failure(tracker.releases(), restrictions(requests, job));
+        if (full || failure.isEmpty() || requests.infeasibleAt == tracker.inventory()) {
+            return Optional.empty();
+        }
+        if (failure.get().violation().isPresent()) {
+            overQuota(entry, failure.get().violation().get());
+            return Optional.empty();
+        }
+        head = parts.heads().reserve(entry, planned, now, tentative);
+        if (head.isEmpty()) {
+            return Optional.empty();
+        }
+        headReason = failure.get().reason();
+        headKey = head.get().reserved().hashCode() | 1L << Integer.SIZE;
+        if (tracker.tree().ancestry(job.tenant()).stream()
+                .anyMatch(member -> !member.max().isEmpty())) {
+            reserveQuota(entry, requests.request(tracker));
+        }
+        parts.pending().classes().stream().filter(other -> !isBlocked(other)).forEach(open::add);
+        return Optional.of(this);
+    }
+
+    /** A job over its quota blocks no nodes, but smaller jobs of its tenant must not starve it. */
+    private void overQuota(PendingJobs.Entry entry, TenantUsage.Violation violation) {
+        if (tenantsWithReservedQuota.contains(violation.tenant())) {
+            return;
+        }
+        Quantities known = entry.requests().request(tracker);
+        Quantities request = known.plus(
+                Quantities.of(violation.resource(), violation.requested() - known.clamped(violation.resource())));
+        if (parts.heads().reservesQuota(entry, request, now)) {
+            tenantsWithReservedQuota.add(violation.tenant());
+            reserveQuota(entry, request);
+        }
+    }
+
+    private void reserveQuota(PendingJobs.Entry entry, Quantities request) {
+        quota.add(entry.job().getTenant(), request);
+        quotaKey = 31 * quotaKey + entry.id() + 1;
+    }
+
+    @Override
+    public int freeAtMost() {
+        return Integer.MAX_VALUE;
+    }
+
+    /** Admits every job to {@link #fits}, which keeps the long ones off the reserved nodes. */
+    @Override
+    public long at() {
+        return Long.MAX_VALUE;
+    }
+
+    @Override
+    public long endOf(QueuedJob job, long time) {
+        return time + job.requested();
+    }
+
+    @Override
+    public boolean spares(QueuedJob job) {
+        return true;
+    }
+
+    @Override
+    public long spareAtMost() {
+        return Integer.MAX_VALUE;
+    }
+
+    @Override
+    public void spend(QueuedJob job) {
+        // Placing it took the nodes.
+    }
+}

@@ -1,0 +1,83 @@
+package io.surestate.scheduler.cluster;
+
+import io.surestate.api.Limits;
+import io.surestate.api.v1.Job;
+import io.surestate.scheduler.queue.QueuedJob;
+import io.surestate.scheduler.queue.RunHistory;
+import io.surestate.scheduler.tenant.FairShare;
+import io.surestate.scheduler.tenant.TenantReport;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** Lists a queue in the order in which its jobs would start on a cluster without end. Single use. */
+final class SnapshotBuilder {
+    private final UsageTracker tracker;
+    private final PendingJobs pending;
+    private final Function<String, Optional<String>> reasons;
+    private final long now;
+    private final List<QueueSnapshot.Position> first = new ArrayList<>();
+    private final List<QueueSnapshot.Position> listed = new ArrayList<>();
+    private int visited;
+    private int selectedJobs;
+    private double work;
+
+    /** @param now a timestamp */
+    SnapshotBuilder(UsageTracker tracker, PendingJobs pending, Function<String, Optional<String>> reasons, long now) {
+        this.tracker = tracker;
+        this.pending = pending;
+        this.reasons = reasons;
+        this.now = now;
+    }
+
+    QueueSnapshot build(
+            long clusterMillis,
+            RunHistory history,
+            Optional<BackfillReservation> head,
+            Predicate<Job> selected,
+            int limit) {
+        FairShare shares = tracker.fairShare(now);
+        pending.queue().visit(now, shares, Limits.FORECAST_JOBS_MAX, job -> visit(job, shares, selected, limit));
+        TenantReport report = new TenantReport(tracker.usage(), tracker.fairShare(now));
+        pending.classes()
+                .forEach(requests -> report.addPending(requests.tenant(), requests.request(tracker), requests.jobs()));
+        return new QueueSnapshot(
+                tracker.state(),
+                clusterMillis,
+                history,
+                tracker.past().copy(),
+                head,
+                List.copyOf(first),
+                List.copyOf(listed),
+                selectedJobs,
+                report.statuses());
+    }
+
+    private void visit(QueuedJob queued, FairShare shares, Predicate<Job> selected, int limit) {
+        PendingJobs.Entry entry = pending.of(queued);
+        boolean feasible = entry.requests().infeasibleAt != tracker.inventory();
+        visited++;
+        if (feasible && first.size() < Limits.FORECAST_JOBS_MAX) {
+            first.add(position(entry.job(), true));
+            shares.charge(queued.tenant(), entry.requests().request(tracker));
+        }
+        if (selected.test(entry.job()) && selectedJobs++ < limit) {
+            listed.add(position(entry.job(), feasible));
+        }
+        if (feasible) {
+            work += queued.predicted() < QueuedJob.UNLIMITED
+                    ? (double) queued.predicted() * queued.processors()
+                    : Double.POSITIVE_INFINITY;
+        }
+    }
+
+    private QueueSnapshot.Position position(Job job, boolean feasible) {
+        return new QueueSnapshot.Position(
+                job,
+                visited,
+                feasible ? work : Double.POSITIVE_INFINITY,
+                reasons.apply(job.getUid()).orElse(""));
+    }
+}

@@ -1,0 +1,49 @@
+package io.surestate.scheduler.cluster;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+
+/** At most one time for each job, earliest first. Not thread-safe. */
+final class Timers {
+    record Timer(long time, String uid) {}
+
+    private final TreeSet<Timer> byTime =
+            new TreeSet<>(Comparator.comparingLong(Timer::time).thenComparing(Timer::uid));
+    private final Map<String, Timer> byUid = new LinkedHashMap<>();
+
+    void set(String uid, long time) {
+        clear(uid);
+        Timer timer = new Timer(time, uid);
+        byUid.put(uid, timer);
+        byTime.add(timer);
+    }
+
+    void clear(String uid) {
+        Optional.ofNullable(byUid.remove(uid)).ifPresent(byTime::remove);
+    }
+
+    /** {@link Long#MAX_VALUE} if there is none. */
+    long earliest() {
+        return byTime.isEmpty() ? Long.MAX_VALUE : byTime.first().time();
+    }
+
+    Collection<Timer> all() {
+        return Collections.unmodifiableSet(byTime);
+    }
+
+    /** Removes the timers that are due and returns their jobs. */
+    List<String> takeDue(long now) {
+        List<String> due = byTime.stream()
+                .takeWhile(timer -> timer.time() <= now)
+                .map(Timer::uid)
+                .toList();
+        due.forEach(this::clear);
+        return due;
+    }
+}

@@ -1,0 +1,219 @@
+package io.surestate.scheduler.cluster;
+
+import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.AllocationState;
+import io.surestate.api.v1.ClusterMeta;
+import io.surestate.api.v1.GangPlacement;
+import io.surestate.api.v1.NodeSpec;
+import io.surestate.scheduler.tenant.DecayedUsage;
+import io.surestate.scheduler.tenant.FairShare;
+import io.surestate.scheduler.tenant.Quantities;
+import io.surestate.scheduler.tenant.QuotaMeter;
+import io.surestate.scheduler.tenant.TenantTree;
+import io.surestate.scheduler.tenant.TenantUsage;
+import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.NodeEntry;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Follows the ledger: what tenants hold, and when blocked jobs may have become placeable. Usage is derived from the
+ * allocations of changed nodes, never from job events, so it cannot drift. An allocation that is being released no
+ * longer counts. Not thread-safe.
+ */
+final class UsageTracker {
+    private final Map<String, NodeEntry> nodes = new LinkedHashMap<>();
+    private final Set<String> changedTenants = new TreeSet<>();
+    private ClusterState state = ClusterState.empty();
+    private QuotaMeter meter = new QuotaMeter(List.of());
+    private TenantUsage usage = new TenantUsage(new TenantTree(List.of()));
+    private Quantities capacity = Quantities.ZERO;
+    private DecayedUsage past;
+    private long releases;
+    private long inventory;
+
+    UsageTracker(DecayedUsage past) {
+        this.past = past;
+    }
+
+    ClusterState state() {
+        return state;
+    }
+
+    QuotaMeter meter() {
+        return meter;
+    }
+
+    TenantTree tree() {
+        return usage.tree();
+    }
+
+    /** Callers change only overlays of it. */
+    TenantUsage usage() {
+        return usage;
+    }
+
+    DecayedUsage past() {
+        return past;
+    }
+
+    /** Of the ready nodes. */
+    Quantities capacity() {
+        return capacity;
+    }
+
+    /** Grows whenever a job that did not fit might fit. */
+    long releases() {
+        return releases;
+    }
+
+    /** Grows whenever a job that did not fit the empty cluster might fit it. */
+    long inventory() {
+        return inventory;
+    }
+
+    void released() {
+        releases++;
+    }
+
+    private void inventoryChanged() {
+        inventory++;
+        releases++;
+    }
+
+    /** A new order of the tenants, which takes charges without changing this tracker. */
+    FairShare fairShare(long now) {
+        return new FairShare(usage.overlay(), past, capacity, now);
+    }
+
+    void follow(ClusterState next, long now) {
+        ClusterMeta meta = next.meta();
+        boolean recount = !next.policy().equals(state.policy())
+                || !meta.getAcceleratorsList().equals(state.meta().getAcceleratorsList());
+        if (recount) {
+            changedTenants.addAll(usage.tenants());
+            meter = new QuotaMeter(meta.getAcceleratorsList());
+            usage = new TenantUsage(new TenantTree(next.policy().tenants()));
+            capacity = Quantities.ZERO;
+            nodes.clear();
+        }
+        if (recount
+                || !meta.getCountablesList().equals(state.meta().getCountablesList())
+                || !meta.getRulesList().equals(state.meta().getRulesList())
+                || !meta.getQueueSettings().equals(state.meta().getQueueSettings())
+                || meta.getWallOffsetMillis() != state.meta().getWallOffsetMillis()) {
+            inventoryChanged();
+        }
+        if (recount || !next.sharesNodesWith(state)) {
+            followNodes(next);
+        }
+        state = next;
+        past.setHalfLife(JobFacts.settings(meta).getHalfLifeMillis());
+        changedTenants.forEach(tenant -> past.use(tenant, usage.own(tenant), now));
+        changedTenants.clear();
+    }
+
+    private void followNodes(ClusterState next) {
+        for (NodeEntry entry : next.nodes()) {
+            NodeEntry before = nodes.put(entry.node().getName(), entry);
+            if (before == null) {
+                count(entry, 1);
+            } else if (!before.equals(entry)) {
+                changed(before, entry);
+            }
+        }
+        if (nodes.size() > next.nodes().size()) {
+            List<String> removed = nodes.keySet().stream()
+                    .filter(name -> next.node(name).isEmpty())
+                    .toList();
+            removed.forEach(name -> count(Objects.requireNonNull(nodes.remove(name)), -1));
+        }
+    }
+
+    private void changed(NodeEntry before, NodeEntry after) {
+        if (before.ready() != after.ready()
+                || !before.node().getSpec().equals(after.node().getSpec())) {
+            count(before, -1);
+            count(after, 1);
+            return;
+        }
+        if (before.schedulable() != after.schedulable()
+                || !before.node()
+                        .getStatus()
+                        .getQuarantinedList()
+                        .equals(after.node().getStatus().getQuarantinedList())) {
+            inventoryChanged();
+        }
+        for (Allocation old : before.allocations()) {
+            Optional<Allocation> now = after.allocation(old.getId());
+            if (now.isEmpty() || now.get().getState() != old.getState()) {
+                released();
+                if (now.filter(UsageTracker::counts).isEmpty()) {
+                    count(old, before, -1);
+                }
+            }
+        }
+        after.allocations().stream()
+                .filter(allocation -> before.allocation(allocation.getId()).isEmpty())
+                .forEach(allocation -> count(allocation, after, 1));
+    }
+
+    private void count(NodeEntry entry, int sign) {
+        inventoryChanged();
+        if (entry.ready()) {
+            capacity = capacity.plus(meter.capacity(entry.node().getSpec()).times(sign));
+        }
+        entry.allocations().forEach(allocation -> count(allocation, entry, sign));
+    }
+
+    private void count(Allocation allocation, NodeEntry entry, int sign) {
+        if (counts(allocation)) {
+            usage.add(
+                    allocation.getTenant(),
+                    meter.of(allocation.getClaim(), entry.node().getSpec()).times(sign));
+            changedTenants.add(allocation.getTenant());
+        }
+    }
+
+    static boolean counts(Allocation allocation) {
+        return allocation.getState() != AllocationState.ALLOCATION_STATE_RELEASING;
+    }
+
+    /** The allocations that count, oldest first on each node. */
+    Stream<Allocation> allocations() {
+        return state.nodes().stream()
+                .flatMap(entry -> entry.allocations().stream())
+                .filter(UsageTracker::counts);
+    }
+
+    Quantities measure(Allocation allocation) {
+        return meter.of(allocation.getClaim(), spec(allocation.getNode()));
+    }
+
+    Quantities measure(GangPlacement gang) {
+        return gang.getPlacementsList().stream()
+                .map(placement -> meter.of(placement.getClaim(), spec(placement.getNode())))
+                .reduce(Quantities.ZERO, Quantities::plus);
+    }
+
+    /** The default instance for a node that is gone. */
+    NodeSpec spec(String node) {
+        NodeEntry entry = nodes.get(node);
+        return entry == null ? NodeSpec.getDefaultInstance() : entry.node().getSpec();
+    }
+
+    /** Replaces the past usage with that of finished jobs, and adds what live allocations have used. */
+    void restore(DecayedUsage ofFinishedJobs, long now) {
+        past = ofFinishedJobs;
+        allocations()
+                .forEach(allocation -> past.charge(
+                        allocation.getTenant(), measure(allocation), allocation.getCreatedMillis(), now, now));
+        usage.tenants().forEach(tenant -> past.use(tenant, usage.own(tenant), now));
+    }
+}

@@ -1,0 +1,192 @@
+package io.surestate.scheduler.forecast;
+
+import io.surestate.api.GroupSize;
+import io.surestate.api.Quotas;
+import io.surestate.api.Words;
+import io.surestate.api.v1.ConstraintEffect;
+import io.surestate.api.v1.Countable;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.Resources;
+import io.surestate.api.v1.TaskGroup;
+import io.surestate.scheduler.NodeScope;
+import io.surestate.scheduler.PendingGang;
+import io.surestate.scheduler.PlacementView;
+import io.surestate.scheduler.PlacementView.Reserved;
+import io.surestate.scheduler.PoolScheduler;
+import io.surestate.scheduler.calendar.Window;
+import io.surestate.scheduler.cluster.BackfillReservation;
+import io.surestate.scheduler.cluster.JobFacts;
+import io.surestate.scheduler.gang.TaskCapacity;
+import io.surestate.scheduler.pool.ConsumableResources;
+import io.surestate.scheduler.pool.NodeRow;
+import io.surestate.scheduler.pool.Shape;
+import io.surestate.scheduler.view.NodeSignals;
+import io.surestate.scheduler.view.PlacementViews;
+import io.surestate.statemachine.state.ClusterState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import java.util.function.ObjLongConsumer;
+import java.util.stream.Collectors;
+
+/** Counts the nodes that each constraint of a job excludes on its own. Single use. */
+final class ConstraintEffects {
+    static final String RESERVATION = "reservation";
+    static final String BACKFILL = "backfillReservation";
+
+    private static final int LISTED_MAX = 4;
+
+    private final ClusterState state;
+    private final PlacementView view;
+    private final List<NodeRow> free;
+    private final List<NodeRow> empty;
+    private final List<ConstraintEffect> effects = new ArrayList<>();
+
+    ConstraintEffects(ClusterState state) {
+        this.state = state;
+        this.view = PlacementViews.of(state, NodeSignals.NONE, Reserved.NOTHING);
+        this.free = rows(view);
+        this.empty = rows(PlacementViews.empty(state));
+    }
+
+    private static List<NodeRow> rows(PlacementView view) {
+        return view.nodes().stream().map(offer -> offer.row().get()).toList();
+    }
+
+    /** The registered nodes. */
+    int nodes() {
+        return empty.size();
+    }
+
+    /** @param head the backfill reservation, if the job may not use it */
+    List<ConstraintEffect> of(Job job, List<Window> closed, Optional<BackfillReservation> head) {
+        if (free.size() < empty.size()) {
+            add("nodeState", "", "ready and not cordoned", empty.size() - free.size());
+        }
+        variants(job).stream()
+                .limit(1)
+                .flatMap(spec -> spec.getGroupsList().stream())
+                .limit(LISTED_MAX)
+                .forEach(this::addGroup);
+        closed.stream()
+                .limit(LISTED_MAX)
+                .forEach(window -> add(
+                        RESERVATION,
+                        "",
+                        "outside " + window.describe(),
+                        window.reservation().getNodesCount()));
+        head.ifPresent(reservation -> add(
+                BACKFILL,
+                "",
+                "not reserved for " + JobFacts.nameFor(job, reservation.job()),
+                reservation.reserved().nodes().size()));
+        return effects;
+    }
+
+    /** Whether the job fits on what is free in the scope, whatever else waits. */
+    boolean fits(Job job, NodeScope scope) {
+        PoolScheduler scheduler = PoolScheduler.probing();
+        scheduler.show(view);
+        return scheduler
+                .take(new PendingGang(job.getUid(), 1, 1, variants(job), List.of(), true), scope)
+                .isPresent();
+    }
+
+    private List<JobSpec> variants(Job job) {
+        return state.accelerators().alternatives(job.getSpec());
+    }
+
+    private void addGroup(TaskGroup group) {
+        Resources asked = group.getResources();
+        if (group.getNodeSelectorCount() > 0) {
+            add(
+                    group,
+                    "nodeSelector",
+                    "matching " + String.join(", ", group.getNodeSelectorList()),
+                    empty,
+                    only -> only.addAllNodeSelector(group.getNodeSelectorList()));
+        }
+        if (asked.getDevicesCount() > 0) {
+            String devices = asked.getDevicesList().stream()
+                    .limit(LISTED_MAX)
+                    .map(line -> line.getCount() + " " + Quotas.name(line.getKind()))
+                    .collect(Collectors.joining(" and "));
+            Consumer<TaskGroup.Builder> only =
+                    task -> task.getResourcesBuilder().addAllDevices(asked.getDevicesList());
+            add(group, "deviceModel", devices + " of an accepted model", empty, only);
+            add(group, "devices", devices + " free", free, only);
+        }
+        addFree(
+                group,
+                "cpu",
+                asked.getCpuMillicores(),
+                milli -> Quotas.format(Quotas.CPU, milli) + " cpu",
+                Resources.Builder::setCpuMillicores);
+        addFree(group, "memory", asked.getMemoryBytes(), Words::bytes, Resources.Builder::setMemoryBytes);
+        addFree(
+                group,
+                "network",
+                asked.getNetworkBitsPerSecond(),
+                Words::bitRate,
+                Resources.Builder::setNetworkBitsPerSecond);
+        addFree(group, "storage", asked.getStorageBytes(), Words::bytes, Resources.Builder::setStorageBytes);
+        for (Countable consumable :
+                asked.getCountablesList().stream().limit(LISTED_MAX).toList()) {
+            long all = ConsumableResources.times(consumable.getAmount(), GroupSize.min(group));
+            if (view.consumables().has(consumable.getName())) {
+                add(
+                        "consumables",
+                        group.getName(),
+                        all + " " + consumable.getName() + " free in the cluster",
+                        all > view.consumables().free(consumable.getName()) ? nodes() : 0);
+            } else {
+                add(
+                        group,
+                        "consumables",
+                        consumable.getAmount() + " " + consumable.getName() + " free",
+                        free,
+                        only -> only.getResourcesBuilder().addCountables(consumable));
+            }
+        }
+        if (group.getExclusive()) {
+            add(group, "exclusive", "idle", free, only -> only.setExclusive(true));
+        }
+    }
+
+    private void addFree(
+            TaskGroup group,
+            String constraint,
+            long amount,
+            LongFunction<String> format,
+            ObjLongConsumer<Resources.Builder> set) {
+        if (amount > 0) {
+            add(
+                    group,
+                    constraint,
+                    format.apply(amount) + " free",
+                    free,
+                    only -> set.accept(only.getResourcesBuilder(), amount));
+        }
+    }
+
+    private void add(
+            TaskGroup group, String constraint, String detail, List<NodeRow> rows, Consumer<TaskGroup.Builder> only) {
+        TaskGroup.Builder task = TaskGroup.newBuilder();
+        only.accept(task);
+        Shape shape = Shape.of(task.build(), view.consumables());
+        add(constraint, group.getName(), detail, (int)
+                rows.stream().filter(row -> TaskCapacity.on(row, shape) == 0).count());
+    }
+
+    private void add(String constraint, String group, String detail, int excluded) {
+        effects.add(ConstraintEffect.newBuilder()
+                .setConstraint(constraint)
+                .setGroup(group)
+                .setDetail(detail)
+                .setExcludedNodes(excluded)
+                .build());
+    }
+}

@@ -1,0 +1,277 @@
+package io.surestate.scheduler.forecast;
+
+import io.surestate.api.Dependency;
+import io.surestate.api.DependencyKind;
+import io.surestate.api.JobGates;
+import io.surestate.api.Quotas;
+import io.surestate.api.Words;
+import io.surestate.api.v1.ConstraintEffect;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobExplanation;
+import io.surestate.api.v1.JobPhase;
+import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.JobStatus;
+import io.surestate.api.v1.StartBasis;
+import io.surestate.scheduler.NodeScope;
+import io.surestate.scheduler.PendingGang;
+import io.surestate.scheduler.PoolScheduler;
+import io.surestate.scheduler.calendar.ReservationCalendar;
+import io.surestate.scheduler.calendar.Window;
+import io.surestate.scheduler.cluster.BackfillReservation;
+import io.surestate.scheduler.cluster.GateReason;
+import io.surestate.scheduler.cluster.JobFacts;
+import io.surestate.scheduler.cluster.QueueSnapshot;
+import io.surestate.scheduler.tenant.TenantTree;
+import io.surestate.scheduler.tenant.TenantUsage;
+import io.surestate.scheduler.view.PlacementViews;
+import io.surestate.scheduler.virtual.VirtualCluster;
+import io.surestate.statemachine.state.JobEntry;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Explains why a job waits, what would help and when it is expected to start. Single use. */
+public final class Explainer {
+    private static final int AWAITED_MAX = 10;
+    /** Constraints that no count of nodes shows. */
+    private static final Set<String> OF_SEVERAL_NODES = Set.of("topology", "numaAligned", "deviceLink");
+
+    private final QueueSnapshot snapshot;
+    private final Job job;
+    private final JobExplanation.Builder explanation = JobExplanation.newBuilder();
+
+    private Explainer(QueueSnapshot snapshot, Job job) {
+        this.snapshot = snapshot;
+        this.job = job;
+    }
+
+    /** Explains a job, which the snapshot has selected if it is queued. */
+    public static JobExplanation explain(QueueSnapshot snapshot, Job job) {
+        return new Explainer(snapshot, job).explain();
+    }
+
+    /**
+     * Explains a job as if it were submitted now.
+     *
+     * @param snapshot from {@link ClusterQueue#snapshotWith}
+     * @throws ClusterRefusal if the cluster would not take the job
+     */
+    public static JobExplanation explainDraft(QueueSnapshot snapshot, Job draft) {
+        VirtualCluster cluster = VirtualCluster.of(snapshot.state());
+        cluster.advance(snapshot.clusterMillis());
+        Job submitted = cluster.submit(draft);
+        return explain(snapshot.withState(cluster.state()), submitted);
+    }
+
+    private JobExplanation explain() {
+        JobPhase phase = job.getStatus().getPhase();
+        snapshot.predict(job).ifPresent(explanation::setPredictedRunMillis);
+        if (phase == JobPhase.JOB_PHASE_NOMINATED) {
+            return explanation
+                    .setReason("its resources are nominated for it and still being released")
+                    .build();
+        }
+        if (phase != JobPhase.JOB_PHASE_PENDING) {
+            return JobExplanation.newBuilder()
+                    .setReason("nothing: it is " + phase.name().replace("JOB_PHASE_", ""))
+                    .build();
+        }
+        Optional<String> gate = GateReason.of(snapshot.state(), job);
+        if (!JobFacts.isOwn(job)) {
+            return explanation
+                    .setBindingConstraint("scheduler")
+                    .setReason(
+                            gate.orElse("a plan of scheduler " + job.getSpec().getScheduler()))
+                    .build();
+        }
+        if (gate.isPresent() || job.getStatus().getNotBeforeMillis() > snapshot.clusterMillis()) {
+            gated(gate.orElse("the end of its retry backoff"));
+        } else {
+            queued();
+        }
+        return explanation.build();
+    }
+
+    private void gated(String reason) {
+        JobStatus status = job.getStatus();
+        List<Dependency> dependencies = Dependency.listOf(status.getWaitingFor());
+        explanation.setReason(reason).addWaitsFor(reason).setBindingConstraint(gate(dependencies));
+        Job.Builder free = job.toBuilder();
+        free.getSpecBuilder().setHeld(false);
+        boolean backsOff = status.getNotBeforeMillis() > snapshot.clusterMillis();
+        if (job.getSpec().getHeld()
+                && !backsOff
+                && !JobGates.isGated(free.build())
+                && new StartTrials(snapshot).starts(free.build())) {
+            explanation.setSuggestion("release it: ssctl job release " + job.getName());
+        }
+        List<OptionalLong> times = new ArrayList<>(ends(dependencies));
+        times.add(OptionalLong.of(job.getSpec().getNotBeforeMillis()));
+        times.add(OptionalLong.of(
+                status.getNotBeforeMillis() + snapshot.state().meta().getWallOffsetMillis()));
+        if (!job.getSpec().getHeld() && times.stream().allMatch(OptionalLong::isPresent)) {
+            explanation
+                    .setExpectedStartMillis(
+                            times.stream().mapToLong(OptionalLong::getAsLong).reduce(snapshot.now(), Math::max))
+                    .setStartBasis(StartBasis.START_BASIS_EARLIEST);
+        }
+    }
+
+    private String gate(List<Dependency> dependencies) {
+        if (job.getSpec().getHeld()) {
+            return "held";
+        }
+        if (!dependencies.isEmpty()) {
+            return "dependencies";
+        }
+        return job.getStatus().getDeferred() ? "notBefore" : "retry";
+    }
+
+    /** When each dependency is expected to be satisfied. */
+    private List<OptionalLong> ends(List<Dependency> dependencies) {
+        Forecast forecast = new Forecast(snapshot);
+        forecast.run(dependencies.stream()
+                .map(Dependency::job)
+                .filter(uid -> snapshot.state()
+                        .job(uid)
+                        .filter(entry -> JobGates.isSchedulable(entry.job()))
+                        .isPresent())
+                .collect(Collectors.toCollection(TreeSet::new)));
+        return dependencies.stream()
+                .map(dependency -> snapshot.state()
+                        .job(dependency.job())
+                        .map(entry -> end(dependency, entry.job(), forecast))
+                        .orElse(OptionalLong.of(0)))
+                .toList();
+    }
+
+    private OptionalLong end(Dependency dependency, Job other, Forecast forecast) {
+        if (other.getStatus().getPhase() != JobPhase.JOB_PHASE_PENDING) {
+            return dependency.kind() == DependencyKind.AFTER
+                    ? OptionalLong.of(0)
+                    : Forecast.expectedEnd(snapshot, other);
+        }
+        long start = forecast.simulated(other.getUid()).time();
+        OptionalLong run = dependency.kind() == DependencyKind.AFTER ? OptionalLong.of(0) : snapshot.predict(other);
+        return start == 0 || run.isEmpty() ? OptionalLong.empty() : OptionalLong.of(start + run.getAsLong());
+    }
+
+    private void queued() {
+        StartTrials trials = new StartTrials(snapshot);
+        ConstraintEffects effects = new ConstraintEffects(snapshot.state());
+        boolean starts = trials.starts(job);
+        Optional<BackfillReservation> head = trials.queue()
+                .head()
+                .filter(other -> !other.job().getUid().equals(job.getUid())
+                        && !other.lendsTo(
+                                JobFacts.limit(job),
+                                snapshot.predict(job).orElse(JobFacts.limit(job)),
+                                snapshot.now()));
+        List<Window> closed = ReservationCalendar.at(snapshot.state().policy().reservations(), snapshot.now())
+                .closedTo(
+                        new TenantTree(snapshot.state().policy().tenants()).path(job.getTenant()), JobFacts.limit(job));
+        explanation.setNodes(effects.nodes()).addAllConstraints(effects.of(job, closed, head));
+        snapshot.selected().stream().findFirst().ifPresent(position -> explanation.setPosition(position.position()));
+        if (starts) {
+            explanation
+                    .setReason("nothing: it can start now")
+                    .setExpectedStartMillis(snapshot.now())
+                    .setStartBasis(StartBasis.START_BASIS_NOW);
+            return;
+        }
+        explanation.setReason(trials.queue().reason(job.getUid()).orElse("jobs ahead of it"));
+        Optional<TenantUsage.Violation> violation = trials.queue().violation(job.getUid());
+        violation.ifPresent(exceeded -> explanation.addConstraints(ConstraintEffect.newBuilder()
+                .setConstraint("quota")
+                .setDetail("at most " + Quotas.format(exceeded.resource(), exceeded.max()) + " " + exceeded.resource()
+                        + " for tenant " + exceeded.tenant())
+                .setExcludedNodes(effects.nodes())));
+        Optional<Suggestion> suggestion = trials.smallestChange(job);
+        suggestion.map(Suggestion::text).ifPresent(explanation::setSuggestion);
+        explanation.setBindingConstraint(
+                violation.isPresent() ? "quota" : binding(effects, closed, head.isPresent(), suggestion));
+        forecast(closed);
+    }
+
+    private String binding(
+            ConstraintEffects effects, List<Window> closed, boolean behindHead, Optional<Suggestion> suggestion) {
+        if (effects.fits(job, ReservationCalendar.outside(closed))) {
+            return behindHead ? ConstraintEffects.BACKFILL : "priority";
+        }
+        if (!closed.isEmpty() && effects.fits(job, NodeScope.ALL)) {
+            return ConstraintEffects.RESERVATION;
+        }
+        Optional<String> relaxed = suggestion.map(Suggestion::constraint);
+        List<ConstraintEffect> excluding = explanation.getConstraintsList().stream()
+                .filter(effect -> effect.getExcludedNodes() > 0
+                        && (!effect.getGroup().isEmpty()
+                                || effect.getConstraint().equals("nodeState")))
+                .toList();
+        return relaxed.filter(name -> OF_SEVERAL_NODES.contains(name)
+                        || excluding.stream()
+                                .anyMatch(effect -> effect.getConstraint().equals(name)))
+                .or(() -> excluding.stream()
+                        .max(Comparator.comparingInt(ConstraintEffect::getExcludedNodes))
+                        .map(ConstraintEffect::getConstraint))
+                .or(() -> relaxed)
+                .orElse("count");
+    }
+
+    private void forecast(List<Window> closed) {
+        Forecast forecast = new Forecast(snapshot);
+        forecast.run(Set.of(job.getUid()));
+        Forecast.Start start = snapshot.selected().stream()
+                .findFirst()
+                .map(position -> forecast.startOf(job.getUid(), position))
+                .orElseGet(() -> forecast.simulated(job.getUid()));
+        explanation.setExpectedStartMillis(start.time()).setStartBasis(start.basis());
+        Stream<String> windows = closed.stream()
+                .filter(window -> window.end() == start.time())
+                .map(window -> "the end of " + window.describe());
+        Stream<String> jobs = start.after().stream()
+                .map(end -> JobFacts.nameFor(job, end.job())
+                        + (end.preempted()
+                                ? " to be preempted"
+                                : " to end, expected at " + Instant.ofEpochSecond(end.time() / 1_000)));
+        Stream.of(windows, jobs, otherwise(start))
+                .flatMap(part -> part)
+                .distinct()
+                .limit(AWAITED_MAX)
+                .forEach(explanation::addWaitsFor);
+    }
+
+    private Stream<String> otherwise(Forecast.Start start) {
+        if (start.basis() == StartBasis.START_BASIS_EXTRAPOLATED) {
+            return Stream.of(Words.counted(explanation.getPosition() - 1L, "job") + " ahead of it");
+        }
+        if (start.time() != 0) {
+            return Stream.of();
+        }
+        PoolScheduler scheduler = PoolScheduler.probing();
+        scheduler.show(PlacementViews.empty(snapshot.state()));
+        List<JobSpec> variants = snapshot.state().accelerators().alternatives(job.getSpec());
+        if (scheduler
+                .take(new PendingGang(job.getUid(), 1, 1, variants, List.of(), true), NodeScope.ALL)
+                .isEmpty()) {
+            return Stream.of("new hardware: it does not fit the empty cluster");
+        }
+        List<Job> unknown = snapshot.state().jobs().stream()
+                .map(JobEntry::job)
+                .filter(other -> other.getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING
+                        && !other.getStatus().hasArray())
+                .filter(other -> Forecast.expectedEnd(snapshot, other).isEmpty())
+                .toList();
+        return unknown.isEmpty()
+                ? Stream.of("a change of " + explanation.getBindingConstraint()
+                        + ", or jobs ahead of it without a predicted run time")
+                : Stream.of("running jobs without a time limit or a predicted run time, such as "
+                        + JobFacts.nameFor(job, unknown.get(0)));
+    }
+}

@@ -1,0 +1,202 @@
+package io.surestate.scheduler.forecast;
+
+import io.surestate.api.GroupSize;
+import io.surestate.api.Limits;
+import io.surestate.api.Quotas;
+import io.surestate.api.Words;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.Resources;
+import io.surestate.api.v1.TaskGroup;
+import io.surestate.api.v1.Topology;
+import io.surestate.scheduler.cluster.BackfillReservation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.function.IntToDoubleFunction;
+import java.util.function.LongFunction;
+import java.util.function.ObjLongConsumer;
+
+/**
+ * One way to change a job, in steps from 1, the smallest change, to {@code steps}.
+ *
+ * @param constraint what it relaxes
+ * @param size how large a change is, from 0 to 1
+ */
+record Relaxation(
+        String constraint, int steps, IntFunction<Job> job, IntFunction<String> text, IntToDoubleFunction size) {
+    private static final int GROUPS_MAX = 4;
+    /** Dropping a constraint counts like halving an amount. */
+    private static final double DROPPED = 0.5;
+
+    private static final long CORE_MILLI = 1_000;
+    private static final long GIBI = 1L << 30;
+    private static final long SMALL_MEMORY_STEP = 64L << 20;
+    private static final long MINUTE_MILLIS = 60_000;
+    /** The longest time limit that is suggested to a job without one. */
+    private static final long LIMIT_MINUTES_MAX = 30 * 24 * 60;
+
+    /** The changes that the job's owner can make. */
+    static List<Relaxation> of(Job job, Optional<BackfillReservation> head) {
+        List<Relaxation> all = new ArrayList<>();
+        JobSpec spec = job.getSpec();
+        for (int group = 0; group < Math.min(GROUPS_MAX, spec.getGroupsCount()); group++) {
+            GroupChanges changes = new GroupChanges(job, group, all);
+            changes.addAmounts();
+            changes.addConstraints();
+        }
+        if (!spec.getTopology().equals(Topology.getDefaultInstance())) {
+            all.add(single("topology", with(job, JobSpec.Builder::clearTopology), "drop the job's topology", DROPPED));
+        }
+        long minutes =
+                spec.getTimeLimitMillis() == 0 ? LIMIT_MINUTES_MAX + 1 : up(spec.getTimeLimitMillis(), MINUTE_MILLIS);
+        all.add(new Relaxation(
+                "timeLimit",
+                (int) minutes - 1,
+                step -> with(job, changed -> changed.setTimeLimitMillis((minutes - step) * MINUTE_MILLIS)),
+                step -> "set timeLimit to " + duration(minutes - step),
+                step -> spec.getTimeLimitMillis() == 0 ? DROPPED - 0.1 : (double) step / (double) minutes));
+        head.map(reservation -> reservation.job().getSpec().getPriority() + 1)
+                .filter(priority -> priority > spec.getPriority() && priority <= Limits.PRIORITY_ABSOLUTE_MAX)
+                .ifPresent(priority -> all.add(single(
+                        "priority",
+                        with(job, changed -> changed.setPriority(priority)),
+                        "set priority to " + priority,
+                        1)));
+        all.removeIf(relaxation -> relaxation.steps < 1);
+        return all;
+    }
+
+    private static String duration(long minutes) {
+        return (minutes >= 60 ? minutes / 60 + "h" : "") + (minutes % 60 == 0 ? "" : minutes % 60 + "m");
+    }
+
+    private static Relaxation single(String constraint, Job changed, String text, double size) {
+        return new Relaxation(constraint, 1, step -> changed, step -> text, step -> size);
+    }
+
+    private static Job with(Job job, Consumer<JobSpec.Builder> change) {
+        Job.Builder changed = job.toBuilder();
+        change.accept(changed.getSpecBuilder());
+        return changed.build();
+    }
+
+    private static long up(long amount, long unit) {
+        return (amount + unit - 1) / unit;
+    }
+
+    /** Adds the changes of one group to a list. */
+    private record GroupChanges(Job job, int index, List<Relaxation> all) {
+        private TaskGroup group() {
+            return job.getSpec().getGroups(index);
+        }
+
+        void addAmounts() {
+            TaskGroup group = group();
+            Resources asked = group.getResources();
+            boolean elastic = GroupSize.elastic(group);
+            amount(
+                    "count",
+                    GroupSize.min(group),
+                    Math.max(1, group.getTopology().getSliceTasks()),
+                    tasks -> "set " + (elastic ? "minCount" : "count") + " to " + tasks,
+                    (changed, tasks) -> {
+                        if (elastic) {
+                            changed.setMinCount((int) tasks);
+                        } else {
+                            changed.setCount((int) tasks).clearMinCount().clearTargetCount();
+                        }
+                    });
+            amount(
+                    "cpu",
+                    asked.getCpuMillicores(),
+                    CORE_MILLI,
+                    milli -> "set cpu to " + milli / CORE_MILLI,
+                    (changed, milli) -> changed.getResourcesBuilder().setCpuMillicores(milli));
+            amount(
+                    "memory",
+                    asked.getMemoryBytes(),
+                    asked.getMemoryBytes() > 4 * GIBI ? GIBI : SMALL_MEMORY_STEP,
+                    bytes -> "set memory to " + Words.bytes(bytes),
+                    (changed, bytes) -> changed.getResourcesBuilder().setMemoryBytes(bytes));
+            for (int line = 0; line < Math.min(GROUPS_MAX, asked.getDevicesCount()); line++) {
+                int at = line;
+                String kind = Quotas.name(asked.getDevices(at).getKind());
+                amount(
+                        "devices",
+                        asked.getDevices(at).getCount(),
+                        1,
+                        count -> "request " + count + " " + kind + " per task",
+                        (changed, count) -> changed.getResourcesBuilder()
+                                .getDevicesBuilder(at)
+                                .setCount((int) count));
+            }
+        }
+
+        void addConstraints() {
+            drop(
+                    "deviceModel",
+                    "accept any device model",
+                    changed -> changed.getResourcesBuilder()
+                            .getDevicesBuilderList()
+                            .forEach(line -> line.clearModel()
+                                    .clearModels()
+                                    .clearDeviceClass()
+                                    .clearVendor()
+                                    .clearMemoryBytes()));
+            drop("nodeSelector", "drop nodeSelector", TaskGroup.Builder::clearNodeSelector);
+            drop("topology", "drop topology", changed -> changed.setTopology(Topology.getDefaultInstance()));
+            drop("exclusive", "drop exclusive", TaskGroup.Builder::clearExclusive);
+            drop(
+                    "numaAligned",
+                    "drop numaAligned",
+                    changed -> changed.getResourcesBuilder().clearNumaAligned());
+            drop(
+                    "deviceLink",
+                    "drop deviceLink",
+                    changed -> changed.getResourcesBuilder().clearDeviceLinkBitsPerSecond());
+            drop(
+                    "network",
+                    "request no network bandwidth",
+                    changed -> changed.getResourcesBuilder().clearNetworkBitsPerSecond());
+            drop(
+                    "storage",
+                    "request no storage",
+                    changed -> changed.getResourcesBuilder().clearStorageBytes());
+            drop(
+                    "consumables",
+                    "request no consumables",
+                    changed -> changed.getResourcesBuilder().clearCountables());
+        }
+
+        /** Lowers an amount unit by unit, down to one unit. */
+        private void amount(
+                String constraint,
+                long asked,
+                long unit,
+                LongFunction<String> text,
+                ObjLongConsumer<TaskGroup.Builder> set) {
+            long units = up(asked, unit);
+            all.add(new Relaxation(
+                    constraint,
+                    (int) units - 1,
+                    step -> with(job, spec -> set.accept(spec.getGroupsBuilder(index), (units - step) * unit)),
+                    step -> inGroup(text.apply((units - step) * unit)),
+                    step -> (double) step / (double) units));
+        }
+
+        private void drop(String constraint, String text, Consumer<TaskGroup.Builder> change) {
+            Job changed = with(job, spec -> change.accept(spec.getGroupsBuilder(index)));
+            // An empty message that was absent before is no change.
+            if (changed.getSpec().getGroups(index).getSerializedSize() < group().getSerializedSize()) {
+                all.add(single(constraint, changed, inGroup(text), DROPPED));
+            }
+        }
+
+        private String inGroup(String text) {
+            return job.getSpec().getGroupsCount() == 1 ? text : text + " in group " + group().getName();
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package io.surestate.scheduler.forecast;
+
+import io.surestate.api.Quotas;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.Tenant;
+import io.surestate.scheduler.cluster.BackfillReservation;
+import io.surestate.scheduler.cluster.Bisection;
+import io.surestate.scheduler.cluster.ClusterQueue;
+import io.surestate.scheduler.cluster.QueueSnapshot;
+import io.surestate.scheduler.tenant.TenantUsage;
+import io.surestate.statemachine.state.Change;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.Stream;
+
+/** Tries whether versions of a job would start now, by passes of the queue on a copy. Not thread-safe. */
+public final class StartTrials {
+    /** Of the other jobs only the first matter: one of them holds the backfill reservation. */
+    private static final int OTHERS_MAX = 16;
+
+    private final QueueSnapshot snapshot;
+    private final ClusterQueue queue;
+
+    public StartTrials(QueueSnapshot snapshot) {
+        this.snapshot = snapshot;
+        this.queue = ClusterQueue.continuing(snapshot);
+        Stream.concat(
+                        snapshot.first().stream().limit(OTHERS_MAX).map(QueueSnapshot.Position::job),
+                        snapshot.head().map(BackfillReservation::job).stream())
+                .flatMap(job -> snapshot.state().job(job.getUid()).stream())
+                .forEach(entry -> queue.update(entry.job()));
+    }
+
+    boolean starts(Job job) {
+        return queue.wouldStart(job);
+    }
+
+    /** The queue after the last trial. */
+    ClusterQueue queue() {
+        return queue;
+    }
+
+    /** The smallest change that starts a job; a higher quota only if its owner can do nothing. */
+    public Optional<Suggestion> smallestChange(Job job) {
+        if (starts(job)) {
+            return Optional.empty();
+        }
+        Optional<TenantUsage.Violation> violation = queue.violation(job.getUid());
+        Optional<Suggestion> best = Optional.empty();
+        double bestSize = Double.MAX_VALUE;
+        for (Relaxation relaxation : Relaxation.of(
+                job, queue.head().filter(head -> !head.job().getUid().equals(job.getUid())))) {
+            OptionalInt step = starts(relaxation.job().apply(relaxation.steps()))
+                    ? Bisection.first(
+                            1,
+                            relaxation.steps() + 1,
+                            tried -> starts(relaxation.job().apply(tried)))
+                    : OptionalInt.empty();
+            if (step.isPresent() && relaxation.size().applyAsDouble(step.getAsInt()) < bestSize) {
+                int found = step.getAsInt();
+                bestSize = relaxation.size().applyAsDouble(found);
+                best = Optional.of(new Suggestion(
+                        relaxation.constraint(),
+                        relaxation.text().apply(found),
+                        relaxation.job().apply(found),
+                        Optional.empty()));
+            }
+        }
+        return best.or(() -> violation.flatMap(exceeded -> higherQuota(job, exceeded)));
+    }
+
+    private Optional<Suggestion> higherQuota(Job job, TenantUsage.Violation violation) {
+        String resource = violation.resource();
+        long unit = Quotas.isDevice(resource) ? 1_000 : 1;
+        long max = (Math.min(violation.used(), Long.MAX_VALUE / 4)
+                        + Math.min(violation.requested(), Long.MAX_VALUE / 4)
+                        + unit
+                        - 1)
+                / unit;
+        Tenant.Builder tenant = snapshot.state().policy().tenant(violation.tenant()).orElseThrow().toBuilder();
+        switch (resource) {
+            case Quotas.CPU -> tenant.getMaxBuilder().setCpuMillicores(max);
+            case Quotas.MEMORY -> tenant.getMaxBuilder().setMemoryBytes(max);
+            default ->
+                tenant.getMaxBuilder().getDevicesBuilderList().stream()
+                        .filter(device -> device.getName().equals(resource))
+                        .forEach(device -> device.setAmount(max));
+        }
+        queue.follow(snapshot.state().apply(new Change.TenantPut(tenant.build())), snapshot.clusterMillis());
+        boolean starts = starts(job);
+        queue.follow(snapshot.state(), snapshot.clusterMillis());
+        String text = "have an operator raise the maximum " + resource + " of tenant " + tenant.getName() + " to "
+                + Quotas.format(resource, max * unit);
+        return starts ? Optional.of(new Suggestion("quota", text, job, Optional.of(tenant.build()))) : Optional.empty();
+    }
+}

@@ -1,0 +1,5 @@
+/** Expected starts and explanations, found by running the queue on a copy of the state. Pure. */
+@NullMarked
+package io.surestate.scheduler.forecast;
+
+import org.jspecify.annotations.NullMarked;

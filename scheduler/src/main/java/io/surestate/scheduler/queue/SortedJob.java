@@ -1,0 +1,30 @@
+package io.surestate.scheduler.queue;
+
+import java.util.Comparator;
+
+/** A job in a queue with its sort keys, which change only while it is in no sorted set. */
+final class SortedJob {
+    static final Comparator<SortedJob> BY_ARRIVAL = (one, other) -> one.job.submitted() != other.job.submitted()
+            ? Long.compare(one.job.submitted(), other.job.submitted())
+            : Long.compare(one.job.id(), other.job.id());
+    static final Comparator<SortedJob> BY_ORDER = (one, other) -> compare(one.orderKey, other.orderKey, one, other);
+    static final Comparator<SortedJob> BY_BACKFILL =
+            (one, other) -> compare(one.backfillKey, other.backfillKey, one, other);
+
+    QueuedJob job;
+    double orderKey;
+    double backfillKey;
+    /** Started in the running pass, which removes it at its end. */
+    boolean started;
+    /** The number of the pass that offers it ahead of overdue jobs, where it gets no reservation. */
+    long passingIn;
+
+    SortedJob(QueuedJob job) {
+        this.job = job;
+    }
+
+    private static int compare(double key, double otherKey, SortedJob one, SortedJob other) {
+        int byKey = Double.compare(key, otherKey);
+        return byKey != 0 ? byKey : BY_ARRIVAL.compare(one, other);
+    }
+}

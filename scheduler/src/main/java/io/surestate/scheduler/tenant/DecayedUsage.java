@@ -1,0 +1,82 @@
+package io.surestate.scheduler.tenant;
+
+import io.surestate.api.Limits;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+
+/** Each tenant's own usage as an exponential moving average over time, in milliseconds. Not thread-safe. */
+public final class DecayedUsage {
+    /** The least recently changed first. */
+    private final Map<String, Account> accounts = new LinkedHashMap<>();
+
+    private long halfLife;
+
+    /** The average at one moment, and what is used from then on. */
+    private record Account(long time, Map<String, Double> average, Quantities current) {}
+
+    public DecayedUsage(long halfLife) {
+        this.halfLife = halfLife;
+    }
+
+    public DecayedUsage copy() {
+        DecayedUsage copy = new DecayedUsage(halfLife);
+        copy.accounts.putAll(accounts);
+        return copy;
+    }
+
+    public long halfLife() {
+        return halfLife;
+    }
+
+    public void setHalfLife(long changed) {
+        halfLife = changed;
+    }
+
+    public Set<String> tenants() {
+        return Collections.unmodifiableSet(accounts.keySet());
+    }
+
+    /** From now on the tenant uses this much. */
+    public void use(String tenant, Quantities current, long now) {
+        put(tenant, new Account(now, average(tenant, now), current));
+    }
+
+    /** Adds usage between two past moments. */
+    public void charge(String tenant, Quantities amounts, long from, long to, long now) {
+        double weight = decay(now - to) - decay(now - Math.min(from, to));
+        Map<String, Double> average = average(tenant, now);
+        amounts.amounts()
+                .forEach((resource, amount) -> average.merge(resource, weight * amount.doubleValue(), Double::sum));
+        Account before = accounts.get(tenant);
+        put(tenant, new Account(now, average, before == null ? Quantities.ZERO : before.current()));
+    }
+
+    private void put(String tenant, Account account) {
+        accounts.remove(tenant);
+        accounts.put(tenant, account);
+        if (accounts.size() > Limits.RECENT_TENANTS_MAX) {
+            accounts.remove(accounts.keySet().iterator().next());
+        }
+    }
+
+    /** By resource; a new map. */
+    public Map<String, Double> average(String tenant, long now) {
+        Map<String, Double> average = new LinkedHashMap<>();
+        Account account = accounts.get(tenant);
+        if (account != null) {
+            double kept = decay(now - account.time());
+            account.average().forEach((resource, amount) -> average.put(resource, amount * kept));
+            account.current()
+                    .amounts()
+                    .forEach((resource, amount) ->
+                            average.merge(resource, (1 - kept) * amount.doubleValue(), Double::sum));
+        }
+        return average;
+    }
+
+    private double decay(long elapsed) {
+        return StrictMath.pow(0.5, (double) Math.max(0, elapsed) / halfLife);
+    }
+}

@@ -1,0 +1,106 @@
+package io.surestate.scheduler.view;
+
+import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.AllocationState;
+import io.surestate.api.v1.Node;
+import io.surestate.scheduler.PlacementView;
+import io.surestate.scheduler.PlacementView.NodeOffer;
+import io.surestate.scheduler.PlacementView.Reserved;
+import io.surestate.scheduler.pool.ConsumableResources;
+import io.surestate.statemachine.state.Amounts;
+import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.NodeEntry;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Views of a cluster after some allocations have ended. Tasks that are being stopped count as ended. Cheap after the
+ * first view: only nodes that differ are built again. Not thread-safe.
+ */
+public final class FutureViews {
+    private final ClusterState state;
+    private final Map<String, List<Allocation>> planned = new LinkedHashMap<>();
+    private final boolean freeFirst;
+    private final List<NodeEntry> nodes;
+    private final List<NodeOffer> unchanged;
+    private final Map<String, Integer> positions = new LinkedHashMap<>();
+
+    private record Version(NodeEntry entry, List<Allocation> planned, Set<String> ended, boolean freeFirst) {}
+
+    /**
+     * Views of one state.
+     *
+     * @param planned allocations with ids of their own that the state does not have yet
+     * @param freeFirst whether a gang prefers what is free already, or leaves that alone as far as it can
+     */
+    public FutureViews(ClusterState state, List<Allocation> planned, boolean freeFirst) {
+        this.freeFirst = freeFirst;
+        this.state = state;
+        planned.forEach(allocation -> this.planned
+                .computeIfAbsent(allocation.getNode(), node -> new ArrayList<>())
+                .add(allocation));
+        this.nodes = state.nodes().stream().filter(NodeEntry::schedulable).toList();
+        this.unchanged = nodes.stream().map(entry -> offer(entry, Set.of())).toList();
+        nodes.forEach(entry -> positions.put(entry.node().getName(), positions.size()));
+    }
+
+    /** The view without these allocations. */
+    public PlacementView after(Collection<Allocation> ended) {
+        Map<String, Set<String>> byNode = new LinkedHashMap<>();
+        ended.forEach(allocation -> byNode.computeIfAbsent(allocation.getNode(), node -> new TreeSet<>())
+                .add(allocation.getId()));
+        List<NodeOffer> offers = new ArrayList<>(unchanged);
+        byNode.forEach((node, ids) ->
+                Optional.ofNullable(positions.get(node)).ifPresent(at -> offers.set(at, offer(nodes.get(at), ids))));
+        return new PlacementView(
+                state.revision(), offers, consumables(byNode), Reserved.NOTHING, PlacementViews.rules(state));
+    }
+
+    private NodeOffer offer(NodeEntry entry, Set<String> ended) {
+        Node node = entry.node();
+        List<Allocation> added = planned.getOrDefault(node.getName(), List.of());
+        return new NodeOffer(
+                node.getName(),
+                new Version(entry, added, ended, freeFirst),
+                node.getSpec().getDomainsList(),
+                () -> {
+                    List<Allocation> staying = Stream.concat(entry.allocations().stream(), added.stream())
+                            .filter(allocation -> stays(allocation, ended))
+                            .toList();
+                    return PlacementViews.row(entry, entry.usableBeside(staying))
+                            .penalty(ended.isEmpty() == freeFirst ? 0 : 1)
+                            .build();
+                });
+    }
+
+    private static boolean stays(Allocation allocation, Set<String> ended) {
+        boolean stopping = allocation.hasTask() && allocation.getState() == AllocationState.ALLOCATION_STATE_RELEASING;
+        return !stopping && !ended.contains(allocation.getId());
+    }
+
+    private ConsumableResources consumables(Map<String, Set<String>> ended) {
+        if (state.meta().getCountablesCount() == 0) {
+            return ConsumableResources.NONE;
+        }
+        Map<String, Long> held = new TreeMap<>();
+        Stream.concat(
+                        state.takersOfCluster().stream(),
+                        planned.values().stream().flatMap(List::stream))
+                .filter(allocation -> stays(allocation, ended.getOrDefault(allocation.getNode(), Set.of())))
+                .flatMap(allocation -> allocation.getClaim().getClusterCountablesList().stream())
+                .forEach(countable -> held.merge(countable.getName(), countable.getAmount(), Long::sum));
+        return ConsumableResources.of(state.countables().offered(Amounts.NOTHING).stream()
+                .map(use -> use.toBuilder()
+                        .setFree(Math.max(0, use.getTotal() - held.getOrDefault(use.getName(), 0L)))
+                        .build())
+                .toList());
+    }
+}

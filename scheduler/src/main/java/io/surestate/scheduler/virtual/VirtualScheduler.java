@@ -1,0 +1,70 @@
+package io.surestate.scheduler.virtual;
+
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.Plan;
+import io.surestate.scheduler.cluster.ClusterQueue;
+import io.surestate.scheduler.view.NodeSignals;
+import io.surestate.statemachine.state.ClusterState;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** Drives a queue on a virtual cluster as a leader would. Preempted gangs stop at once. Not thread-safe. */
+public final class VirtualScheduler {
+    private final VirtualCluster cluster;
+    private final ClusterQueue queue;
+    private final Map<String, Job> changed = new TreeMap<>();
+
+    /** The queue gets the jobs that change from now on. */
+    public VirtualScheduler(VirtualCluster cluster, ClusterQueue queue) {
+        this.cluster = cluster;
+        this.queue = queue;
+        cluster.onJobChange(job -> changed.put(job.getUid(), job));
+        sync();
+    }
+
+    /** Shows the queue the present state and time. */
+    public void sync() {
+        queue.follow(cluster.state(), cluster.timeMillis());
+        changed.values().forEach(queue::update);
+        changed.clear();
+    }
+
+    /**
+     * Commits plans until nothing more can happen at this time.
+     *
+     * @param committing sees each plan before it is committed
+     */
+    public void settle(Consumer<Plan> committing) {
+        sync();
+        while (queue.nextPlanMillis() <= cluster.timeMillis()) {
+            queue.plan(NodeSignals.NONE).ifPresent(plan -> {
+                committing.accept(plan);
+                Collection<Job> victims = victims(plan);
+                cluster.commit(plan);
+                victims.forEach(victim -> cluster.stop(victim.getUid()));
+                sync();
+                queue.planned(plan, Collections.emptyMap());
+            });
+        }
+    }
+
+    /** The jobs that a plan evicts, before it is committed. */
+    public Collection<Job> victims(Plan plan) {
+        ClusterState state = cluster.state();
+        Map<String, Job> victims = new TreeMap<>();
+        plan.getGangsList().stream()
+                .flatMap(gang -> gang.getEvictionsList().stream())
+                .flatMap(eviction ->
+                        state
+                                .allocation(
+                                        eviction.getAllocation().getNode(),
+                                        eviction.getAllocation().getId())
+                                .stream())
+                .flatMap(allocation -> state.job(allocation.getTask().getJobUid()).stream())
+                .forEach(entry -> victims.put(entry.job().getUid(), entry.job()));
+        return victims.values();
+    }
+}

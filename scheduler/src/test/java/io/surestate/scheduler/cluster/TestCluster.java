@@ -1,0 +1,234 @@
+package io.surestate.scheduler.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.surestate.api.JobGates;
+import io.surestate.api.Names;
+import io.surestate.api.Roles;
+import io.surestate.api.v1.AcceleratorModel;
+import io.surestate.api.v1.AdvanceReservation;
+import io.surestate.api.v1.Countable;
+import io.surestate.api.v1.DeviceHealth;
+import io.surestate.api.v1.DeviceKind;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobPhase;
+import io.surestate.api.v1.JobType;
+import io.surestate.api.v1.NodeSpec;
+import io.surestate.api.v1.NumaNode;
+import io.surestate.api.v1.Plan;
+import io.surestate.api.v1.QueueSettings;
+import io.surestate.api.v1.Quota;
+import io.surestate.api.v1.Resources;
+import io.surestate.api.v1.TenantUpdate;
+import io.surestate.log.v1.CreateReservation;
+import io.surestate.log.v1.Envelope;
+import io.surestate.log.v1.PutTenant;
+import io.surestate.log.v1.SetAccelerator;
+import io.surestate.log.v1.SetQueueSettings;
+import io.surestate.scheduler.tenant.TenantTree;
+import io.surestate.scheduler.virtual.VirtualCluster;
+import io.surestate.scheduler.virtual.VirtualScheduler;
+import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.JobEntry;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/** A queue on a virtual cluster whose jobs run for given times. */
+public final class TestCluster {
+    public static final long MINUTE = 60_000;
+    public static final long HOUR = 60 * MINUTE;
+    /** 2027-01-15T08:00:00Z. */
+    public static final long START = 1_800_000_000_000L;
+
+    public final VirtualCluster cluster;
+    public final ClusterQueue queue = new ClusterQueue(new SplittableRandom(1));
+    /** Pairs of the preempting job, empty for a reservation, and its victim. */
+    public final List<List<String>> preemptions = new ArrayList<>();
+
+    private final VirtualScheduler scheduler;
+    private final Map<String, Long> runTimes = new HashMap<>();
+    private final Map<String, Long> starts = new HashMap<>();
+    private int plansAtThisTime;
+
+    public TestCluster() {
+        this(VirtualCluster.empty());
+    }
+
+    /** Goes on from a state, as a new leader does. */
+    public TestCluster(VirtualCluster cluster) {
+        this.cluster = cluster;
+        cluster.advance(START);
+        scheduler = new VirtualScheduler(cluster, queue);
+        cluster.state().jobs().forEach(entry -> queue.update(entry.job()));
+    }
+
+    /** Adds nodes of 16 cores and 64 GiB, named by their model: {@code h-0}. */
+    public TestCluster nodes(int count, String model, int gpus) {
+        NodeSpec.Builder spec = NodeSpec.newBuilder()
+                .setMemoryBytes(64L << 30)
+                .addNuma(NumaNode.newBuilder()
+                        .addAllCoreIds(IntStream.range(0, 16).boxed().toList()));
+        IntStream.range(0, gpus)
+                .forEach(ordinal -> spec.addDevicesBuilder()
+                        .setOrdinal(ordinal)
+                        .setKind(DeviceKind.DEVICE_KIND_GPU)
+                        .setModel(model)
+                        .setHealth(DeviceHealth.DEVICE_HEALTH_HEALTHY));
+        IntStream.range(0, count).forEach(node -> cluster.register(model + "-" + node, spec.build()));
+        cluster.apply(Envelope.newBuilder()
+                .setSetAccelerator(SetAccelerator.newBuilder()
+                        .setAccelerator(
+                                AcceleratorModel.newBuilder().setModel(model).addClasses(model))));
+        return this;
+    }
+
+    public static Quota devices(String resource, long count) {
+        return Quota.newBuilder()
+                .addDevices(Countable.newBuilder().setName(resource).setAmount(count))
+                .build();
+    }
+
+    public TestCluster tenant(String name, Consumer<TenantUpdate.Builder> fields) {
+        TenantUpdate.Builder update = TenantUpdate.newBuilder().setName(name);
+        fields.accept(update);
+        cluster.apply(Envelope.newBuilder()
+                .setPutTenant(PutTenant.newBuilder()
+                        .setTenant(update)
+                        .setCreate(state().policy().tenant(name).isEmpty())));
+        return this;
+    }
+
+    public void reserve(AdvanceReservation.Builder reservation) {
+        cluster.apply(Envelope.newBuilder()
+                .setCreateReservation(CreateReservation.newBuilder().setReservation(reservation)));
+    }
+
+    public void starvationLimit(long millis) {
+        cluster.apply(Envelope.newBuilder()
+                .setSetQueueSettings(SetQueueSettings.newBuilder()
+                        .setSettings(QueueSettings.newBuilder().setStarvationLimitMillis(millis))));
+    }
+
+    /** @param limit 0 = none */
+    public static Job.Builder job(String tenant, String name, int tasks, int gpus, long limit) {
+        Job.Builder job = Job.newBuilder().setName(name).setTenant(tenant).setPrincipal(Roles.ANONYMOUS);
+        Resources.Builder resources = job.getSpecBuilder()
+                .setScheduler(Names.SCHEDULER_DEFAULT)
+                .setType(JobType.JOB_TYPE_BATCH)
+                .setTimeLimitMillis(limit)
+                .addGroupsBuilder()
+                .setName("g")
+                .setCount(tasks)
+                .addCommand("train")
+                .getResourcesBuilder();
+        if (gpus > 0) {
+            resources.addDevicesBuilder().setKind(DeviceKind.DEVICE_KIND_GPU).setCount(gpus);
+        }
+        return job;
+    }
+
+    /** Submits without a pass. The job runs until its limit, or for ever. */
+    public void submit(Job.Builder job) {
+        long limit = job.getSpec().getTimeLimitMillis();
+        submit(job, limit == 0 ? Long.MAX_VALUE / 2 : limit);
+    }
+
+    public void submit(Job.Builder job, long runTime) {
+        runTimes.put(job.getName(), runTime);
+        cluster.submit(job.build());
+    }
+
+    /** Submits, and schedules what can start. */
+    public void run(Job.Builder job) {
+        submit(job);
+        settle();
+    }
+
+    public void settle() {
+        plansAtThisTime = 0;
+        scheduler.settle(this::committing);
+    }
+
+    private void committing(Plan plan) {
+        assertThat(++plansAtThisTime).as("plans without an event between them").isLessThan(500);
+        String preemptor = state().job(plan.getGangs(0).getJobUid())
+                .map(entry -> entry.job().getName())
+                .orElse("");
+        scheduler.victims(plan).forEach(victim -> preemptions.add(List.of(preemptor, victim.getName())));
+        plan.getGangsList()
+                .forEach(gang -> state().job(gang.getJobUid())
+                        .filter(entry -> JobGates.isSchedulable(entry.job()))
+                        .ifPresent(entry -> starts.put(entry.job().getName(), now() - START)));
+    }
+
+    /** Lets time pass, event by event. */
+    public void pass(long millis) {
+        long until = now() + millis;
+        settle();
+        while (now() < until) {
+            long nextEnd = running().stream().mapToLong(this::endOf).min().orElse(until);
+            cluster.advance(Math.min(until, Math.min(nextEnd, queue.nextPlanMillis())));
+            running().stream().filter(job -> endOf(job) <= now()).forEach(job -> cluster.finish(job.getUid()));
+            settle();
+        }
+    }
+
+    private long endOf(Job job) {
+        return job.getStatus().getAllocatedMillis() + runTimes.getOrDefault(job.getName(), Long.MAX_VALUE / 2);
+    }
+
+    public List<Job> running() {
+        return state().jobs().stream()
+                .map(JobEntry::job)
+                .filter(job -> job.getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING)
+                .toList();
+    }
+
+    public List<String> runningNames() {
+        return running().stream().map(Job::getName).toList();
+    }
+
+    /** When a job was last placed, from {@link #START} on; -1 = never. */
+    public long startOf(String name) {
+        return starts.getOrDefault(name, -1L);
+    }
+
+    public Job live(String name) {
+        return state().jobs().stream()
+                .map(JobEntry::job)
+                .filter(job -> job.getName().equals(name))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    public String reason(String name) {
+        return queue.reason(live(name).getUid()).orElseThrow();
+    }
+
+    /** Devices of a tenant and its descendants, counted from the ledger. */
+    public long gpus(String tenant) {
+        TenantTree tree = new TenantTree(state().policy().tenants());
+        return state().nodes().stream()
+                .flatMap(node -> node.allocations().stream())
+                .filter(allocation -> tree.path(allocation.getTenant()).contains(tenant))
+                .mapToLong(allocation -> allocation.getClaim().getDevicesCount())
+                .sum();
+    }
+
+    public QueueSnapshot snapshot(String name) {
+        return queue.snapshot(job -> job.getName().equals(name), 1);
+    }
+
+    public ClusterState state() {
+        return cluster.state();
+    }
+
+    public long now() {
+        return cluster.timeMillis();
+    }
+}

@@ -1,0 +1,176 @@
+package io.surestate.scheduler.forecast;
+
+import static io.surestate.scheduler.cluster.TestCluster.HOUR;
+import static io.surestate.scheduler.cluster.TestCluster.MINUTE;
+import static io.surestate.scheduler.cluster.TestCluster.START;
+import static io.surestate.scheduler.cluster.TestCluster.devices;
+import static io.surestate.scheduler.cluster.TestCluster.job;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.surestate.api.v1.AdvanceReservation;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobExplanation;
+import io.surestate.api.v1.StartBasis;
+import io.surestate.scheduler.cluster.RandomWorkload;
+import io.surestate.scheduler.cluster.TestCluster;
+import io.surestate.scheduler.virtual.VirtualCluster;
+import io.surestate.statemachine.state.Change;
+import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.PendingJob;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.statistics.Statistics;
+import org.junit.jupiter.api.Test;
+
+class ExplainerTest {
+    private final TestCluster cluster = new TestCluster().nodes(2, "h", 8).nodes(1, "a", 2);
+
+    private JobExplanation explain(String name) {
+        return Explainer.explain(cluster.snapshot(name), cluster.live(name));
+    }
+
+    @Test
+    void namesEachConstraintTheBindingOneTheSmallestChangeAndTheStart() {
+        cluster.run(job("t", "running", 2, 5, HOUR));
+        Job.Builder waits = job("t", "waits", 2, 4, HOUR);
+        waits.getSpecBuilder().getGroupsBuilder(0).getResourcesBuilder().setCpuMillicores(1_000);
+        cluster.run(waits);
+        JobExplanation why = explain("waits");
+        assertThat(why.getConstraintsList())
+                .extracting(effect -> effect.getConstraint() + " " + effect.getExcludedNodes())
+                .containsExactly("deviceModel 1", "devices 3", "cpu 0");
+        assertThat(why.getBindingConstraint()).isEqualTo("devices");
+        assertThat(why.getSuggestion()).isEqualTo("request 3 gpu per task");
+        assertThat(why.getExpectedStartMillis()).isEqualTo(START + HOUR);
+        assertThat(why.getWaitsForList()).containsExactly("job running to end, expected at 2027-01-15T09:00:00Z");
+    }
+
+    @Test
+    void suggestsTheLongestTimeLimitThatBackfillsAndSaysTheSameOfADraft() {
+        cluster.run(job("t", "running", 1, 8, 90 * MINUTE));
+        cluster.run(job("t", "head", 2, 8, MINUTE));
+        Job draft = job("t", "behind", 1, 8, 2 * HOUR).setUid("draft").build();
+        JobExplanation before = Explainer.explainDraft(cluster.queue.snapshotWith(draft), draft);
+        cluster.run(draft.toBuilder());
+        assertThat(explain("behind")).isEqualTo(before);
+        assertThat(before.getBindingConstraint()).isEqualTo("backfillReservation");
+        assertThat(before.getSuggestion()).isEqualTo("set timeLimit to 1h30m");
+        assertThat(before.getPosition()).isEqualTo(2);
+        assertThat(before.getExpectedStartMillis()).isEqualTo(START + 91 * MINUTE);
+    }
+
+    @Test
+    void suggestsAHigherQuotaWhereNothingElseHelps() {
+        cluster.tenant("t", tenant -> tenant.setMax(devices("gpu", 2))).run(job("t", "running", 1, 2, 0));
+        cluster.run(job("t", "waits", 1, 3, 0));
+        JobExplanation why = explain("waits");
+        assertThat(why.getBindingConstraint()).isEqualTo("quota");
+        assertThat(why.getSuggestion()).isEqualTo("have an operator raise the maximum gpu of tenant t to 5");
+        assertThat(why.getStartBasis()).isEqualTo(StartBasis.START_BASIS_UNSPECIFIED);
+    }
+
+    @Test
+    void saysWhyThereIsNoExpectedStart() {
+        cluster.run(job("t", "endless", 2, 8, 0));
+        cluster.run(job("t", "waits", 1, 8, 0));
+        cluster.run(job("t", "never", 3, 8, 0));
+        assertThat(explain("waits").getWaitsForList())
+                .singleElement()
+                .asString()
+                .endsWith("such as job endless");
+        assertThat(explain("never").getWaitsForList())
+                .singleElement()
+                .asString()
+                .startsWith("new hardware");
+    }
+
+    @Test
+    void forecastsTheEndOfAReservationAndOfADependency() {
+        cluster.reserve(AdvanceReservation.newBuilder()
+                .setName("firmware")
+                .addNodes("h-0")
+                .setStartMillis(START + HOUR)
+                .setDurationMillis(HOUR));
+        cluster.run(job("t", "wide", 2, 8, 3 * HOUR));
+        Job.Builder dependent = job("t", "dependent", 1, 1, 0);
+        dependent.getSpecBuilder().getDependenciesBuilder().addAfterOk("wide");
+        cluster.run(dependent);
+        assertThat(explain("wide").getBindingConstraint()).isEqualTo("reservation");
+        assertThat(explain("wide").getExpectedStartMillis()).isEqualTo(START + 2 * HOUR);
+        assertThat(explain("dependent").getStartBasis()).isEqualTo(StartBasis.START_BASIS_EARLIEST);
+        assertThat(explain("dependent").getExpectedStartMillis()).isEqualTo(START + 5 * HOUR);
+    }
+
+    @Test
+    void extrapolatesBeyondTheSimulatedJobs() {
+        IntStream.range(0, 702).forEach(i -> cluster.submit(job("t", "j" + i, 1, 8, HOUR)));
+        cluster.settle();
+        JobExplanation why = explain("j701");
+        assertThat(why.getStartBasis()).isEqualTo(StartBasis.START_BASIS_EXTRAPOLATED);
+        assertThat(why.getExpectedStartMillis()).isBetween(START + 350 * HOUR, START + 351 * HOUR);
+    }
+
+    /** A new queue on a copy of the state starts the changed job, or the same job under the changed quota. */
+    @Property(tries = 60)
+    void aSuggestionIsTrueOnACopyOfTheState(@ForAll long seed) {
+        RandomWorkload workload = new RandomWorkload(seed, true);
+        TestCluster live = workload.cluster;
+        for (int i = 0; i < 6; i++) {
+            live.submit(workload.nextJob());
+            live.pass(2_000);
+        }
+        int suggestions = 0;
+        for (PendingJob pending : live.state().pending()) {
+            Job job = live.state().job(pending.uid()).orElseThrow().job();
+            Optional<Suggestion> found = new StartTrials(live.snapshot(job.getName())).smallestChange(job);
+            if (found.isPresent()) {
+                suggestions++;
+                TestCluster copy = new TestCluster(VirtualCluster.of(applied(live.state(), found.get())));
+                copy.cluster.advance(live.now());
+                copy.settle();
+                assertThat(copy.startOf(job.getName())).as(found.get().text()).isNotNegative();
+            }
+        }
+        Statistics.collect(suggestions > 0);
+        Statistics.coverage(coverage -> coverage.check(true).percentage(percent -> percent > 30));
+    }
+
+    /** The job is replaced under its uid, since its task count may differ. */
+    private static ClusterState applied(ClusterState state, Suggestion suggestion) {
+        Job job = suggestion.job();
+        List<Change> changes = new ArrayList<>(List.of(new Change.JobFinished(job, List.of()), new Change.JobPut(job)));
+        state.job(job.getUid()).orElseThrow().tasks().stream()
+                .limit(job.getSpec().getGroups(0).getCount())
+                .forEach(task -> changes.add(new Change.TaskPut(task)));
+        suggestion.tenant().ifPresent(tenant -> changes.add(new Change.TenantPut(tenant)));
+        return state.apply(changes);
+    }
+
+    /** With exact time limits and no further jobs, one tenant's forecast is what happens. */
+    @Property(tries = 12)
+    void anExpectedStartComesTrue(@ForAll long seed) {
+        Random random = new Random(seed);
+        TestCluster live = new TestCluster().nodes(6, "h", 1);
+        IntStream.range(0, 12)
+                .forEach(i ->
+                        live.run(job("t", "j" + i, 1 + random.nextInt(6), 1, (1 + random.nextInt(50)) * MINUTE + i)));
+        Map<String, Long> expected = new TreeMap<>();
+        for (PendingJob pending : live.state().pending()) {
+            Job job = live.state().job(pending.uid()).orElseThrow().job();
+            expected.put(
+                    job.getName(),
+                    Explainer.explain(live.snapshot(job.getName()), job).getExpectedStartMillis() - START);
+        }
+        live.pass(24 * HOUR);
+        assertThat(expected)
+                .isNotEmpty()
+                .allSatisfy((name, start) -> assertThat(live.startOf(name)).isEqualTo(start));
+    }
+}
