@@ -55,6 +55,16 @@ import io.surestate.cli.node.NodeUncordon;
 import io.surestate.cli.node.NodeUndrain;
 import io.surestate.cli.node.TopologyImport;
 import io.surestate.cli.node.TopologyShow;
+import io.surestate.cli.queue.JobExplain;
+import io.surestate.cli.queue.QueueSettingsCommand;
+import io.surestate.cli.queue.QueueShow;
+import io.surestate.cli.queue.ReservationCreate;
+import io.surestate.cli.queue.ReservationDelete;
+import io.surestate.cli.queue.ReservationList;
+import io.surestate.cli.queue.TenantDelete;
+import io.surestate.cli.queue.TenantGet;
+import io.surestate.cli.queue.TenantList;
+import io.surestate.cli.queue.TenantPut;
 import io.surestate.cli.quickstart.Quickstart;
 import io.surestate.cli.request.RequestGet;
 import io.surestate.cli.rules.RulesList;
@@ -146,6 +156,9 @@ public final class Ssctl {
         commands.put("ps", () -> shortcut("ps", "list"));
         commands.put("logs", () -> shortcut("logs", "logs"));
         commands.put("cancel", () -> shortcut("cancel", "cancel"));
+        commands.put("queue", () -> new QueueShow(context, connection));
+        commands.put("tenant", () -> new Group("Manage tenants, their weights and quotas.", tenantCommands()));
+        commands.put("reservation", () -> new Group("Manage advance reservations of nodes.", reservationCommands()));
         commands.put("node", () -> new Group("List, cordon, drain and fence nodes.", nodeCommands()));
         commands.put("topology", () -> new Group("Show or import the hardware topology.", topologyCommands()));
         commands.put("alloc", () -> new Group("List and release allocations.", allocCommands()));
@@ -211,6 +224,7 @@ public final class Ssctl {
         commands.put("run", () -> new JobRun(context, connection));
         commands.put("list", () -> new JobList(context, connection));
         commands.put("get", () -> new JobGet(context, connection));
+        commands.put("explain", () -> new JobExplain(context, connection));
         commands.put("wait", () -> new JobWait(context, connection));
         commands.put("cancel", () -> new JobCancel(context, connection));
         commands.put("hold", () -> new JobHold.Hold(context, connection));
@@ -220,6 +234,24 @@ public final class Ssctl {
         commands.put("fetch", () -> new JobFetch(context, connection));
         commands.put("exec", () -> new JobExec(context, connection));
         commands.put("events", () -> new JobEvents(context, connection));
+        return commands;
+    }
+
+    private Map<String, Supplier<Object>> tenantCommands() {
+        Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
+        commands.put("create", () -> new TenantPut.Create(context, connection));
+        commands.put("list", () -> new TenantList(context, connection));
+        commands.put("get", () -> new TenantGet(context, connection));
+        commands.put("set", () -> new TenantPut.Update(context, connection));
+        commands.put("delete", () -> new TenantDelete(context, connection));
+        return commands;
+    }
+
+    private Map<String, Supplier<Object>> reservationCommands() {
+        Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
+        commands.put("create", () -> new ReservationCreate(context, connection));
+        commands.put("list", () -> new ReservationList(context, connection));
+        commands.put("delete", () -> new ReservationDelete(context, connection));
         return commands;
     }
 
@@ -274,6 +306,7 @@ public final class Ssctl {
         commands.put("unfreeze", () -> new Unfreeze(context, connection));
         commands.put("level", () -> new FeatureLevel(context, connection));
         commands.put("history", () -> new History(context, connection));
+        commands.put("queue", () -> new QueueSettingsCommand(context, connection));
         commands.put("init", () -> new ClusterInit(context));
         commands.put("enrol", () -> new ClusterEnrol(context, connection));
         commands.put("renew", () -> new ClusterRenew(context));

@@ -9,8 +9,6 @@ import io.surestate.cli.connect.ClusterCommand;
 import io.surestate.cli.connect.Connection;
 import io.surestate.cli.connect.Session;
 import io.surestate.cli.input.RequestIdOption;
-import io.surestate.cli.output.Printer;
-import io.surestate.cli.output.Resource;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -44,7 +42,9 @@ public final class JobRun extends ClusterCommand {
                     "Accept the job even if no registered hardware can run it; it stays pending until such hardware registers.")
     private boolean allowFuture;
 
-    @Option(names = "--dry-run", description = "Check the job and print it, without submitting it.")
+    @Option(
+            names = "--dry-run",
+            description = "Check the job, print it and explain when it would start, without submitting it.")
     private boolean dryRun;
 
     @Option(names = "--wait", description = "Wait for the job to finish; exit 0 only if it succeeded.")
@@ -70,11 +70,10 @@ public final class JobRun extends ClusterCommand {
                 .build();
         Job job = new Submission(asked.build(), !options.hasMemory()).send(session, header, allowFuture, submitter);
         if (dryRun) {
-            return Submission.printDryRun(context, List.of(job), options.format());
+            return Submission.printDryRun(context, session, List.of(job), options.format());
         }
         if (!follow) {
-            new Printer(context.out(), options.format())
-                    .one(Resource.of(job.getName(), job), () -> job.getName() + "\n");
+            Submission.print(context, List.of(job), options.format(), "");
             context.out().flush();
         }
         if (follow) {

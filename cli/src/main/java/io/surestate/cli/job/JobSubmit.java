@@ -63,7 +63,9 @@ public final class JobSubmit extends ClusterCommand {
                     "Accept the job even if no registered hardware can run it; it stays pending until such hardware registers.")
     private boolean allowFuture;
 
-    @Option(names = "--dry-run", description = "Check the job and print it, without submitting it.")
+    @Option(
+            names = "--dry-run",
+            description = "Check the job, print it and explain when it would start, without submitting it.")
     private boolean dryRun;
 
     @Option(names = "--wait", description = "Wait for the job to finish; exit 0 only if it succeeded.")
@@ -100,7 +102,7 @@ public final class JobSubmit extends ClusterCommand {
                 ? List.of(send(asked.get(0), validateOnly || dryRun, session, submitter))
                 : sendAll(asked, session, submitter);
         if (dryRun) {
-            return Submission.printDryRun(context, jobs, options.format());
+            return Submission.printDryRun(context, session, jobs, options.format());
         }
         Submission.print(
                 context, jobs, options.format(), validateOnly ? " is valid; nothing was changed" : " submitted");

@@ -6,7 +6,9 @@ import io.surestate.api.v1.ArrayStatus;
 import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobArray;
+import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.JobStatus;
 import io.surestate.cli.output.Ages;
 import io.surestate.cli.output.Table;
 import java.util.stream.Collectors;
@@ -25,6 +27,7 @@ final class SchedulingView {
                                 ? ""
                                 : Ages.length(spec.getTimeLimitMillis())
                                         + (expires.isEmpty() ? "" : " (" + expires + ")"))
+                .pair("Run time:", runTime(job, ages))
                 .pair("Not before:", moment(spec.getNotBeforeMillis()))
                 .pair("Deadline:", moment(spec.getDeadlineMillis()))
                 .pair(
@@ -38,6 +41,22 @@ final class SchedulingView {
         spec.getAnnotationsList()
                 .forEach(note -> table.row(
                         "Annotation:", note.getKey() + "=" + note.getValue().replaceAll("[\\p{Cc}\\p{Cf}]", " ")));
+    }
+
+    /** The actual time is that of the last attempt, from its allocation on. */
+    private static String runTime(Job job, Ages ages) {
+        JobStatus status = job.getStatus();
+        long requested = job.getSpec().getTimeLimitMillis();
+        if (status.hasArray() || (requested == 0 && status.getPredictedRunMillis() == 0)) {
+            return "";
+        }
+        boolean waits =
+                status.getPhase() == JobPhase.JOB_PHASE_PENDING || status.getPhase() == JobPhase.JOB_PHASE_NOMINATED;
+        String actual = waits ? "" : ages.between(status.getAllocatedMillis(), status.getFinishedMillis());
+        return "requested " + (requested == 0 ? "no limit" : Ages.length(requested))
+                + ", predicted "
+                + (status.getPredictedRunMillis() == 0 ? "unknown" : Ages.length(status.getPredictedRunMillis()))
+                + (actual.isEmpty() ? "" : ", actual " + actual + (status.getFinishedMillis() == 0 ? " so far" : ""));
     }
 
     private static void addArray(Table table, JobArray array, ArrayStatus counts) {

@@ -1,17 +1,22 @@
 package io.surestate.cli.job;
 
 import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.ExplainJobRequest;
+import io.surestate.api.v1.ExplainJobResponse;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.RequestHeader;
+import io.surestate.api.v1.SchedulingGrpc;
 import io.surestate.api.v1.SubmitJobRequest;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.ExitCode;
 import io.surestate.cli.batch.Submitter;
 import io.surestate.cli.connect.Session;
+import io.surestate.cli.output.Ages;
 import io.surestate.cli.output.OutputFormat;
 import io.surestate.cli.output.Printer;
 import io.surestate.cli.output.Resource;
+import io.surestate.cli.queue.ExplanationView;
 import io.surestate.client.SurestateException;
 import io.surestate.manifest.Quantity;
 import java.util.List;
@@ -26,6 +31,8 @@ import java.util.stream.Collectors;
 record Submission(Job job, boolean defaultMemory) {
     /** The first suits a Python program. The others are for clusters on which the job would never fit with it. */
     private static final List<Long> MEMORY_DEFAULTS = List.of(1L << 30, 256L << 20, 64L << 20);
+
+    private static final int EXPLAINED_MAX = 10;
 
     /** Returns the job as the server admitted it. */
     Job send(Session session, RequestHeader header, boolean allowFuture, Submitter submitter) {
@@ -58,12 +65,28 @@ record Submission(Job job, boolean defaultMemory) {
         }
     }
 
-    /** Prints the result of a dry run, by default as a job file. */
-    static int printDryRun(CliContext context, List<Job> admitted, OutputFormat format) {
+    /** Prints the result of a dry run, by default as a job file, and on standard error when the jobs would start. */
+    static int printDryRun(CliContext context, Session session, List<Job> admitted, OutputFormat format) {
         print(context, admitted, format == OutputFormat.TABLE ? OutputFormat.YAML : format, "");
         context.out().flush();
         admitted.forEach(job -> context.err().println(job.getName() + " is valid; nothing was changed"));
+        admitted.stream().limit(EXPLAINED_MAX).forEach(job -> explain(context, session, job));
         return ExitCode.DONE;
+    }
+
+    /** The job is valid even if the servers are too old or too busy to explain it. */
+    private static void explain(CliContext context, Session session, Job job) {
+        try {
+            ExplainJobResponse reply = session.call(
+                    SchedulingGrpc.getExplainJobMethod(),
+                    ExplainJobRequest.newBuilder().setDraft(job).build());
+            context.err().print("\n" + ExplanationView.show(reply, Ages.of(session.status())));
+        } catch (SurestateException refused) {
+            if (refused.code() != ErrorCode.ERROR_CODE_UNSUPPORTED) {
+                context.err()
+                        .println("ssctl: no expected start: " + refused.detail().getMessage());
+            }
+        }
     }
 
     /**

@@ -15,14 +15,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /** The fields of jobs in squeue, sacct and scontrol. */
 final class JobColumns {
     private final Columns<JobRecord> columns = new Columns<>();
+    private final ToLongFunction<String> expectedStart;
     private final long nowMillis;
 
-    private JobColumns(long nowMillis, LongFunction<String> duration, String unknown) {
+    private JobColumns(
+            long nowMillis, LongFunction<String> duration, String unknown, ToLongFunction<String> expectedStart) {
+        this.expectedStart = expectedStart;
         this.nowMillis = nowMillis;
         identity();
         status();
@@ -30,12 +34,13 @@ final class JobColumns {
         times(duration, unknown);
     }
 
-    static Columns<JobRecord> ofQueue(long nowMillis) {
-        return new JobColumns(nowMillis, SlurmText::shortDuration, "N/A").columns;
+    /** @param expectedStart of a pending job, by uid; 0 = unknown */
+    static Columns<JobRecord> ofQueue(long nowMillis, ToLongFunction<String> expectedStart) {
+        return new JobColumns(nowMillis, SlurmText::shortDuration, "N/A", expectedStart).columns;
     }
 
     static Columns<JobRecord> ofAccounting(long nowMillis) {
-        Columns<JobRecord> columns = new JobColumns(nowMillis, SlurmText::duration, "Unknown").columns;
+        Columns<JobRecord> columns = new JobColumns(nowMillis, SlurmText::duration, "Unknown", uid -> 0).columns;
         columns.add(
                 "MaxRSS AveRSS MaxVMSize AveVMSize AveCPU TotalCPU UserCPU SystemCPU MaxDiskRead MaxDiskWrite ConsumedEnergy",
                 "",
@@ -172,7 +177,15 @@ final class JobColumns {
                 "SUBMIT_TIME",
                 19,
                 row -> SlurmText.time(row.job().getCreatedMillis(), unknown));
-        columns.add("S Start StartTime", "START_TIME", 19, row -> SlurmText.time(row.startedMillis(), unknown));
+        columns.add(
+                "S Start StartTime",
+                "START_TIME",
+                19,
+                row -> SlurmText.time(
+                        Math.max(
+                                row.startedMillis(),
+                                expectedStart.applyAsLong(row.job().getUid())),
+                        unknown));
         columns.add("End", "", 19, row -> SlurmText.time(row.job().getStatus().getFinishedMillis(), unknown));
         columns.add(
                 "e EndTime",

@@ -1,6 +1,9 @@
 package io.surestate.cli.slurm;
 
+import io.surestate.api.Limits;
+import io.surestate.api.v1.GetQueueRequest;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.SchedulingGrpc;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.ExitCode;
 import io.surestate.cli.batch.ClusterQueries;
@@ -10,7 +13,9 @@ import io.surestate.cli.batch.Values;
 import io.surestate.cli.connect.Connection;
 import io.surestate.cli.connect.Session;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
@@ -28,6 +33,7 @@ final class Squeue extends SlurmCommand {
             "jobs|j? user|users|u= me name|n= state|states|t= account|A= partition|p= nodelist|w= array|r noheader|h long|l format|o= Format|O= sort|S= start all|a local noconvert");
     private static final String SHORT = "%.18i %.9P %.8j %.8u %.2t %.10M %.6D %R";
     private static final String LONG = "%.18i %.9P %.8j %.8u %.8T %.10M %.9l %.6D %R";
+    private static final String START = "%.18i %.9P %.8j %.8u %.2t %.19S %.6D %R";
     /** How long finished jobs are shown on request: Slurm's default MinJobAge. */
     private static final Duration FINISHED_AGE_MAX = Duration.ofMinutes(5);
 
@@ -42,11 +48,9 @@ final class Squeue extends SlurmCommand {
             options.put("state", options.has("start") ? "PD" : "PD,R,CG,RQ");
         }
         long now = context.time().millis();
-        Columns<JobRecord> columns = JobColumns.ofQueue(now);
-        RowFormat<JobRecord> format = new RowFormat<>(
-                columns,
-                options,
-                options.has("long") ? LONG : context.environment().getOrDefault("SQUEUE_FORMAT", SHORT));
+        Map<String, Long> expectedStarts = new HashMap<>();
+        Columns<JobRecord> columns = JobColumns.ofQueue(now, uid -> expectedStarts.getOrDefault(uid, 0L));
+        RowFormat<JobRecord> format = new RowFormat<>(columns, options, defaultFormat(options));
         List<String> ids = JobSelection.ids(Stream.concat(options.get("jobs").stream(), options.operands().stream())
                 .toList());
         boolean finishedToo =
@@ -60,6 +64,9 @@ final class Squeue extends SlurmCommand {
             if (ids.size() == 1 && jobs.isEmpty()) {
                 throw JobSelection.invalidId(ids.get(0));
             }
+            if (options.has("start")) {
+                addExpectedStarts(session, expectedStarts);
+            }
             format.print(
                     columns.sort(
                             selection.records(jobs, finishedToo),
@@ -68,5 +75,22 @@ final class Squeue extends SlurmCommand {
                     context.out());
         }
         return ExitCode.DONE;
+    }
+
+    private String defaultFormat(SlurmOptions options) {
+        if (options.has("start")) {
+            return START;
+        }
+        return options.has("long") ? LONG : context.environment().getOrDefault("SQUEUE_FORMAT", SHORT);
+    }
+
+    private static void addExpectedStarts(Session session, Map<String, Long> byUid) {
+        GetQueueRequest request = GetQueueRequest.newBuilder()
+                .setTenant(session.tenant())
+                .setLimit(Limits.FORECAST_JOBS_MAX)
+                .build();
+        session.call(SchedulingGrpc.getGetQueueMethod(), request)
+                .getJobsList()
+                .forEach(job -> byUid.put(job.getUid(), job.getExpectedStartMillis()));
     }
 }

@@ -1,0 +1,46 @@
+package io.surestate.cli.queue;
+
+import io.surestate.api.v1.ExplainJobRequest;
+import io.surestate.api.v1.ExplainJobResponse;
+import io.surestate.api.v1.SchedulingGrpc;
+import io.surestate.cli.CliContext;
+import io.surestate.cli.ExitCode;
+import io.surestate.cli.connect.ClusterCommand;
+import io.surestate.cli.connect.Connection;
+import io.surestate.cli.connect.Session;
+import io.surestate.cli.output.Ages;
+import io.surestate.cli.output.OutputOption;
+import io.surestate.cli.output.Resource;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** Explains why a job waits ({@code ssctl job explain}). */
+@Command(
+        description =
+                "Explain why a job waits: what each constraint excludes, the smallest change that would start it now, and its expected start.",
+        footer = {"", "Example:", "  ssctl job explain train"})
+public final class JobExplain extends ClusterCommand {
+    @Parameters(paramLabel = "JOB", description = "Job name or uid.")
+    private String job = "";
+
+    @Mixin
+    private final OutputOption output = new OutputOption();
+
+    public JobExplain(CliContext context, Connection connection) {
+        super(context, connection);
+    }
+
+    @Override
+    protected int execute(Session session) {
+        ExplainJobResponse reply = session.call(
+                SchedulingGrpc.getExplainJobMethod(),
+                ExplainJobRequest.newBuilder()
+                        .setTenant(session.tenant())
+                        .setJob(job)
+                        .build());
+        printer(output)
+                .one(Resource.of(reply.getName(), reply), () -> ExplanationView.show(reply, Ages.of(session.status())));
+        return ExitCode.DONE;
+    }
+}

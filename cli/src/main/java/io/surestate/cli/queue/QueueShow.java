@@ -1,0 +1,56 @@
+package io.surestate.cli.queue;
+
+import io.surestate.api.v1.GetQueueRequest;
+import io.surestate.api.v1.GetQueueResponse;
+import io.surestate.api.v1.SchedulingGrpc;
+import io.surestate.cli.CliContext;
+import io.surestate.cli.ExitCode;
+import io.surestate.cli.connect.ClusterCommand;
+import io.surestate.cli.connect.Connection;
+import io.surestate.cli.connect.Session;
+import io.surestate.cli.output.Ages;
+import io.surestate.cli.output.OutputFormat;
+import io.surestate.cli.output.OutputOption;
+import io.surestate.cli.output.Resource;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Shows tenants and the next jobs ({@code ssctl queue}). */
+@Command(
+        description = "Show who has what, who is owed, and which jobs start next and when.",
+        footer = {
+            "",
+            "SHARE is the tenant's dominant share of the cluster, averaged with its past usage. OWED is the unused part of its guarantee that queued jobs request.",
+            "",
+            "Examples:",
+            "  ssctl queue",
+            "  ssctl queue --tenant vision --limit 100"
+        })
+public final class QueueShow extends ClusterCommand {
+    @Option(names = "--limit", paramLabel = "N", description = "Jobs to list, 0 to 500. Default: 20.")
+    private int limit = 20;
+
+    @Mixin
+    private final OutputOption output = new OutputOption();
+
+    public QueueShow(CliContext context, Connection connection) {
+        super(context, connection);
+    }
+
+    @Override
+    protected int execute(Session session) {
+        GetQueueResponse queue = session.call(
+                SchedulingGrpc.getGetQueueMethod(),
+                GetQueueRequest.newBuilder()
+                        .setTenant(session.tenant())
+                        .setLimit(limit)
+                        .build());
+        if (output.format() == OutputFormat.NAME) {
+            queue.getJobsList().forEach(job -> context.out().println(job.getName()));
+        } else {
+            printer(output).one(Resource.of("queue", queue), () -> QueueView.show(queue, Ages.of(session.status())));
+        }
+        return ExitCode.DONE;
+    }
+}

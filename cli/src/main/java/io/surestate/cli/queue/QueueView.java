@@ -1,0 +1,98 @@
+package io.surestate.cli.queue;
+
+import io.surestate.api.Quotas;
+import io.surestate.api.Words;
+import io.surestate.api.v1.GetQueueResponse;
+import io.surestate.api.v1.QueueEntry;
+import io.surestate.api.v1.ResourceUsage;
+import io.surestate.api.v1.Tenant;
+import io.surestate.api.v1.TenantStatus;
+import io.surestate.cli.output.Ages;
+import io.surestate.cli.output.Sizes;
+import io.surestate.cli.output.Table;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.LongFunction;
+
+/** Formats the usage of tenants and the next jobs. */
+final class QueueView {
+    private QueueView() {}
+
+    static String show(GetQueueResponse queue, Ages ages) {
+        List<String> parts = new ArrayList<>();
+        if (queue.getTenantsCount() > 0) {
+            parts.add(shares(queue.getTenantsList()));
+        }
+        if (queue.getTenantsList().stream().anyMatch(status -> status.getResourcesCount() > 0)) {
+            parts.add(usage(queue.getTenantsList()));
+        }
+        int more = queue.getPendingJobs() - queue.getJobsCount();
+        parts.add(
+                queue.getJobsCount() == 0
+                        ? (more == 0 ? "No job is queued.\n" : "Queued: " + Words.counted(more, "job") + "\n")
+                        : jobs(queue.getJobsList(), ages) + (more == 0 ? "" : "and " + more + " more\n"));
+        return String.join("\n", parts);
+    }
+
+    private static String shares(List<TenantStatus> tenants) {
+        Table table = new Table("TENANT", "PARENT", "WEIGHT", "SHARE", "FAIR SHARE", "QUEUED");
+        for (TenantStatus status : tenants) {
+            Tenant tenant = status.getTenant();
+            table.row(
+                    tenant.getName(),
+                    tenant.getParent(),
+                    tenant.getWeight(),
+                    percent(status.getSharePpm()),
+                    percent(status.getFairSharePpm()),
+                    status.getPendingJobs());
+        }
+        return table.toString();
+    }
+
+    static String usage(List<TenantStatus> tenants) {
+        Table table = new Table("TENANT", "RESOURCE", "USED", "GUARANTEED", "MAX", "BORROWED", "QUEUED", "OWED");
+        for (TenantStatus status : tenants) {
+            for (ResourceUsage usage : status.getResourcesList()) {
+                LongFunction<String> unlessZero = amount -> amount == 0 ? "" : amount(usage, amount);
+                table.row(
+                        status.getTenant().getName(),
+                        usage.getResource(),
+                        amount(usage, usage.getUsed()),
+                        unlessZero.apply(usage.getGuaranteed()),
+                        usage.hasMax() ? amount(usage, usage.getMax()) : "",
+                        unlessZero.apply(usage.getBorrowed()),
+                        unlessZero.apply(usage.getPending()),
+                        unlessZero.apply(usage.getOwed()));
+            }
+        }
+        return table.toString();
+    }
+
+    private static String amount(ResourceUsage usage, long amount) {
+        return usage.getResource().equals(Quotas.MEMORY)
+                ? Sizes.about(amount)
+                : Quotas.format(usage.getResource(), amount);
+    }
+
+    private static String jobs(List<QueueEntry> jobs, Ages ages) {
+        Table table =
+                new Table("POSITION", "JOB", "TENANT", "PRIORITY", "LIMIT", "PREDICTED", "EXPECTED START", "WAITS FOR");
+        for (QueueEntry job : jobs) {
+            table.row(
+                    job.getPosition(),
+                    job.getName(),
+                    job.getTenant(),
+                    job.getPriority(),
+                    job.getTimeLimitMillis() == 0 ? "" : Ages.length(job.getTimeLimitMillis()),
+                    job.getPredictedRunMillis() == 0 ? "" : Ages.length(job.getPredictedRunMillis()),
+                    ExplanationView.start(job.getStartBasis(), job.getExpectedStartMillis(), ages),
+                    job.getReason());
+        }
+        return table.toString();
+    }
+
+    static String percent(int ppm) {
+        return String.format(Locale.ROOT, "%.1f%%", ppm / 10_000.0);
+    }
+}

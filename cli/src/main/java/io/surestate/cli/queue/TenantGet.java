@@ -1,0 +1,65 @@
+package io.surestate.cli.queue;
+
+import io.surestate.api.Names;
+import io.surestate.api.v1.GetQueueRequest;
+import io.surestate.api.v1.SchedulingGrpc;
+import io.surestate.api.v1.Tenant;
+import io.surestate.api.v1.TenantStatus;
+import io.surestate.cli.CliContext;
+import io.surestate.cli.CliException;
+import io.surestate.cli.ExitCode;
+import io.surestate.cli.connect.ClusterCommand;
+import io.surestate.cli.connect.Connection;
+import io.surestate.cli.connect.Session;
+import io.surestate.cli.output.OutputOption;
+import io.surestate.cli.output.Resource;
+import io.surestate.cli.output.Table;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** Shows a tenant with its usage ({@code ssctl tenant get}). */
+@Command(
+        description = "Show a tenant's quotas, usage and share.",
+        footer = {"", "Example:", "  ssctl tenant get vision"})
+public final class TenantGet extends ClusterCommand {
+    @Parameters(paramLabel = "NAME", description = "A tenant that was created or has jobs.")
+    private String name = "";
+
+    @Mixin
+    private final OutputOption output = new OutputOption();
+
+    public TenantGet(CliContext context, Connection connection) {
+        super(context, connection);
+    }
+
+    @Override
+    protected int execute(Session session) {
+        TenantStatus status = session
+                .call(
+                        SchedulingGrpc.getGetQueueMethod(),
+                        GetQueueRequest.newBuilder().setTenant(name).build())
+                .getTenantsList()
+                .stream()
+                .filter(found -> !name.isEmpty())
+                .findFirst()
+                .orElseThrow(() -> CliException.refused(
+                        "NOT_FOUND: " + Names.message("tenant", name, "one that was created or has jobs")));
+        printer(output).one(Resource.of(name, status), () -> show(status));
+        return ExitCode.DONE;
+    }
+
+    private static String show(TenantStatus status) {
+        Tenant tenant = status.getTenant();
+        Table head = new Table()
+                .row("Name:", tenant.getName())
+                .pair("Parent:", tenant.getParent())
+                .row("Weight:", tenant.getWeight())
+                .row("Preempts lower priority:", tenant.getPreemptLowerPriority() ? "yes" : "no")
+                .row("Share:", QueueView.percent(status.getSharePpm()))
+                .row("Fair share:", QueueView.percent(status.getFairSharePpm()))
+                .row("Queued jobs:", status.getPendingJobs());
+        return head + (status.getResourcesCount() == 0 ? "" : "\n" + QueueView.usage(List.of(status)));
+    }
+}

@@ -1,0 +1,113 @@
+package io.surestate.cli.queue;
+
+import io.surestate.api.v1.PutTenantRequest;
+import io.surestate.api.v1.SchedulingGrpc;
+import io.surestate.api.v1.TenantUpdate;
+import io.surestate.cli.CliContext;
+import io.surestate.cli.CliException;
+import io.surestate.cli.ExitCode;
+import io.surestate.cli.connect.ClusterCommand;
+import io.surestate.cli.connect.Connection;
+import io.surestate.cli.connect.Session;
+import io.surestate.cli.input.RequestIdOption;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Creates or changes a tenant ({@code ssctl tenant create} and {@code set}). */
+public abstract class TenantPut extends ClusterCommand {
+    @Parameters(paramLabel = "NAME", description = "Tenant name, as jobs and tokens use it.")
+    private String name = "";
+
+    @Option(
+            names = "--parent",
+            paramLabel = "TENANT",
+            description = "Parent tenant; \"\" = none. A new tenant has none.")
+    private Optional<String> parent = Optional.empty();
+
+    @Option(
+            names = "--weight",
+            paramLabel = "N",
+            description = "Fair share relative to its siblings, at least 1. A new tenant has 1.")
+    private Optional<Long> weight = Optional.empty();
+
+    @Option(
+            names = "--guaranteed",
+            paramLabel = "QUOTA",
+            description =
+                    "The whole guaranteed quota, such as gpu=64,cpu=512,memory=4Ti, or none. Devices go by kind or by a class of ssctl units. What is unused is lent, and reclaimed by preemption.")
+    private Optional<String> guaranteed = Optional.empty();
+
+    @Option(
+            names = "--max",
+            paramLabel = "QUOTA",
+            description = "The whole maximum quota, in the same form. Resources that it does not name are unlimited.")
+    private Optional<String> max = Optional.empty();
+
+    @Option(
+            names = "--preempt-lower-priority",
+            arity = "0..1",
+            fallbackValue = "true",
+            paramLabel = "true|false",
+            description = "Let its jobs preempt its jobs of lower priority. Off in a new tenant.")
+    private Optional<Boolean> preempt = Optional.empty();
+
+    @Mixin
+    private final RequestIdOption mutation = new RequestIdOption();
+
+    private final boolean create;
+
+    private TenantPut(CliContext context, Connection connection, boolean create) {
+        super(context, connection);
+        this.create = create;
+    }
+
+    @Override
+    protected int execute(Session session) {
+        TenantUpdate.Builder update = TenantUpdate.newBuilder();
+        parent.ifPresent(update::setParent);
+        weight.ifPresent(update::setWeight);
+        guaranteed.map(text -> QuotaText.parse("--guaranteed", text)).ifPresent(update::setGuaranteed);
+        max.map(text -> QuotaText.parse("--max", text)).ifPresent(update::setMax);
+        preempt.ifPresent(update::setPreemptLowerPriority);
+        if (!create && update.build().equals(TenantUpdate.getDefaultInstance())) {
+            throw CliException.usage(
+                    "options: none (expected: --parent, --weight, --guaranteed, --max or --preempt-lower-priority)");
+        }
+        session.call(
+                create ? SchedulingGrpc.getCreateTenantMethod() : SchedulingGrpc.getUpdateTenantMethod(),
+                PutTenantRequest.newBuilder()
+                        .setHeader(session.header(mutation.requestId()))
+                        .setTenant(update.setName(name))
+                        .build());
+        context.out().println("tenant " + name + (create ? " created" : " changed"));
+        return ExitCode.DONE;
+    }
+
+    /** {@code ssctl tenant create}. */
+    @Command(
+            description = "Create a tenant with a weight and quotas.",
+            footer = {
+                "",
+                "Examples:",
+                "  ssctl tenant create research --weight 3 --guaranteed gpu=64",
+                "  ssctl tenant create vision --parent research --guaranteed gpu=16 --max gpu=48"
+            })
+    public static final class Create extends TenantPut {
+        public Create(CliContext context, Connection connection) {
+            super(context, connection, true);
+        }
+    }
+
+    /** {@code ssctl tenant set}. */
+    @Command(
+            description = "Change a tenant. What is not given stays. Lowering a maximum stops no job.",
+            footer = {"", "Example:", "  ssctl tenant set vision --weight 2 --max none"})
+    public static final class Update extends TenantPut {
+        public Update(CliContext context, Connection connection) {
+            super(context, connection, false);
+        }
+    }
+}
