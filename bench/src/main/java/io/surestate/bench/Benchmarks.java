@@ -30,9 +30,11 @@ import picocli.CommandLine.Spec;
             FailoverTime.class,
             JobLoad.class,
             JoinLoad.class,
+            LiveReplay.class,
             NodeLossTime.class,
             PlacementMixes.class,
             ProcessLoad.class,
+            QueueLoad.class,
             RestartTime.class,
             TlsCost.class,
             TopologyComparison.class

@@ -38,6 +38,19 @@ record CpuTimes(long servers, long agents, long load, long all, long kernel) {
         return new CpuTimes(servers, agents, own(ProcessHandle.current().pid()), group.millis(), kernelThreads());
     }
 
+    /** Of the threads of all child processes whose name, as the kernel shortens it, is this. */
+    static long ofThreads(String name) throws IOException {
+        long millis = 0;
+        for (ProcessHandle child : ProcessHandle.current().children().toList()) {
+            try (var threads = Files.newDirectoryStream(Path.of("/proc", Long.toString(child.pid()), "task"))) {
+                for (Path thread : threads) {
+                    millis += text(thread.resolve("comm")).strip().equals(name) ? used(stat(thread)) : 0;
+                }
+            }
+        }
+        return millis;
+    }
+
     CpuTimes since(CpuTimes before) {
         return new CpuTimes(
                 servers - before.servers,

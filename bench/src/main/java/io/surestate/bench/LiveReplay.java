@@ -1,0 +1,188 @@
+package io.surestate.bench;
+
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.QueueSettings;
+import io.surestate.api.v1.SchedulingGrpc;
+import io.surestate.api.v1.SetQueueSettingsRequest;
+import io.surestate.scheduler.queue.Backfill;
+import io.surestate.scheduler.queue.QueueOrder;
+import io.surestate.sim.Progress;
+import io.surestate.sim.batch.BatchReplay;
+import io.surestate.sim.batch.EventOrder;
+import io.surestate.sim.batch.JobLog;
+import io.surestate.sim.batch.QueueOutcome;
+import io.surestate.sim.batch.ReplaySetting;
+import io.surestate.sim.batch.SwfLogs;
+import io.surestate.sim.batch.Workload;
+import io.surestate.sim.trace.TraceBounds;
+import io.surestate.sim.trace.TraceException;
+import io.surestate.testkit.cluster.Api;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.DoubleSummaryStatistics;
+import java.util.List;
+import java.util.Locale;
+import java.util.OptionalInt;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.LongStream;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/**
+ * Replays part of a job log against three servers and in the simulator. One second of the log is one millisecond, and
+ * one processor is a simulated node with one device.
+ */
+@Command(
+        name = "LiveReplay",
+        description = "Replay a job log at 1,000 times its speed and compare the waits with the simulator's.")
+final class LiveReplay implements Callable<Integer> {
+    private static final Duration CALL = Duration.ofSeconds(60);
+    /** The shortest time limit that a server takes. Both replays use it. */
+    private static final long LIMIT_MIN = 1_000;
+
+    private static final int WARM_UP_JOBS = 3_000;
+    private static final int JITTER_SEEDS = 8;
+
+    @Parameters(index = "0", paramLabel = "SWF", description = "A log in Standard Workload Format.")
+    private Path file = Path.of("");
+
+    @Parameters(
+            index = "1",
+            paramLabel = "FIRST",
+            converter = IntegerArgument.NotNegative.class,
+            description = "Jobs to skip.")
+    private int first;
+
+    @Parameters(
+            index = "2",
+            paramLabel = "JOBS",
+            converter = IntegerArgument.Positive.class,
+            description = "Jobs to replay.")
+    private int jobs;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        Workload workload = read();
+        JobLog log = part(workload.log());
+        BenchCluster.run((cluster, api, threads) -> {
+            cluster.startFakeNodes("fake", workload.processors() + "x1");
+            ReadyNodes.await(api, workload.processors());
+            Callers.run(
+                    threads,
+                    4,
+                    WARM_UP_JOBS,
+                    number -> api.submit(FakeJobs.job("warm-" + number, 1 + number % 4, 1, LIMIT_MIN * 60, 0)
+                            .setTenant("warm")
+                            .build()));
+            StallTimeout.ORDINARY.awaitNone(
+                    () -> WARM_UP_JOBS - api.status().getJobsFinished(),
+                    Duration.ofMillis(200),
+                    () -> "the warm-up does not end");
+            QueueSettings scaled = QueueSettings.newBuilder()
+                    .setStarvationLimitMillis(QueueOrder.AREA_LEARNED.guardSeconds())
+                    .build();
+            api.client()
+                    .call(
+                            SchedulingGrpc.getSetQueueSettingsMethod(),
+                            SetQueueSettingsRequest.newBuilder()
+                                    .setSettings(scaled)
+                                    .build(),
+                            CALL);
+            submit(log, api);
+            new StallTimeout(Duration.ofMinutes(10))
+                    .awaitNone(() -> api.status().getJobsPending(), Duration.ofSeconds(1), () -> "jobs do not start");
+            report(log, workload.processors(), api);
+        });
+        return CommandLine.ExitCode.OK;
+    }
+
+    private Workload read() {
+        try {
+            return SwfLogs.whole(file, OptionalInt.empty(), TraceBounds.ordinary());
+        } catch (IOException | TraceException unreadable) {
+            throw new BenchmarkFailed("SWF: " + unreadable.getMessage(), unreadable);
+        }
+    }
+
+    private JobLog part(JobLog all) {
+        if ((long) first + jobs > all.size()) {
+            throw new BenchmarkFailed(
+                    "JOBS: " + jobs + " after " + first + " (expected: at most " + all.size() + " together)");
+        }
+        JobLog.Builder part = new JobLog.Builder();
+        for (int job = first; job < first + jobs; job++) {
+            part.add(
+                    all.submit(job) - all.submit(first),
+                    all.run(job),
+                    Math.max(LIMIT_MIN, all.requested(job)),
+                    all.processors(job),
+                    all.user(job));
+        }
+        return part.build();
+    }
+
+    private static void submit(JobLog log, Api api) throws InterruptedException {
+        long began = System.nanoTime();
+        for (int number = 0; number < log.size(); number++) {
+            Job.Builder job =
+                    FakeJobs.job("job-" + number, log.processors(number), 1, log.requested(number), log.run(number));
+            job.getSpecBuilder().getGroupsBuilder(0).setUser("u" + log.user(number));
+            TimeUnit.NANOSECONDS.sleep(began + TimeUnit.MILLISECONDS.toNanos(log.submit(number)) - System.nanoTime());
+            api.submit(job.build());
+        }
+    }
+
+    private static void report(JobLog log, int processors, Api api) {
+        double wait = 0;
+        double run = 0;
+        double slowdown = 0;
+        long longest = 0;
+        for (int number = 0; number < log.size(); number++) {
+            Job job = api.job("job-" + number).getJob();
+            long waited = job.getStatus().getAllocatedMillis() - job.getCreatedMillis();
+            wait += (double) waited / log.size();
+            run += (double) log.run(number) / log.size();
+            slowdown += Math.max(1, (double) (waited + log.run(number)) / (double) Math.max(10, log.run(number)))
+                    / log.size();
+            longest = Math.max(longest, waited);
+        }
+        QueueOutcome simulated = simulate(log, processors);
+        List<QueueOutcome> jittered = LongStream.rangeClosed(1, JITTER_SEEDS)
+                .mapToObj(seed -> simulate(log.perturbed(seed, 59), processors))
+                .toList();
+        double meanRun = run;
+        row("mean wait, s", wait, simulated, jittered, QueueOutcome::waitSeconds);
+        row("mean response time, s", wait + run, simulated, jittered, outcome -> outcome.waitSeconds() + meanRun);
+        row("longest wait, s", (double) longest, simulated, jittered, QueueOutcome::maxWaitSeconds);
+        row("bounded slowdown", slowdown, simulated, jittered, QueueOutcome::boundedSlowdown);
+    }
+
+    private static QueueOutcome simulate(JobLog log, int processors) {
+        ReplaySetting setting =
+                new ReplaySetting(QueueOrder.AREA_LEARNED, Backfill.EASY, EventOrder.TOGETHER, processors);
+        return new BatchReplay(setting, log, Progress.unseen()).play().outcome();
+    }
+
+    private static void row(
+            String name,
+            double live,
+            QueueOutcome simulated,
+            List<QueueOutcome> jittered,
+            ToDoubleFunction<QueueOutcome> figure) {
+        double expected = figure.applyAsDouble(simulated);
+        DoubleSummaryStatistics spread = jittered.stream().mapToDouble(figure).summaryStatistics();
+        System.out.printf(
+                Locale.ROOT,
+                "%-22s live %9.1f  simulated %9.1f  %+5.1f %%  (simulated with jitter: %.1f to %.1f)%n",
+                name,
+                live,
+                expected,
+                100 * (live / expected - 1),
+                spread.getMin(),
+                spread.getMax());
+    }
+}
