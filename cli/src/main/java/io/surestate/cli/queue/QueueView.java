@@ -36,7 +36,7 @@ final class QueueView {
     }
 
     private static String shares(List<TenantStatus> tenants) {
-        Table table = new Table("TENANT", "PARENT", "WEIGHT", "SHARE", "FAIR SHARE", "QUEUED");
+        Table table = new Table("TENANT", "PARENT", "WEIGHT", "SHARE", "TARGET SHARE", "QUEUED JOBS");
         for (TenantStatus status : tenants) {
             Tenant tenant = status.getTenant();
             table.row(
@@ -51,7 +51,7 @@ final class QueueView {
     }
 
     static String usage(List<TenantStatus> tenants) {
-        Table table = new Table("TENANT", "RESOURCE", "USED", "GUARANTEED", "MAX", "BORROWED", "QUEUED", "OWED");
+        Table table = new Table("TENANT", "RESOURCE", "USED", "GUARANTEED", "MAX", "BORROWED", "REQUESTED", "OWED");
         for (TenantStatus status : tenants) {
             for (ResourceUsage usage : status.getResourcesList()) {
                 LongFunction<String> unlessZero = amount -> amount == 0 ? "" : amount(usage, amount);

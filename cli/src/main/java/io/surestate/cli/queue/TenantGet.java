@@ -58,7 +58,7 @@ public final class TenantGet extends ClusterCommand {
                 .row("Weight:", tenant.getWeight())
                 .row("Preempts lower priority:", tenant.getPreemptLowerPriority() ? "yes" : "no")
                 .row("Share:", QueueView.percent(status.getSharePpm()))
-                .row("Fair share:", QueueView.percent(status.getFairSharePpm()))
+                .row("Target share:", QueueView.percent(status.getFairSharePpm()))
                 .row("Queued jobs:", status.getPendingJobs());
         return head + (status.getResourcesCount() == 0 ? "" : "\n" + QueueView.usage(List.of(status)));
     }

@@ -72,6 +72,7 @@ public record Window(AdvanceReservation reservation, long start, long end) {
     /** For display. */
     public String describe() {
         return "reservation " + name() + " (" + Words.counted(reservation.getNodesCount(), "node") + ", "
-                + Instant.ofEpochSecond(start / 1_000) + " to " + Instant.ofEpochSecond(end / 1_000) + ")";
+                + Instant.ofEpochSecond(start / 1_000) + " to " + Instant.ofEpochSecond(end / 1_000)
+                + (reservation.getRepeat() == Recurrence.RECURRENCE_UNSPECIFIED ? "" : ", recurring") + ")";
     }
 }

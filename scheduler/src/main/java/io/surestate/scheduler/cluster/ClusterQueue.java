@@ -40,6 +40,9 @@ public final class ClusterQueue {
     /** While jobs keep starting, preemption gets a turn this often; it never gets one more often without success. */
     private static final long PREEMPTION_INTERVAL_MILLIS = 500;
 
+    /** Starts free nothing, but they outdate the reasons of waiting jobs, which are found again this much later. */
+    private static final long REASON_REFRESH_MILLIS = 1_000;
+
     private final RunHistory history;
     private final boolean learns;
     private final UsageTracker tracker;
@@ -60,6 +63,7 @@ public final class ClusterQueue {
     private long passedAt = -1;
     private long wakeAt = Long.MAX_VALUE;
     private long calendarChangeAt = Long.MAX_VALUE;
+    private long refreshAt = Long.MAX_VALUE;
     private boolean lastPlanStarted;
     private boolean preemptionDue;
     private long nextPreemptionAt;
@@ -173,7 +177,7 @@ public final class ClusterQueue {
         if (changed || passedAt != tracker.releases()) {
             return now;
         }
-        long timed = Math.min(wakeAt, calendarChangeAt);
+        long timed = Math.min(wakeAt, Math.min(calendarChangeAt, refreshAt));
         long offset = tracker.state().meta().getWallOffsetMillis();
         return Math.min(
                 Math.min(timed == Long.MAX_VALUE ? timed : timed - offset, delayed.earliest()),
@@ -185,7 +189,8 @@ public final class ClusterQueue {
         if (nextPlanMillis() > now) {
             return Optional.empty();
         }
-        if (calendarChangeAt <= timestamp()) {
+        if (Math.min(calendarChangeAt, refreshAt) <= timestamp()) {
+            refreshAt = Long.MAX_VALUE;
             tracker.released();
         }
         ReservationCalendar calendar =
@@ -255,6 +260,9 @@ public final class ClusterQueue {
      */
     public void planned(Plan plan, Map<String, String> refused) {
         changed = true;
+        if (learns && size() > 0) {
+            refreshAt = Math.min(refreshAt, timestamp() + REASON_REFRESH_MILLIS);
+        }
         for (GangPlacement gang : plan.getGangsList()) {
             String uid = gang.getJobUid();
             Optional<Job> job = tracker.state().job(uid).map(JobEntry::job);

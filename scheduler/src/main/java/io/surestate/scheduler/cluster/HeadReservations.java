@@ -134,6 +134,9 @@ final class HeadReservations {
 
     private boolean maySearchOpenEnded(PendingJobs.Entry job, long now) {
         RequestClass requests = job.requests();
+        if (requests.unreservableWith == tracker.releases()) {
+            return false;
+        }
         long notBefore =
                 Math.max(longAt(job), requests.unreservableAt == tracker.inventory() ? requests.unreservableUntil : 0);
         if (notBefore > now) {
@@ -155,6 +158,7 @@ final class HeadReservations {
 
     private void unreservable(RequestClass requests, long now) {
         requests.unreservableAt = tracker.inventory();
+        requests.unreservableWith = tracker.releases();
         requests.unreservableUntil = now + RETRY_MILLIS;
     }
 

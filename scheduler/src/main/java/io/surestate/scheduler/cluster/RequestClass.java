@@ -34,10 +34,13 @@ final class RequestClass {
     long feasibilityCheckedAt = NEVER;
     /** The {@link UsageTracker#releases} at which time limits gave it no start time. */
     long noStartTimeAt = NEVER;
-    /** It gets no open-ended reservation before this time, unless the inventory changes. */
+    /** The inventory with which it got no open-ended reservation. */
+    long unreservableAt = NEVER;
+    /** The releases at that moment. */
+    long unreservableWith = NEVER;
+    /** With the same inventory, it is not tried again before this time. */
     long unreservableUntil;
 
-    long unreservableAt = NEVER;
     volatile @Nullable Failure lastFailure;
 
     private final TreeMap<Long, Integer> jobsByLimit = new TreeMap<>();

@@ -26,8 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The nodes of a cluster as the capacity for one pass of the queue. Single use. */
 final class SchedulingPass implements Capacity, Reservation {
@@ -242,12 +240,15 @@ final class SchedulingPass implements Capacity, Reservation {
             return UnitsReason.of(tracker.state().meta(), entry.job().getSpec());
         }
         withheld = withheld.or(() -> Optional.of(NodeEligibility.withheld(tracker.state())));
-        Stream<String> windows = closedTo(entry.requests(), JobFacts.limit(entry.job())).stream()
-                .limit(1)
-                .map(window -> "it cannot use " + window.describe());
-        return Stream.concat(Stream.of(parts.scheduler().reason(gang, scope), withheld.orElseThrow()), windows)
-                .filter(part -> !part.isEmpty())
-                .collect(Collectors.joining("; "));
+        String reserved = closedTo(entry.requests(), JobFacts.limit(entry.job())).stream()
+                .findFirst()
+                .map(window -> "it cannot use " + window.describe() + "; on the other nodes, ")
+                .orElse("");
+        return reserved
+                + parts.scheduler().reason(gang, scope)
+                + withheld.filter(text -> !text.isEmpty())
+                        .map(text -> "; " + text)
+                        .orElse("");
     }
 
     @Override

@@ -116,7 +116,7 @@ final class ConstraintEffects {
                     .collect(Collectors.joining(" and "));
             Consumer<TaskGroup.Builder> only =
                     task -> task.getResourcesBuilder().addAllDevices(asked.getDevicesList());
-            add(group, "deviceModel", devices + " of an accepted model", empty, only);
+            add(group, "deviceModel", devices + " installed", empty, only);
             add(group, "devices", devices + " free", free, only);
         }
         addFree(

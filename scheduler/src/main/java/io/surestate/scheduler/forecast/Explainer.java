@@ -232,19 +232,29 @@ public final class Explainer {
                 .map(position -> forecast.startOf(job.getUid(), position))
                 .orElseGet(() -> forecast.simulated(job.getUid()));
         explanation.setExpectedStartMillis(start.time()).setStartBasis(start.basis());
+        if (start.time() == snapshot.now() && start.after().stream().anyMatch(Forecast.End::preempted)) {
+            explanation
+                    .setReason("nothing: it can start now, by preemption")
+                    .setStartBasis(StartBasis.START_BASIS_NOW)
+                    .clearBindingConstraint()
+                    .clearSuggestion();
+        }
         Stream<String> windows = closed.stream()
                 .filter(window -> window.end() == start.time())
                 .map(window -> "the end of " + window.describe());
-        Stream<String> jobs = start.after().stream()
-                .map(end -> JobFacts.nameFor(job, end.job())
-                        + (end.preempted()
-                                ? " to be preempted"
-                                : " to end, expected at " + Instant.ofEpochSecond(end.time() / 1_000)));
+        Stream<String> jobs = start.after().stream().map(end -> describe(end));
         Stream.of(windows, jobs, otherwise(start))
                 .flatMap(part -> part)
                 .distinct()
                 .limit(AWAITED_MAX)
                 .forEach(explanation::addWaitsFor);
+    }
+
+    private String describe(Forecast.End end) {
+        String name = JobFacts.nameFor(job, end.job());
+        return end.preempted()
+                ? "the preemption of " + name
+                : "the end of " + name + ", predicted for " + Instant.ofEpochSecond(end.time() / 1_000);
     }
 
     private Stream<String> otherwise(Forecast.Start start) {
@@ -253,6 +263,9 @@ public final class Explainer {
         }
         if (start.time() != 0) {
             return Stream.of();
+        }
+        if (explanation.getBindingConstraint().equals(ConstraintEffects.RESERVATION)) {
+            return Stream.of("a time limit that fits between the reservation's windows, or its deletion");
         }
         PoolScheduler scheduler = PoolScheduler.probing();
         scheduler.show(PlacementViews.empty(snapshot.state()));

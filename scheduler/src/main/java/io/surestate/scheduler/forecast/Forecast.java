@@ -230,7 +230,8 @@ public final class Forecast {
         Start simulated = simulated(uid);
         boolean inSample = position.position() <= Limits.FORECAST_JOBS_MAX
                 || snapshot.first().size() < Limits.FORECAST_JOBS_MAX;
-        if (simulated.basis() == StartBasis.START_BASIS_NOW || (inSample && (simulated.time() != 0 || complete))) {
+        if (simulated.basis() == StartBasis.START_BASIS_NOW
+                || (inSample && (simulated.time() != 0 || ends.isEmpty()))) {
             return simulated;
         }
         double wait = (runningWork + position.workAhead()) / runningSize;

@@ -90,7 +90,10 @@ public final class TenantReport {
                 .setUsed(used)
                 .setGuaranteed(guaranteed)
                 .setPending(requested)
-                .setBorrowed(Math.max(0, used - guaranteed))
+                .setBorrowed(
+                        member.guaranteed().isEmpty() || member.guaranteed().containsKey(resource)
+                                ? Math.max(0, used - guaranteed)
+                                : 0)
                 .setOwed(Math.max(0, Math.min(requested, guaranteed - used)));
         Optional.ofNullable(member.max().get(resource)).ifPresent(usage::setMax);
         return usage.build();

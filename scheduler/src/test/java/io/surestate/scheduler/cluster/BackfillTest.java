@@ -45,6 +45,15 @@ class BackfillTest {
     }
 
     @Test
+    void aReasonFollowsLaterStarts() {
+        cluster.nodes(2, "h", 8).run(job("t", "running", 1, 8, 0));
+        cluster.run(job("t", "waits", 2, 8, 0));
+        cluster.run(job("t", "later", 1, 4, 0));
+        cluster.pass(1_000);
+        assertThat(cluster.reason("waits")).contains("0 of 2 tasks fit");
+    }
+
+    @Test
     void aBlockedHeadDoesNotHoldBackAnotherPool() {
         cluster.nodes(2, "h", 8).nodes(1, "a", 4).run(job("t", "running", 1, 8, HOUR));
         cluster.run(job("t", "head", 2, 8, MINUTE));
@@ -87,6 +96,7 @@ class BackfillTest {
         cluster.run(job("t", "possible", 1, 8, 0));
         assertThat(cluster.runningNames()).containsExactly("possible");
         assertThat(cluster.reason("never-499")).contains("500 devices more");
+        cluster.pass(1_000);
         assertThat(cluster.queue.nextPlanMillis()).isEqualTo(Long.MAX_VALUE);
     }
 

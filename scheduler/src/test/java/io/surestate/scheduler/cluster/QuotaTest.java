@@ -140,8 +140,8 @@ class QuotaTest {
             Job.Builder finished = job("heavy", "old", 2, 8, 0);
             finished.getStatusBuilder()
                     .setAttempt(1)
-                    .setAllocatedMillis(cluster.now() - (i + 1) * 8 * HOUR)
-                    .setFinishedMillis(cluster.now() - i * 8 * HOUR);
+                    .setAllocatedMillis(cluster.now() - (i + 1) * 8L * HOUR)
+                    .setFinishedMillis(cluster.now() - i * 8L * HOUR);
             past.add(finished.build());
         }
         cluster.settle();

@@ -114,7 +114,7 @@ public final class TestCluster {
                         .setSettings(QueueSettings.newBuilder().setStarvationLimitMillis(millis))));
     }
 
-    /** @param limit 0 = none */
+    /** A job of one group; a limit of 0 means none. */
     public static Job.Builder job(String tenant, String name, int tasks, int gpus, long limit) {
         Job.Builder job = Job.newBuilder().setName(name).setTenant(tenant).setPrincipal(Roles.ANONYMOUS);
         Resources.Builder resources = job.getSpecBuilder()

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.surestate.api.v1.AdvanceReservation;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobExplanation;
+import io.surestate.api.v1.Recurrence;
 import io.surestate.api.v1.StartBasis;
 import io.surestate.scheduler.cluster.RandomWorkload;
 import io.surestate.scheduler.cluster.TestCluster;
@@ -49,7 +50,7 @@ class ExplainerTest {
         assertThat(why.getBindingConstraint()).isEqualTo("devices");
         assertThat(why.getSuggestion()).isEqualTo("request 3 gpu per task");
         assertThat(why.getExpectedStartMillis()).isEqualTo(START + HOUR);
-        assertThat(why.getWaitsForList()).containsExactly("job running to end, expected at 2027-01-15T09:00:00Z");
+        assertThat(why.getWaitsForList()).containsExactly("the end of job running, predicted for 2027-01-15T09:00:00Z");
     }
 
     @Test
@@ -106,6 +107,32 @@ class ExplainerTest {
         assertThat(explain("wide").getExpectedStartMillis()).isEqualTo(START + 2 * HOUR);
         assertThat(explain("dependent").getStartBasis()).isEqualTo(StartBasis.START_BASIS_EARLIEST);
         assertThat(explain("dependent").getExpectedStartMillis()).isEqualTo(START + 5 * HOUR);
+    }
+
+    @Test
+    void hasNoExpectedStartForAJobThatARecurringReservationKeepsOut() {
+        cluster.reserve(AdvanceReservation.newBuilder()
+                .setName("nightly")
+                .addNodes("h-0")
+                .addNodes("h-1")
+                .setStartMillis(START + HOUR)
+                .setDurationMillis(HOUR)
+                .setRepeat(Recurrence.RECURRENCE_DAILY));
+        cluster.run(job("t", "other", 1, 1, MINUTE));
+        cluster.run(job("t", "endless", 1, 8, 0));
+        JobExplanation why = explain("endless");
+        assertThat(why.getStartBasis()).isEqualTo(StartBasis.START_BASIS_UNSPECIFIED);
+        assertThat(why.getReason()).startsWith("it cannot use reservation nightly");
+    }
+
+    @Test
+    void aDraftThatWouldPreemptCanStartNow() {
+        cluster.tenant("owner", tenant -> tenant.setGuaranteed(devices("gpu", 8)))
+                .run(job("t", "borrower", 2, 8, 0));
+        Job draft = job("owner", "mine", 1, 8, 0).setUid("draft").build();
+        JobExplanation why = Explainer.explainDraft(cluster.queue.snapshotWith(draft), draft);
+        assertThat(why.getStartBasis()).isEqualTo(StartBasis.START_BASIS_NOW);
+        assertThat(why.getWaitsForList()).containsExactly("the preemption of job borrower");
     }
 
     @Test

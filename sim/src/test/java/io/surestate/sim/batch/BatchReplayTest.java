@@ -46,7 +46,7 @@ class BatchReplayTest {
         "FCFS, EASY,      0 10 2  3  20 20",
         "FCFS, EASY_SJBF, 0 10 2  20 3  7",
         "SJF,  NONE,      0 10 20 17 13 10",
-        "AREA, EASY,      0 13 2  3  9  10",
+        "AREA, EASY,      0 16 2  10 3  7",
     })
     void comesToTheScheduleThatWasWorkedOutByHand(QueueOrder order, Backfill backfill, String starts) {
         long[] start =

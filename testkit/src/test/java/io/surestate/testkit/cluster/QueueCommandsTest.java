@@ -94,7 +94,7 @@ class QueueCommandsTest {
                 .containsPattern("Binding constraint: +devices")
                 .containsPattern("To start now: +set count to 1")
                 .containsPattern("Expected start: +in 1h5.m")
-                .containsPattern("Starts after: +job train to end")
+                .containsPattern("Starts after: +the end of job train")
                 .containsPattern("devices +main +8 gpu free +1 of 2 nodes");
         assertThat(ssctl(run("vision", "more", "--gpus 8 --dry-run")).err())
                 .containsPattern("Binding constraint: +quota")
