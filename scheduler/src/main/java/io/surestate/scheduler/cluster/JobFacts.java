@@ -6,6 +6,7 @@ import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.QueueSettings;
@@ -111,11 +112,11 @@ public final class JobFacts {
                 size);
     }
 
-    /** The run time to learn from a finished job. A job that was restarted has none: it may have resumed from a checkpoint. */
+    /** The run time to learn from a finished job. None if it was cancelled, or restarted: it may have resumed from a checkpoint. */
     public static OptionalLong runTime(Job finished) {
         JobStatus status = finished.getStatus();
         boolean ranOnce = startedAt(finished) != 0 && status.getAttempt() == 1 && !status.hasArray();
-        return ranOnce
+        return ranOnce && status.getPhase() != JobPhase.JOB_PHASE_CANCELLED
                 ? OptionalLong.of(Math.max(0, status.getFinishedMillis() - startedAt(finished)))
                 : OptionalLong.empty();
     }

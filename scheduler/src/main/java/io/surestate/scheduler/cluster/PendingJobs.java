@@ -36,6 +36,7 @@ final class PendingJobs {
     private final Map<Long, Entry> byId = new LinkedHashMap<>();
     private final Map<RequestClass.Key, RequestClass> classes = new LinkedHashMap<>();
     private long nextId;
+    private long classesCreated;
 
     PendingJobs(RunHistory history, UsageTracker tracker) {
         this.queue = new JobQueue(QueueOrder.AREA_LEARNED, Backfill.EASY, history);
@@ -50,6 +51,10 @@ final class PendingJobs {
         return classes.values();
     }
 
+    long classesCreated() {
+        return classesCreated;
+    }
+
     Optional<Entry> named(String uid) {
         return Optional.ofNullable(byUid.get(uid));
     }
@@ -61,7 +66,8 @@ final class PendingJobs {
     /** Adds a job, or replaces an older version of it. */
     void put(Job job) {
         RequestClass requests = classes.computeIfAbsent(
-                new RequestClass.Key(job.getTenant(), JobFacts.needs(job.getSpec())), RequestClass::new);
+                new RequestClass.Key(job.getTenant(), JobFacts.needs(job.getSpec())),
+                key -> new RequestClass(key, classesCreated++));
         requests.add(JobFacts.limit(job));
         long id = named(job.getUid()).map(Entry::id).orElseGet(() -> nextId++);
         remove(job.getUid());

@@ -28,6 +28,9 @@ final class RequestClass {
     record Failure(String reason, Optional<TenantUsage.Violation> violation, boolean behindHead) {}
 
     final Key key;
+    /** Classes are numbered as they are created. */
+    final long serial;
+
     /** The {@link UsageTracker#inventory} with which it did not fit the empty cluster. */
     long infeasibleAt = NEVER;
     /** The inventory with which that was last checked. */
@@ -52,8 +55,20 @@ final class RequestClass {
     private List<JobSpec> variants = List.of();
     private Quantities request = Quantities.ZERO;
 
-    RequestClass(Key key) {
+    RequestClass(Key key, long serial) {
         this.key = key;
+        this.serial = serial;
+    }
+
+    /** Whether it fitted the empty cluster when that was last checked, or was placed since. */
+    boolean wasFeasible() {
+        return feasibilityCheckedAt != NEVER && infeasibleAt == NEVER;
+    }
+
+    /** A placement proves that it fits the empty cluster. */
+    void placed(long inventory) {
+        feasibilityCheckedAt = inventory;
+        infeasibleAt = NEVER;
     }
 
     String tenant() {

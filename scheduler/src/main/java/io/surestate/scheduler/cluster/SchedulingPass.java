@@ -86,7 +86,11 @@ final class SchedulingPass implements Capacity, Reservation {
 
     /** Runs the pass. */
     List<PlannedGang> run() {
-        parts.budget().beginPass(tracker.releases());
+        parts.budget()
+                .beginPass(
+                        tracker.releases(),
+                        tracker.state().nodes().size(),
+                        parts.pending().classesCreated());
         parts.heads().beginPass();
         parts.pending().queue().pass(now, this, shares);
         return planned;
@@ -186,6 +190,8 @@ final class SchedulingPass implements Capacity, Reservation {
                 .orElseGet(() -> placer.place(gang, requests.tenant(), quota, scope));
         if (result.placement().isEmpty()) {
             failed(entry, restrictions, scope, result.violation());
+        } else {
+            requests.placed(tracker.inventory());
         }
         return result.placement();
     }
@@ -213,6 +219,7 @@ final class SchedulingPass implements Capacity, Reservation {
             NodeScope scope,
             Optional<TenantUsage.Violation> violation) {
         RequestClass requests = entry.requests();
+        parts.budget().failed(requests);
         if (requests.feasibilityCheckedAt != tracker.inventory()) {
             requests.feasibilityCheckedAt = tracker.inventory();
             requests.infeasibleAt = parts.planner().isFeasible(entry) ? -1 : tracker.inventory();
@@ -227,7 +234,7 @@ final class SchedulingPass implements Capacity, Reservation {
                                 ? ""
                                 : ", counting jobs ahead of it"))
                 .orElseGet(() -> reason(entry, scope));
-        parts.budget().failed(requests);
+
         requests.failed(
                 tracker.releases(),
                 restrictions,

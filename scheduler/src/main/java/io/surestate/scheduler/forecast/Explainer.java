@@ -283,7 +283,10 @@ public final class Explainer {
                 .toList();
         return unknown.isEmpty()
                 ? Stream.of("a change of " + explanation.getBindingConstraint()
-                        + ", or jobs ahead of it without a predicted run time")
+                        + (explanation.getPosition() > 1
+                                        && !explanation.getBindingConstraint().equals("quota")
+                                ? ", or jobs ahead of it without a predicted run time"
+                                : ""))
                 : Stream.of("running jobs without a time limit or a predicted run time, such as "
                         + JobFacts.nameFor(job, unknown.get(0)));
     }

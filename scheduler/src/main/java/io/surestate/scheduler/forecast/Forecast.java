@@ -39,6 +39,8 @@ public final class Forecast {
     private static final int STEPS_MAX = 1_000;
     private static final int ENDED_TASKS_MAX = 20_000;
     private static final int AWAITED_MAX = 10;
+    /** A week of a daily window's starts and ends, and some to spare. */
+    private static final int IDLE_TIMERS_MAX = 16;
 
     /**
      * An expected start.
@@ -68,6 +70,9 @@ public final class Forecast {
     private double runningSize;
     private double runningWork;
     private int endedTasks;
+    /** Timers that fired since a job last started or ended. */
+    private int idleTimers;
+
     /** Whether nothing more would happen. */
     private boolean complete;
 
@@ -148,7 +153,10 @@ public final class Forecast {
     }
 
     private void advance(int endsPerStep) {
-        long timer = queue.nextPlanMillis();
+        // Recurring reservations have timers for ever; those that change nothing are skipped.
+        boolean repeating = idleTimers
+                > IDLE_TIMERS_MAX + 2 * snapshot.state().policy().reservations().size();
+        long timer = repeating ? Long.MAX_VALUE : queue.nextPlanMillis();
         long nextEnd = ends.isEmpty() ? Long.MAX_VALUE : ends.element().time() - offset;
         complete = timer == Long.MAX_VALUE && nextEnd == Long.MAX_VALUE;
         if (complete) {
@@ -156,8 +164,10 @@ public final class Forecast {
         }
         cluster.advance(Math.min(timer, nextEnd));
         if (timer < nextEnd) {
+            idleTimers++;
             return;
         }
+        idleTimers = 0;
         lastEnded = new ArrayList<>();
         for (int ended = 0;
                 !ends.isEmpty() && (ended < endsPerStep || ends.element().time() <= now());
@@ -185,6 +195,7 @@ public final class Forecast {
     }
 
     private void committing(Plan plan) {
+        idleTimers = 0;
         for (Job victim : scheduler.victims(plan)) {
             ends.removeIf(end -> end.job().getUid().equals(victim.getUid()));
             recordEnd(

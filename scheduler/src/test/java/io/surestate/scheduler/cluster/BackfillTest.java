@@ -5,6 +5,7 @@ import static io.surestate.scheduler.cluster.TestCluster.MINUTE;
 import static io.surestate.scheduler.cluster.TestCluster.job;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Plan;
 import io.surestate.scheduler.queue.Backfill;
@@ -171,5 +172,17 @@ class BackfillTest {
                             .toList());
             live.cluster.advance(live.now() + MINUTE);
         }
+    }
+
+    @Test
+    void aNewJobDoesNotWaitUntilEveryEarlierRequestIsFoundImpossible() {
+        TestCluster large = new TestCluster().nodes(200, "h", 8);
+        IntStream.range(0, 400).forEach(i -> large.submit(job("t", "never" + i, 1, 9 + i, 0)));
+        large.submit(job("t", "possible", 1, 1, 0));
+        large.queue.follow(large.state(), large.cluster.timeMillis());
+        large.state().jobs().forEach(entry -> large.queue.update(entry.job()));
+        assertThat(large.queue.plan(NodeSignals.NONE).orElseThrow().getGangsList())
+                .extracting(GangPlacement::getJobUid)
+                .containsExactly(large.live("possible").getUid());
     }
 }

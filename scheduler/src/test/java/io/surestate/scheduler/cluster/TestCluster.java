@@ -46,7 +46,7 @@ public final class TestCluster {
     public static final long START = 1_800_000_000_000L;
 
     public final VirtualCluster cluster;
-    public final ClusterQueue queue = new ClusterQueue(new SplittableRandom(1));
+    public final ClusterQueue queue;
     /** Pairs of the preempting job, empty for a reservation, and its victim. */
     public final List<List<String>> preemptions = new ArrayList<>();
 
@@ -61,7 +61,13 @@ public final class TestCluster {
 
     /** Goes on from a state, as a new leader does. */
     public TestCluster(VirtualCluster cluster) {
+        this(cluster, new ClusterQueue(new SplittableRandom(1)));
+    }
+
+    /** With a queue that knows the past. */
+    public TestCluster(VirtualCluster cluster, ClusterQueue queue) {
         this.cluster = cluster;
+        this.queue = queue;
         cluster.advance(START);
         scheduler = new VirtualScheduler(cluster, queue);
         cluster.state().jobs().forEach(entry -> queue.update(entry.job()));

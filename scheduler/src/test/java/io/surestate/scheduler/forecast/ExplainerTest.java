@@ -12,6 +12,7 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobExplanation;
 import io.surestate.api.v1.Recurrence;
 import io.surestate.api.v1.StartBasis;
+import io.surestate.scheduler.cluster.ClusterQueue;
 import io.surestate.scheduler.cluster.RandomWorkload;
 import io.surestate.scheduler.cluster.TestCluster;
 import io.surestate.scheduler.virtual.VirtualCluster;
@@ -144,7 +145,7 @@ class ExplainerTest {
         assertThat(why.getExpectedStartMillis()).isBetween(START + 350 * HOUR, START + 351 * HOUR);
     }
 
-    /** A new queue on a copy of the state starts the changed job, or the same job under the changed quota. */
+    /** A queue with the same past usage, on a copy of the state, starts the changed job, or the same job under the changed quota. */
     @Property(tries = 60)
     void aSuggestionIsTrueOnACopyOfTheState(@ForAll long seed) {
         RandomWorkload workload = new RandomWorkload(seed, true);
@@ -159,7 +160,9 @@ class ExplainerTest {
             Optional<Suggestion> found = new StartTrials(live.snapshot(job.getName())).smallestChange(job);
             if (found.isPresent()) {
                 suggestions++;
-                TestCluster copy = new TestCluster(VirtualCluster.of(applied(live.state(), found.get())));
+                TestCluster copy = new TestCluster(
+                        VirtualCluster.of(applied(live.state(), found.get())),
+                        ClusterQueue.continuing(live.snapshot(job.getName())));
                 copy.cluster.advance(live.now());
                 copy.settle();
                 assertThat(copy.startOf(job.getName())).as(found.get().text()).isNotNegative();
@@ -199,5 +202,20 @@ class ExplainerTest {
         assertThat(expected)
                 .isNotEmpty()
                 .allSatisfy((name, start) -> assertThat(live.startOf(name)).isEqualTo(start));
+    }
+
+    @Test
+    void looksPastYearsOfRecurringWindowsThatChangeNothing() {
+        cluster.run(job("t", "long", 2, 8, 900 * 24 * HOUR));
+        cluster.reserve(AdvanceReservation.newBuilder()
+                .setName("nightly")
+                .addNodes("a-0")
+                .setStartMillis(START + HOUR)
+                .setDurationMillis(HOUR)
+                .setRepeat(Recurrence.RECURRENCE_DAILY));
+        cluster.run(job("t", "waits", 1, 8, HOUR));
+        JobExplanation why = explain("waits");
+        assertThat(why.getStartBasis()).isEqualTo(StartBasis.START_BASIS_SIMULATED);
+        assertThat(why.getExpectedStartMillis()).isEqualTo(START + 900 * 24 * HOUR);
     }
 }

@@ -70,14 +70,14 @@ final class Mutants {
                                         .ifPresent(place -> txn.release(place, reason));"""))),
                 new Mutant(
                         "a named place that is evicted is free at once",
-                        3,
+                        2,
                         List.of(core(
                                 "ledger.Evictor",
                                 "txn.move(allocation, AllocationState.ALLOCATION_STATE_RELEASING, \"evicted: \" + reason);",
                                 "txn.release(allocation, \"evicted: \" + reason);"))),
                 new Mutant(
                         "nominations wait for one more change",
-                        4,
+                        3,
                         List.of(core(
                                 "ledger.DerivedChanges",
                                 "Nominations.settle(txn, freed);",
@@ -143,7 +143,7 @@ final class Mutants {
                                         "if (node.ready() && node.schedulable() && !node.ready()) {"))),
                 new Mutant(
                         "a gang that moves is promised places that are taken",
-                        13,
+                        16,
                         List.of(
                                 ENTRY_TAKES_ALL,
                                 core(
@@ -159,7 +159,7 @@ final class Mutants {
                                 ";\n            } else {"))),
                 new Mutant(
                         "a sealed request takes effect",
-                        2,
+                        3,
                         List.of(core(
                                 "request.RequestDeduplicator",
                                 "if (known.getSealed()) {",
