@@ -77,7 +77,10 @@ final class PolicyAdmission {
         asked.getNodesList().forEach(node -> Problems.require(Names.subdomainProblem("nodes", node)));
         Problems.range("tenants", asked.getTenantsCount(), 0, Limits.RESERVATION_TENANTS_MAX);
         asked.getTenantsList().forEach(tenant -> Problems.require(Names.subdomainProblem("tenants", tenant)));
-        Problems.range("start", asked.getStartMillis(), 0, START_MILLIS_MAX);
+        if (asked.getStartMillis() < 0 || asked.getStartMillis() > START_MILLIS_MAX) {
+            throw Problems.invalid("start: " + Instant.ofEpochMilli(asked.getStartMillis())
+                    + " (expected: a time in the years 1970 to 9998)");
+        }
         Problems.duration("duration", asked.getDurationMillis(), SECOND_MILLIS, Limits.TIME_LIMIT_MILLIS_MAX);
         if (asked.getRepeat() == Recurrence.UNRECOGNIZED) {
             throw Problems.invalid("repeat: unknown (expected: DAILY or WEEKLY)");

@@ -69,6 +69,12 @@ public final class QueueQueries {
                                             : "the end of its running elements")
                             .build()));
         }
+        if (job.getStatus().getPhase() == JobPhase.JOB_PHASE_PENDING
+                && view.state().job(job.getUid()).isEmpty()) {
+            return CompletableFuture.completedFuture(JobExplanation.newBuilder()
+                    .setReason("earlier elements of its array")
+                    .build());
+        }
         return query(
                 queue -> queue.snapshot(queued -> queued.getUid().equals(job.getUid()), 1),
                 snapshot -> Explainer.explain(

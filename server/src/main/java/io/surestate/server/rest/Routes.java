@@ -8,6 +8,7 @@ import io.surestate.api.v1.CordonNodeRequest;
 import io.surestate.api.v1.CordonNodeResponse;
 import io.surestate.api.v1.EventsPage;
 import io.surestate.api.v1.FenceNodeResponse;
+import io.surestate.api.v1.GetQueueRequest;
 import io.surestate.api.v1.HistoryPage;
 import io.surestate.api.v1.HoldsPage;
 import io.surestate.api.v1.Identity;
@@ -36,6 +37,8 @@ import java.util.stream.Stream;
 
 /** Every route of the HTTP API. The OpenAPI document and the reference page are derived from this list. */
 final class Routes {
+    private static final int QUEUE_LIMIT_DEFAULT = 20;
+
     static final List<Route<?, ?>> ALL = Stream.of(jobs(), nodes(), ledger(), scheduling(), cluster())
             .flatMap(List::stream)
             .toList();
@@ -174,6 +177,11 @@ final class Routes {
                                 "GET /v1/queue",
                                 SchedulingGrpc.getGetQueueMethod(),
                                 "Get the usage of tenants and the next jobs")
+                        .variant(
+                                "GetQueue",
+                                GetQueueRequest.newBuilder()
+                                        .setLimit(QUEUE_LIMIT_DEFAULT)
+                                        .build())
                         .bind("tenant", "limit"),
                 new Route<>(
                                 "GET /v1/jobs/{job}/explanation",
