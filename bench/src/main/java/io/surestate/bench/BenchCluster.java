@@ -10,11 +10,13 @@ import java.nio.file.Files;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Runs three server processes for a benchmark. Their temporary directory and logs are kept if it fails. */
 final class BenchCluster {
     /** As in bin/surestated. The tests' flags leave out the optimizing compiler, and with it the AES instructions. */
-    static final String SHIPPED_FLAGS =
+    private static final String SHIPPED_FLAGS =
             "-Xmx1g -XX:MetaspaceSize=96m -XX:+UseSerialGC -XX:Tier4InvocationThreshold=100000 -XX:Tier4MinInvocationThreshold=12000"
                     + " -XX:Tier4CompileThreshold=300000 -XX:Tier4BackEdgeThreshold=800000"
                     + " -XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.*::*,0.01"
@@ -32,6 +34,14 @@ final class BenchCluster {
          * @param threads ended with the cluster
          */
         void run(ProcessCluster cluster, Api api, ExecutorService threads) throws IOException, InterruptedException;
+    }
+
+    /** Unless {@code --jvm-flags} names others. Call before the first cluster starts. */
+    static void useShippedFlags(String... more) {
+        String flags = System.getProperty("surestate.jvmFlags", SHIPPED_FLAGS);
+        System.setProperty(
+                "surestate.jvmFlags",
+                Stream.concat(Stream.of(flags), Stream.of(more)).collect(Collectors.joining(" ")));
     }
 
     static void run(Work work) throws IOException, InterruptedException {

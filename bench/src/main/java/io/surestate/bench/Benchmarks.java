@@ -25,6 +25,7 @@ import picocli.CommandLine.Spec;
         subcommands = {
             AgentFleet.class,
             CommitLoad.class,
+            Compare.class,
             ConsoleFrames.class,
             DeviceRaceLoad.class,
             FailoverTime.class,

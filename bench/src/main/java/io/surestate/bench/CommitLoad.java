@@ -58,7 +58,7 @@ final class CommitLoad implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         try (ClusterClient client = new ClusterClient(servers, new Random())) {
-            SubmitCancelLoop loop = SubmitCancelLoop.atLeader(client);
+            ClosedLoop loop = SubmitCancelLoop.atLeader(client);
             System.out.println(loop.run(inFlight, seconds, warmUpSeconds));
         }
         return CommandLine.ExitCode.OK;

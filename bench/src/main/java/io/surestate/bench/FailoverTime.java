@@ -1,20 +1,18 @@
 package io.surestate.bench;
 
 import io.surestate.testkit.cluster.Api;
+import io.surestate.testkit.cluster.ClusterLayout;
+import io.surestate.testkit.cluster.Digests;
 import io.surestate.testkit.cluster.ProcessCluster;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/**
- * Measures leader failover time on three idle server processes. Election timeouts are those of {@link
- * io.surestate.testkit.cluster.ClusterLayout}, 500-1000 ms.
- */
+/** Measures leader failover time on three idle server processes with the default election timeout. */
 @Command(
         name = "FailoverTime",
         description = "Measure the time from SIGKILL of the leader to the next acknowledged submit through a survivor.")
@@ -29,25 +27,30 @@ final class FailoverTime implements Callable<Integer> {
             description = "Kills of a leader (default: ${DEFAULT-VALUE}).")
     private int trials;
 
-    private final List<Long> millis = new ArrayList<>();
-
     @Override
     public Integer call() throws IOException, InterruptedException {
-        BenchCluster.run((cluster, api, threads) -> {
-            for (int trial = 0; trial < trials; trial++) {
-                millis.add(measure(cluster, api, trial));
-            }
+        BenchCluster.useShippedFlags();
+        BenchCluster.run(ClusterLayout::withDefaultTiming, (cluster, api, threads) -> {
+            List<Long> millis = measure(cluster, api, trials);
+            System.out.printf(
+                    "leader kill to next commit: min %d median %d max %d ms, %d trials%n",
+                    millis.get(0), millis.get(millis.size() / 2), millis.get(millis.size() - 1), millis.size());
         });
-        Collections.sort(millis);
-        System.out.printf(
-                "leader kill to next commit: min %d median %d max %d ms, %d trials%n",
-                millis.get(0), millis.get(millis.size() / 2), millis.get(millis.size() - 1), millis.size());
         return CommandLine.ExitCode.OK;
     }
 
-    private static long measure(ProcessCluster cluster, Api api, int trial) {
+    /** Milliseconds of each trial, sorted. */
+    static List<Long> measure(ProcessCluster cluster, Api api, int trials) {
+        return IntStream.range(0, trials)
+                .mapToObj(trial -> failover(cluster, api, trial))
+                .sorted()
+                .toList();
+    }
+
+    private static long failover(ProcessCluster cluster, Api api, int trial) {
+        Digests.awaitEqual(cluster.layout());
         for (int i = 0; i < WARM_UP_JOBS; i++) {
-            submit(api, "warm-" + trial + "-" + i);
+            submit(api, "before-" + trial + "-" + i);
         }
         int leader = Integer.parseInt(api.status().getLeaderId().substring(1)) - 1;
         long killed = System.nanoTime();

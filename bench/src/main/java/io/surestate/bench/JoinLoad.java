@@ -53,7 +53,7 @@ final class JoinLoad implements Callable<Integer> {
         BenchCluster.run((cluster, api, threads) -> {
             Callers.run(threads, IN_FLIGHT, mebibytes * JOBS_PER_MIB, number -> addHistory(api, "large-" + number));
             for (int join = 1; join <= joins; join++) {
-                SubmitCancelLoop load = SubmitCancelLoop.atLeader(api.client());
+                ClosedLoop load = SubmitCancelLoop.atLeader(api.client());
                 CountDownLatch ended = load.start(IN_FLIGHT);
                 long finished = api.status().getJobsFinished();
                 Duration took = replace(cluster, api, api.status().getLeaderId().equals("s3") ? 1 : 2);

@@ -68,6 +68,8 @@ final class LiveReplay implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         Workload workload = read();
         JobLog log = part(workload.log());
+        // The default of 100 ms would add minutes of log time to each job.
+        BenchCluster.useShippedFlags("-Dsurestate.agentPollMillis=5");
         BenchCluster.run((cluster, api, threads) -> {
             cluster.startFakeNodes("fake", workload.processors() + "x1");
             ReadyNodes.await(api, workload.processors());

@@ -63,6 +63,7 @@ final class QueueLoad implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        BenchCluster.useShippedFlags();
         BenchCluster.run((cluster, api, threads) -> {
             cluster.startFakeNodes("fake", nodes + "x8");
             ReadyNodes.await(api, nodes);

@@ -11,7 +11,7 @@ final class ReadyNodes {
     private ReadyNodes() {}
 
     static void await(Api api, long nodes) throws InterruptedException {
-        await(api::readyNodes, nodes);
+        await(() -> api.status().getNodesReady(), nodes);
     }
 
     static void await(LongSupplier ready, long nodes) throws InterruptedException {

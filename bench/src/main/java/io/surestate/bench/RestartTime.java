@@ -46,7 +46,7 @@ final class RestartTime implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        System.getProperties().putIfAbsent("surestate.jvmFlags", BenchCluster.SHIPPED_FLAGS);
+        BenchCluster.useShippedFlags();
         BenchCluster.run((cluster, api, threads) -> {
             api.submit(Api.shellJob("first", 1, "true"));
             Digests.awaitEqual(cluster.layout());
@@ -54,7 +54,7 @@ final class RestartTime implements Callable<Integer> {
             SeededHistory.add(cluster.layout(), jobs);
             report("stopped", restart(cluster, api.client()), api);
             for (int kill = 0; kill < kills; kill++) {
-                SubmitCancelLoop loop = SubmitCancelLoop.atLeader(api.client());
+                ClosedLoop loop = SubmitCancelLoop.atLeader(api.client());
                 CountDownLatch ended = loop.start(IN_FLIGHT);
                 TimeUnit.SECONDS.sleep(LOAD_SECONDS);
                 loop.stop();

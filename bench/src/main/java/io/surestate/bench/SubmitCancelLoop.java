@@ -1,9 +1,7 @@
 package io.surestate.bench;
 
 import io.grpc.Channel;
-import io.grpc.stub.StreamObserver;
 import io.surestate.api.v1.CancelJobRequest;
-import io.surestate.api.v1.CancelJobResponse;
 import io.surestate.api.v1.ClusterGrpc;
 import io.surestate.api.v1.GetStatusRequest;
 import io.surestate.api.v1.Job;
@@ -15,49 +13,55 @@ import io.surestate.api.v1.Resources;
 import io.surestate.api.v1.Server;
 import io.surestate.api.v1.ServerRole;
 import io.surestate.api.v1.SubmitJobRequest;
-import io.surestate.api.v1.SubmitJobResponse;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.client.ClusterClient;
 import io.surestate.client.ClusterTime;
 import io.surestate.client.Endpoint;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
-import org.HdrHistogram.ConcurrentHistogram;
-import org.HdrHistogram.Histogram;
+import java.util.function.Supplier;
 
-/** Generates closed-loop load: each slot repeatedly submits and cancels a job, one command each. */
-final class SubmitCancelLoop {
+/** A worker of a {@link ClosedLoop} that repeatedly submits and cancels a job, one command each. */
+final class SubmitCancelLoop implements ClosedLoop.Worker {
     private static final long CALL_SECONDS = 60;
     private static final Duration FIND_LEADER = Duration.ofSeconds(30);
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final long OUTCOME_MILLIS = 8_000;
-    private static final long LATENCY_MICROS_MAX = 60_000_000;
+    private static final JobSpec SPEC = JobSpec.newBuilder()
+            .setScheduler("nobody")
+            .addGroups(TaskGroup.newBuilder()
+                    .setName("g")
+                    .setCount(1)
+                    .setResources(Resources.newBuilder().setCpuMillicores(1000))
+                    .addCommand("true"))
+            .build();
 
     private final JobsGrpc.JobsStub jobs;
     private final long clusterAheadMillis;
-    private final String run = Long.toHexString(System.nanoTime());
-    private final AtomicLong names = new AtomicLong();
-    private final AtomicLong failures = new AtomicLong();
-    private final Histogram micros = new ConcurrentHistogram(LATENCY_MICROS_MAX, 3);
-    private final AtomicReference<String> firstFailure = new AtomicReference<>("");
-    private volatile boolean measuring;
-    private volatile boolean stopping;
+    private final Supplier<String> names;
+    /** Empty = none. */
+    private String submitted = "";
 
-    /** @param clusterAheadMillis cluster time less this machine's wall clock */
-    SubmitCancelLoop(Channel leader, long clusterAheadMillis) {
-        this.jobs = JobsGrpc.newStub(leader);
+    private SubmitCancelLoop(JobsGrpc.JobsStub jobs, long clusterAheadMillis, Supplier<String> names) {
+        this.jobs = jobs;
         this.clusterAheadMillis = clusterAheadMillis;
+        this.names = names;
     }
 
-    static SubmitCancelLoop atLeader(ClusterClient client) {
+    /** @param clusterAheadMillis cluster time less this machine's wall clock */
+    static ClosedLoop on(Channel leader, long clusterAheadMillis) {
+        String prefix = "bench-" + Long.toHexString(System.nanoTime()) + "-";
+        AtomicLong jobs = new AtomicLong();
+        return new ClosedLoop(() -> new SubmitCancelLoop(
+                JobsGrpc.newStub(leader), clusterAheadMillis, () -> prefix + jobs.incrementAndGet()));
+    }
+
+    static ClosedLoop atLeader(ClusterClient client) {
         long clusterMillis = ClusterTime.of(
                 client.call(ClusterGrpc.getGetStatusMethod(), GetStatusRequest.getDefaultInstance(), FIND_LEADER));
-        return new SubmitCancelLoop(client.channel(leader(client)), clusterMillis - System.currentTimeMillis());
+        long ahead = clusterMillis - System.currentTimeMillis();
+        return on(client.channel(leader(client)), ahead);
     }
 
     private static Endpoint leader(ClusterClient client) {
@@ -71,80 +75,31 @@ final class SubmitCancelLoop {
                 .orElseThrow(() -> new BenchmarkFailed("no leader among " + servers));
     }
 
-    /** Runs in the background until {@link #stop}; the latch counts the slots that have not ended. */
-    CountDownLatch start(int inFlight) {
-        CountDownLatch ended = new CountDownLatch(inFlight);
-        for (int slot = 0; slot < inFlight; slot++) {
-            submit(ended);
+    @Override
+    public void call(ClosedLoop.Completion completion) {
+        if (submitted.isEmpty()) {
+            submitted = names.get();
+            calls().submitJob(
+                            SubmitJobRequest.newBuilder()
+                                    .setHeader(header(submitted + "-s"))
+                                    .setJob(Job.newBuilder().setName(submitted).setSpec(SPEC))
+                                    .build(),
+                            completion.observer());
+        } else {
+            String name = submitted;
+            submitted = "";
+            calls().cancelJob(
+                            CancelJobRequest.newBuilder()
+                                    .setHeader(header(name + "-c"))
+                                    .setJob(name)
+                                    .build(),
+                            completion.observer());
         }
-        return ended;
     }
 
-    void stop() {
-        stopping = true;
-    }
-
-    /** Rates and latencies, as text. */
-    String run(int inFlight, int seconds, int warmUpSeconds) throws InterruptedException {
-        CountDownLatch ended = start(inFlight);
-        TimeUnit.SECONDS.sleep(warmUpSeconds);
-        measuring = true;
-        TimeUnit.SECONDS.sleep(seconds);
-        measuring = false;
-        stopping = true;
-        StallTimeout.ORDINARY.awaitNone(
-                ended::getCount, POLL_INTERVAL, () -> ended.getCount() + " of " + inFlight + " calls are not answered");
-        if (micros.getTotalCount() == 0) {
-            throw new BenchmarkFailed(
-                    "no command succeeded in " + seconds + " s; " + failures.get() + " failed" + firstFailure.get());
-        }
-        return String.format(
-                Locale.ROOT,
-                "in-flight %d commands/s %d p50 %.2f ms p99 %.2f ms p99.9 %.2f ms failures %d",
-                inFlight,
-                micros.getTotalCount() / seconds,
-                micros.getValueAtPercentile(50) / 1000.0,
-                micros.getValueAtPercentile(99) / 1000.0,
-                micros.getValueAtPercentile(99.9) / 1000.0,
-                failures.get());
-    }
-
-    /** Commands that succeeded while {@link #run} measured. */
-    long measured() {
-        return micros.getTotalCount();
-    }
-
-    private void submit(CountDownLatch ended) {
-        if (stopping) {
-            ended.countDown();
-            return;
-        }
-        String name = "bench-" + run + "-" + names.incrementAndGet();
-        Job job = Job.newBuilder()
-                .setName(name)
-                .setSpec(JobSpec.newBuilder()
-                        .setScheduler("nobody")
-                        .addGroups(TaskGroup.newBuilder()
-                                .setName("g")
-                                .setCount(1)
-                                .setResources(Resources.newBuilder().setCpuMillicores(1000))
-                                .addCommand("true")))
-                .build();
-        calls().submitJob(
-                        SubmitJobRequest.newBuilder()
-                                .setHeader(header(name + "-s"))
-                                .setJob(job)
-                                .build(),
-                        new Answer<SubmitJobResponse>(() -> cancel(name, ended)));
-    }
-
-    private void cancel(String name, CountDownLatch ended) {
-        calls().cancelJob(
-                        CancelJobRequest.newBuilder()
-                                .setHeader(header(name + "-c"))
-                                .setJob(name)
-                                .build(),
-                        new Answer<CancelJobResponse>(() -> submit(ended)));
+    @Override
+    public boolean canStop() {
+        return submitted.isEmpty();
     }
 
     private JobsGrpc.JobsStub calls() {
@@ -157,35 +112,5 @@ final class SubmitCancelLoop {
                 .setRequestId(requestId)
                 .setExpiresMillis(System.currentTimeMillis() + clusterAheadMillis + OUTCOME_MILLIS)
                 .build();
-    }
-
-    /** Counts one answer, then goes on. */
-    private final class Answer<R> implements StreamObserver<R> {
-        private final Runnable next;
-        private final long sentNanos = System.nanoTime();
-
-        Answer(Runnable next) {
-            this.next = next;
-        }
-
-        @Override
-        public void onNext(R reply) {
-            if (measuring) {
-                micros.recordValue(Math.min(LATENCY_MICROS_MAX, (System.nanoTime() - sentNanos) / 1_000));
-            }
-        }
-
-        @Override
-        public void onError(Throwable failure) {
-            if (failures.incrementAndGet() == 1) {
-                firstFailure.set(", the first with " + failure.getMessage());
-            }
-            next.run();
-        }
-
-        @Override
-        public void onCompleted() {
-            next.run();
-        }
     }
 }

@@ -45,7 +45,7 @@ final class TlsCost implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        System.getProperties().putIfAbsent("surestate.jvmFlags", BenchCluster.SHIPPED_FLAGS);
+        BenchCluster.useShippedFlags();
         String token = Tokens.generate();
         BenchCluster.run((plainCluster, plain, plainThreads) -> BenchCluster.run(
                 layout -> layout.secured(AuthConfig.withBootstrapToken(token)), (cluster, admin, threads) -> {
@@ -82,8 +82,8 @@ final class TlsCost implements Callable<Integer> {
     }
 
     private long load(String label, Api api, int seconds) throws InterruptedException {
-        SubmitCancelLoop loop = SubmitCancelLoop.atLeader(api.client());
-        System.out.printf(Locale.ROOT, "%-17s %s%n", label, loop.run(inFlight, seconds, 1));
-        return loop.measured();
+        ClosedLoop.Result result = SubmitCancelLoop.atLeader(api.client()).run(inFlight, seconds, 1);
+        System.out.printf(Locale.ROOT, "%-17s %s%n", label, result);
+        return result.perSecond() * seconds;
     }
 }

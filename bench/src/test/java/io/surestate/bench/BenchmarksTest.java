@@ -2,7 +2,6 @@ package io.surestate.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -35,7 +34,7 @@ class BenchmarksTest {
                 .filter(type -> type.isAnnotatedWith(Command.class)
                         && !type.isEquivalentTo(Benchmarks.class)
                         && !type.isEquivalentTo(JmhBenchmark.class))
-                .map(JavaClass::getSimpleName)
+                .map(type -> type.getAnnotationOfType(Command.class).name())
                 .toList();
         assertThat(run("--list")).isZero();
         List<String> lines = out.toString().lines().toList();

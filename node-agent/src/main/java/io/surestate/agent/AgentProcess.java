@@ -15,7 +15,9 @@ import org.slf4j.LoggerFactory;
 /** A running agent: one thread polls its cores, another sends task output. Start and close once each. */
 final class AgentProcess implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AgentProcess.class);
-    private static final long POLL_MILLIS = 100;
+    /** Benchmarks that compress time set a shorter one. */
+    private static final long POLL_MILLIS = Math.max(1, Long.getLong("surestate.agentPollMillis", 100));
+
     private static final int FATAL_EXIT_CODE = 70;
 
     private final AgentThreads threads;

@@ -73,7 +73,7 @@ public record ServerConfig(
         @JsonInclude(JsonInclude.Include.NON_NULL) @NotEmpty @Nullable
         AuthConfig auth) {
     private static final String HTTP_DEFAULT = "127.0.0.1:7302";
-    private static final Duration ELECTION_TIMEOUT_DEFAULT = Duration.ofSeconds(1);
+    public static final Duration ELECTION_TIMEOUT_DEFAULT = Duration.ofSeconds(1);
     /** A shorter lease would end tasks each time a leader dies. */
     private static final int LEASE_ELECTIONS_MIN = 5;
 

@@ -51,7 +51,12 @@ public record ClusterLayout(
      *
      * @param lease longer than an election on a loaded machine
      */
-    public record Timing(Duration lease, Duration margin, Duration heartbeat) {
+    public record Timing(Duration lease, Duration margin, Duration heartbeat, Duration election) {
+        /** With a short election timeout. */
+        public Timing(Duration lease, Duration margin, Duration heartbeat) {
+            this(lease, margin, heartbeat, Duration.ofMillis(500));
+        }
+
         private static final Timing SHORT =
                 new Timing(Duration.ofSeconds(8), Duration.ofSeconds(1), Duration.ofMillis(500));
 
@@ -85,6 +90,13 @@ public record ClusterLayout(
     /** Snapshots often and keeps a short log, so that a server that was away must install a snapshot. */
     public ClusterLayout withShortLog(int entries) {
         return new ClusterLayout(folder, servers, http, timing, entries, "64Ki", security);
+    }
+
+    /** With the times of a configuration that sets none. */
+    public ClusterLayout withDefaultTiming() {
+        Timing leases = Timing.ofLease(Duration.ofMillis(Limits.LEASE_MILLIS_DEFAULT));
+        return with(
+                new Timing(leases.lease(), leases.margin(), leases.heartbeat(), ServerConfig.ELECTION_TIMEOUT_DEFAULT));
     }
 
     /** With other times. */
@@ -147,7 +159,7 @@ public record ClusterLayout(
                 folder.resolve("s" + (server + 1)),
                 false,
                 http.get(server),
-                Duration.ofMillis(500),
+                timing.election(),
                 timing.lease(),
                 timing.margin(),
                 timing.heartbeat(),
