@@ -143,6 +143,8 @@ final class LiveReplay implements Callable<Integer> {
         double run = 0;
         double slowdown = 0;
         long longest = 0;
+        double overhead = 0;
+        JobLog.Builder observed = new JobLog.Builder();
         for (int number = 0; number < log.size(); number++) {
             Job job = api.job("job-" + number).getJob();
             long waited = job.getStatus().getAllocatedMillis() - job.getCreatedMillis();
@@ -151,6 +153,17 @@ final class LiveReplay implements Callable<Integer> {
             slowdown += Math.max(1, (double) (waited + log.run(number)) / (double) Math.max(10, log.run(number)))
                     / log.size();
             longest = Math.max(longest, waited);
+            long finished = job.getStatus().getFinishedMillis();
+            long held = finished == 0
+                    ? log.run(number)
+                    : Math.max(1, finished - job.getStatus().getAllocatedMillis());
+            overhead += (double) (held - log.run(number)) / log.size();
+            observed.add(
+                    log.submit(number),
+                    held,
+                    Math.max(held, log.requested(number)),
+                    log.processors(number),
+                    log.user(number));
         }
         QueueOutcome simulated = simulate(log, processors);
         List<QueueOutcome> jittered = LongStream.rangeClosed(1, JITTER_SEEDS)
@@ -161,6 +174,11 @@ final class LiveReplay implements Callable<Integer> {
         row("mean response time, s", wait + run, simulated, jittered, outcome -> outcome.waitSeconds() + meanRun);
         row("longest wait, s", (double) longest, simulated, jittered, QueueOutcome::maxWaitSeconds);
         row("bounded slowdown", slowdown, simulated, jittered, QueueOutcome::boundedSlowdown);
+        System.out.printf(
+                Locale.ROOT,
+                "jobs held their nodes %.0f ms longer than they ran; simulated with those times, the mean wait is %.1f s%n",
+                overhead,
+                simulate(observed.build(), processors).waitSeconds());
     }
 
     private static QueueOutcome simulate(JobLog log, int processors) {
