@@ -34,7 +34,7 @@ class BenchmarksTest {
                 .filter(type -> type.isAnnotatedWith(Command.class)
                         && !type.isEquivalentTo(Benchmarks.class)
                         && !type.isEquivalentTo(JmhBenchmark.class))
-                .map(type -> type.getAnnotationOfType(Command.class).name())
+                .map(type -> type.isEquivalentTo(Compare.class) ? "compare" : type.getSimpleName())
                 .toList();
         assertThat(run("--list")).isZero();
         List<String> lines = out.toString().lines().toList();
