@@ -73,7 +73,7 @@ final class KubernetesCluster {
                 "--token-auth-file="
                         + Files.writeString(processes.file("tokens.csv"), token + ",bench,bench,system:masters\n"),
                 "--service-account-issuer=" + url,
-                "--service-account-key-file=" + tls.key(),
+                "--service-account-key-file=" + tls.cert(),
                 "--service-account-signing-key-file=" + tls.key(),
                 "--disable-admission-plugins=ServiceAccount,TaintNodesByCondition");
         processes.await(
