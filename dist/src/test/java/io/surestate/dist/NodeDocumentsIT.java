@@ -38,14 +38,8 @@ class NodeDocumentsIT {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final int SECONDS_MAX = 120;
 
-    /** What somebody has done who types such a command. The plug-in of the document gives the licences, and only real nodes have it. */
-    private static final Map<String, List<String>> BEFORE = Map.of(
-            "ssctl job exec train -- nvidia-smi",
-            List.of(
-                    "sh -c 'ssctl job cancel train --force --yes || ssctl job wait train'",
-                    "ssctl job run --name train --count 4 --cpu 100m --memory 16Mi --countable licenses/q=1 --env PATH=$PATH -- sh -c 'while [ -d $PWD ]; do sleep 1; done'"),
-            "ssctl job submit train.sh -- --epochs 90",
-            List.of("ssctl job cancel train --force --yes"));
+    private static final String FIRST_EXEC = "ssctl job exec train -- nvidia-smi";
+    private static final String SCRIPT_SUBMIT = "ssctl job submit train.sh -- --epochs 90";
 
     @TempDir
     private static Path folder;
@@ -127,8 +121,23 @@ class NodeDocumentsIT {
         return result.output();
     }
 
+    /** Only real nodes have the plug-in's licences. Jobs of earlier examples may still fill their memory. */
+    private void startTrainOnRealNodes() {
+        for (String job : run("ssctl job list -o name").lines().toList()) {
+            run("ssctl job cancel " + job + " --force --yes || ssctl job get " + job);
+        }
+        run("ssctl job run --name train --count 4 --cpu 100m --memory 16Mi --countable licenses/q=1 --env PATH=$PATH"
+                + " -- sh -c 'while [ -d $PWD ]; do sleep 1; done'");
+        await().atMost(PATIENCE)
+                .until(() -> run("ssctl job list --phase running -o name").contains("train"));
+    }
+
     private String type(String command) throws InterruptedException {
-        BEFORE.getOrDefault(command, List.of()).forEach(this::run);
+        if (command.equals(FIRST_EXEC)) {
+            startTrainOnRealNodes();
+        } else if (command.equals(SCRIPT_SUBMIT)) {
+            run("ssctl job cancel train --force --yes");
+        }
         if (command.endsWith(" -w")) {
             Shell.Running watch = shell().start(command);
             await().atMost(PATIENCE).until(() -> !watch.text().isBlank());
@@ -141,7 +150,7 @@ class NodeDocumentsIT {
     @Test
     void everyCommandForJobsWorks() throws InterruptedException {
         List<String> commands = JOBS.commands('$');
-        assertThat(commands).containsAll(BEFORE.keySet()).hasSizeGreaterThan(10);
+        assertThat(commands).contains(FIRST_EXEC, SCRIPT_SUBMIT).hasSizeGreaterThan(10);
         for (String command : commands) {
             // Simulated tasks take 30 s and have no output. DistributedLaunchTest runs the frameworks for real.
             type(command.replaceAll(" --(follow|wait)", "")
