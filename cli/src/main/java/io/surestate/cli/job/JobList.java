@@ -1,11 +1,9 @@
 package io.surestate.cli.job;
 
 import io.surestate.api.LabelSelector;
-import io.surestate.api.Roles;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobFilter;
 import io.surestate.api.v1.JobPhase;
-import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.ListJobsRequest;
 import io.surestate.api.v1.ListJobsResponse;
@@ -15,6 +13,7 @@ import io.surestate.api.v1.WatchRequest;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.CliException;
 import io.surestate.cli.ExitCode;
+import io.surestate.cli.OutputClosedException;
 import io.surestate.cli.connect.ClusterCommand;
 import io.surestate.cli.connect.Connection;
 import io.surestate.cli.connect.Session;
@@ -23,10 +22,9 @@ import io.surestate.cli.output.Ages;
 import io.surestate.cli.output.OutputFormat;
 import io.surestate.cli.output.OutputOption;
 import io.surestate.cli.output.Printer;
-import io.surestate.cli.output.Table;
+import io.surestate.cli.output.Resource;
 import io.surestate.cli.watch.WatchLoop;
 import io.surestate.cli.watch.WatchOption;
-import io.surestate.manifest.dialect.EnumNames;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -47,8 +45,6 @@ import picocli.CommandLine.Option;
             "  ssctl job list -w                         the list, then a line for each change"
         })
 public final class JobList extends ClusterCommand {
-    private static final String DEFAULT_TENANT = "default";
-
     @Option(names = "--all", description = "Include finished jobs, newest first after the active ones.")
     private boolean all;
 
@@ -81,19 +77,38 @@ public final class JobList extends ClusterCommand {
                 JobFilter.newBuilder().setNamePrefix(prefix).addAllLabelSelector(selector.conditions());
         phases.forEach(phase -> filter.addPhases(phase(phase)));
         filter.setTenant(session.tenant());
-        Listed listed = list(session, filter.build(), all);
         Printer printer = printer(output);
         if (watch.asked()) {
-            follow(session, listed, filter.build(), printer);
-        } else if (listed.jobs().isEmpty() && output.format() == OutputFormat.TABLE) {
-            context.err().println(all ? "No jobs." : "No active jobs; --all shows finished ones.");
+            follow(session, list(session, filter.build(), all), filter.build(), printer);
+        } else if (output.format() == OutputFormat.TABLE || output.format() == OutputFormat.NAME) {
+            printEachPage(session, filter.build(), printer);
         } else {
-            printer.many(
-                    "jobs",
-                    listed.jobs().stream().map(JobRow::resource).toList(),
-                    () -> table(listed.jobs(), Ages.of(session.status())).toString());
+            printer.many("jobs", resources(list(session, filter.build(), all).jobs()), () -> "");
         }
         return ExitCode.DONE;
+    }
+
+    private void printEachPage(Session session, JobFilter filter, Printer printer) {
+        JobTable table = new JobTable();
+
+        boolean none = true;
+        for (ListJobsResponse page : pages(session, filter, all)) {
+            List<JobRow> jobs = rows(page);
+            if (!jobs.isEmpty()) {
+                none = false;
+                printer.many("jobs", resources(jobs), () -> table.page(jobs, Ages.of(session.status())));
+            }
+            if (context.out().checkError()) {
+                throw new OutputClosedException();
+            }
+        }
+        if (none && output.format() == OutputFormat.TABLE) {
+            context.err().println(all ? "No jobs." : "No active jobs; --all shows finished ones.");
+        }
+    }
+
+    private static List<Resource> resources(List<JobRow> jobs) {
+        return jobs.stream().map(JobRow::resource).toList();
     }
 
     /** Jobs as of a revision. */
@@ -102,29 +117,39 @@ public final class JobList extends ClusterCommand {
     private static Listed list(Session session, JobFilter filter, boolean finished) {
         List<JobRow> jobs = new ArrayList<>();
         long revision = 0;
-        for (ListJobsResponse reply : session.pages(
+        for (ListJobsResponse page : pages(session, filter, finished)) {
+            jobs.addAll(rows(page));
+            revision = page.getRevision();
+        }
+        return new Listed(jobs, revision);
+    }
+
+    private static Iterable<ListJobsResponse> pages(Session session, JobFilter filter, boolean finished) {
+        return session.pages(
                 JobsGrpc.getListJobsMethod(),
                 page -> ListJobsRequest.newBuilder()
                         .setFilter(filter)
                         .setIncludeFinished(finished)
                         .setPage(page)
                         .build(),
-                ListJobsResponse::getPage)) {
-            for (int i = 0; i < reply.getJobsCount(); i++) {
-                // Older servers omit this field.
-                boolean hasNodeState = i < reply.getNodeStatesCount();
-                jobs.add(new JobRow(
-                        reply.getJobs(i), hasNodeState ? reply.getNodeStates(i) : NodeState.NODE_STATE_UNSPECIFIED));
-            }
-            revision = reply.getRevision();
+                ListJobsResponse::getPage);
+    }
+
+    private static List<JobRow> rows(ListJobsResponse page) {
+        List<JobRow> jobs = new ArrayList<>();
+        for (int i = 0; i < page.getJobsCount(); i++) {
+            // Older servers omit this field.
+            boolean hasNodeState = i < page.getNodeStatesCount();
+            jobs.add(new JobRow(
+                    page.getJobs(i), hasNodeState ? page.getNodeStates(i) : NodeState.NODE_STATE_UNSPECIFIED));
         }
-        return new Listed(jobs, revision);
+        return jobs;
     }
 
     private void follow(Session session, Listed listed, JobFilter filter, Printer printer) {
-        Table table = table(listed.jobs(), Ages.of(session.status()));
+        JobTable table = new JobTable();
         if (output.format() == OutputFormat.TABLE) {
-            context.out().print(table);
+            context.out().print(table.page(listed.jobs(), Ages.of(session.status())));
             context.out().flush();
         } else {
             listed.jobs().forEach(row -> printer.next(row.resource(), row.job()::getName));
@@ -135,7 +160,7 @@ public final class JobList extends ClusterCommand {
                 .setNodes(true)
                 .setTenant(filter.getTenant())
                 .build();
-        Columns columns = Columns.of(listed.jobs());
+
         WatchRequest request = WatchRequest.newBuilder()
                 .setFromRevision(listed.revision())
                 .setFilter(jobs)
@@ -147,9 +172,7 @@ public final class JobList extends ClusterCommand {
         watchLoop.each(request, batch -> {
             Ages ages = new Ages(batch.timeMillis(), watchLoop.wallOffsetMillis());
             changes.after(batch.events(), job -> fits(job, filter))
-                    .forEach(row -> printer.next(
-                            row.resource(),
-                            () -> table.line(cells(row, ages, columns).toArray())));
+                    .forEach(row -> printer.next(row.resource(), () -> table.line(row, ages)));
         });
     }
 
@@ -168,54 +191,5 @@ public final class JobList extends ClusterCommand {
                 .orElseThrow(() -> CliException.usage("--phase: " + text
                         + " (expected: pending, nominated, running, restarting, failing, cancelling,"
                         + " succeeded, failed, cancelled)"));
-    }
-
-    /** The columns that are shown only where they say something. */
-    private record Columns(boolean tenant, boolean owner) {
-        static Columns of(List<JobRow> jobs) {
-            return new Columns(
-                    jobs.stream().anyMatch(row -> !row.job().getTenant().equals(DEFAULT_TENANT)),
-                    jobs.stream()
-                            .map(row -> row.job().getPrincipal())
-                            .anyMatch(owner -> !owner.isEmpty() && !owner.equals(Roles.ANONYMOUS)));
-        }
-    }
-
-    private static Table table(List<JobRow> jobs, Ages ages) {
-        Columns columns = Columns.of(jobs);
-        List<String> headings =
-                new ArrayList<>(List.of("NAME", "PHASE", "TYPE", "TASKS", "ATTEMPT", "CHECKPOINT", "AGE"));
-        if (columns.owner()) {
-            headings.add(1, "OWNER");
-        }
-        if (columns.tenant()) {
-            headings.add(0, "TENANT");
-        }
-        Table table = new Table(headings.toArray(String[]::new));
-        jobs.forEach(row -> table.row(cells(row, ages, columns).toArray()));
-        return table;
-    }
-
-    private static List<Object> cells(JobRow row, Ages ages, Columns columns) {
-        Job job = row.job();
-        JobStatus status = job.getStatus();
-        int tasks = job.getSpec().getGroupsList().stream()
-                .mapToInt(group -> group.getCount())
-                .sum();
-        List<Object> cells = new ArrayList<>(List.of(
-                job.getName(),
-                row.phase(),
-                EnumNames.shortName(job.getSpec().getType().getValueDescriptor()),
-                status.hasArray() ? "array " + SchedulingView.progress(job) : tasks,
-                status.getAttempt(),
-                status.hasCheckpoint() ? status.getCheckpoint().getStep() : "",
-                ages.since(job.getCreatedMillis())));
-        if (columns.owner()) {
-            cells.add(1, job.getPrincipal());
-        }
-        if (columns.tenant()) {
-            cells.add(0, job.getTenant());
-        }
-        return cells;
     }
 }

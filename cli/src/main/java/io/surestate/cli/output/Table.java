@@ -3,30 +3,24 @@ package io.surestate.cli.output;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import picocli.CommandLine.Help;
-import picocli.CommandLine.Help.Ansi;
-import picocli.CommandLine.Help.Column;
-import picocli.CommandLine.Help.Column.Overflow;
-import picocli.CommandLine.Help.TextTable;
 
 /** Renders rows as aligned columns. Not thread-safe. */
 public final class Table {
     private static final int GAP = 2;
 
     private final List<String[]> rows = new ArrayList<>();
+    private int[] widths = {};
 
-    /** @param heading one cell a column; none = no heading line, columns as in the first row */
+    /** @param heading one cell a column; none = no heading line */
     public Table(String... heading) {
         if (heading.length > 0) {
-            rows.add(heading.clone());
+            add(heading.clone());
         }
     }
 
     /** Adds a row; an empty cell is shown as {@code -}. */
     public Table row(Object... cells) {
-        rows.add(Arrays.stream(cells)
-                .map(cell -> cell.toString().isEmpty() ? "-" : cell.toString())
-                .toArray(String[]::new));
+        add(texts(cells));
         return this;
     }
 
@@ -41,41 +35,56 @@ public final class Table {
 
     /** Formats an additional row with the existing column widths; an oversized cell shifts the rest right. */
     public String line(Object... cells) {
-        int[] widths = widths();
-        StringBuilder line = new StringBuilder();
-        for (int i = 0; i < cells.length; i++) {
-            String cell = cells[i].toString().isEmpty() ? "-" : cells[i].toString();
-            line.append(cell).append(" ".repeat(Math.max(0, widths[i] - cell.length()) + GAP));
-        }
-        return line.toString().stripTrailing();
+        return aligned(texts(cells));
     }
 
-    private int[] widths() {
-        int[] widths = new int[rows.get(0).length];
-        for (String[] row : rows) {
-            for (int i = 0; i < widths.length; i++) {
-                widths[i] = Math.max(widths[i], row[i].length());
-            }
-        }
-        return widths;
+    /** Renders the rows and removes them. Later rows get columns that are at least as wide. */
+    public String drain() {
+        String text = toString();
+        rows.clear();
+        return text;
     }
 
     @Override
     public String toString() {
-        if (rows.isEmpty()) {
-            return "";
-        }
-        TextTable table = TextTable.forColumns(Help.defaultColorScheme(Ansi.OFF), columns());
-        rows.forEach(table::addRowValues);
-        return table.toString();
+        StringBuilder text = new StringBuilder();
+        rows.forEach(row -> text.append(aligned(row)).append('\n'));
+        return text.toString();
     }
 
-    private Column[] columns() {
-        int[] widths = widths();
-        Column[] columns = new Column[widths.length];
-        for (int i = 0; i < widths.length; i++) {
-            columns[i] = new Column(widths[i] + GAP, 0, Overflow.TRUNCATE);
+    private static String[] texts(Object[] cells) {
+        String[] texts = new String[cells.length];
+        Arrays.setAll(texts, i -> cells[i].toString().isEmpty() ? "-" : cells[i].toString());
+        return texts;
+    }
+
+    /** A cell of several lines continues in its column, on rows of their own. */
+    private void add(String[] cells) {
+        if (widths.length < cells.length) {
+            widths = Arrays.copyOf(widths, cells.length);
         }
-        return columns;
+        int first = rows.size();
+        for (int column = 0; column < cells.length; column++) {
+            String[] lines = cells[column].indexOf('\n') < 0
+                    ? new String[] {cells[column]}
+                    : cells[column].lines().toArray(String[]::new);
+            for (int i = 0; i < lines.length; i++) {
+                if (first + i == rows.size()) {
+                    String[] blank = new String[cells.length];
+                    Arrays.fill(blank, "");
+                    rows.add(blank);
+                }
+                rows.get(first + i)[column] = lines[i];
+                widths[column] = Math.max(widths[column], lines[i].length());
+            }
+        }
+    }
+
+    private String aligned(String[] cells) {
+        StringBuilder line = new StringBuilder();
+        for (int i = 0; i < cells.length; i++) {
+            line.append(cells[i]).append(" ".repeat(Math.max(0, widths[i] - cells[i].length()) + GAP));
+        }
+        return line.toString().stripTrailing();
     }
 }
