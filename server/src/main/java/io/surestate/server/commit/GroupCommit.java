@@ -22,8 +22,9 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 
 /**
- * Groups commands that arrive together into one log entry. While {@value #ENTRIES_IN_FLIGHT_MAX} entries are in flight,
- * commands wait and the next entry grows, so that load makes entries larger instead of more. Thread-safe.
+ * Groups commands that arrive together into one log entry, because an entry costs far more than a command. Commands wait
+ * until they are as many as those in flight, or fill an entry. So an idle server adds no delay, and load makes entries
+ * larger instead of more. Thread-safe.
  */
 public final class GroupCommit {
     private static final int ENTRIES_IN_FLIGHT_MAX = 4;
@@ -39,6 +40,7 @@ public final class GroupCommit {
 
     private int entriesInFlight;
     private int pendingCommands;
+    private long waitingBytes;
     private long pendingBytes;
 
     private record Waiting(Envelope command, int bytes, CompletableFuture<CommandOutcome> answer) {}
@@ -74,6 +76,7 @@ public final class GroupCommit {
                                 + Limits.PENDING_COMMANDS_MAX + " and " + pendingBytesMax + " bytes)"));
             }
             waiting.add(mine);
+            waitingBytes += bytes;
             pendingCommands++;
             pendingBytes += bytes;
             if (command.hasRequest()) {
@@ -158,7 +161,7 @@ public final class GroupCommit {
         while (true) {
             List<Waiting> group;
             synchronized (lock) {
-                if (waiting.isEmpty() || entriesInFlight >= ENTRIES_IN_FLIGHT_MAX) {
+                if (!isEntryDue()) {
                     return;
                 }
                 group = takeGroup();
@@ -166,6 +169,13 @@ public final class GroupCommit {
             }
             propose(group);
         }
+    }
+
+    private boolean isEntryDue() {
+        int commandsInFlight = pendingCommands - waiting.size();
+        boolean enough = waiting.size() >= Math.min(commandsInFlight, Limits.ENTRY_COMMANDS_MAX)
+                || waitingBytes >= Limits.ENTRY_BYTES_MAX;
+        return !waiting.isEmpty() && entriesInFlight < ENTRIES_IN_FLIGHT_MAX && enough;
     }
 
     private List<Waiting> takeGroup() {
@@ -180,6 +190,7 @@ public final class GroupCommit {
             bytes += next.bytes;
             waiting.remove();
         }
+        waitingBytes -= bytes;
         return group;
     }
 

@@ -103,6 +103,8 @@ public record RaftSettings(
         RaftServerConfigKeys.Log.setWriteBufferSize(p, SizeInBytes.valueOf(Limits.MESSAGE_BYTES_MAX + FRAME_BYTES));
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(p, message);
         p.set(RaftServerConfigKeys.Log.Appender.RETRY_POLICY_KEY, APPENDER_RETRY);
+        // GroupCommit batches already.
+        RaftServerConfigKeys.Log.Appender.setWaitTimeMin(p, TimeDuration.ZERO);
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(p, true);
         // Only when it stops: else a SnapshotSchedule says when, and Ratis is asked to publish.
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(p, Long.MAX_VALUE);

@@ -66,14 +66,22 @@ class GroupCommitTest {
     void commandsThatArriveWhileEntriesAreOnTheirWayShareTheNextEntry() {
         List<CompletableFuture<CommandOutcome>> answers =
                 IntStream.range(0, 100).mapToObj(i -> commit.submit(submit())).toList();
-        int alone = log.proposed.size();
-        assertThat(log.proposed)
-                .allSatisfy(p -> assertThat(p.entry.getCommandsCount()).isEqualTo(1));
+        assertThat(log.proposed).extracting(p -> p.entry.getCommandsCount()).containsExactly(1, 1, 2, 4);
         log.proposed.get(0).succeed();
-        assertThat(log.proposed.get(alone).entry.getCommandsCount()).isEqualTo(100 - alone);
+        assertThat(log.proposed.get(4).entry.getCommandsCount()).isEqualTo(92);
         log.succeedAll();
         assertThat(answers).allSatisfy(answer -> assertThat(answer).isCompleted());
         assertThat(commit.pending()).isZero();
+    }
+
+    @Test
+    void fewCommandsWaitForManyInFlightButNoLonger() {
+        IntStream.range(0, 100).forEach(i -> commit.submit(submit()));
+        IntStream.range(0, 4).forEach(i -> log.proposed.get(i).succeed());
+        commit.submit(submit());
+        assertThat(log.proposed).hasSize(5);
+        log.proposed.get(4).succeed();
+        assertThat(log.proposed).hasSize(6);
     }
 
     @Test
@@ -154,6 +162,7 @@ class GroupCommitTest {
         commit.submit(Envelope.newBuilder()
                 .setRaiseFeatureLevel(RaiseFeatureLevel.newBuilder().setLevel(3))
                 .build());
+        log.succeedAll();
         assertThat(log.proposed)
                 .extracting(proposed -> proposed.entry.getFeatureLevel())
                 .containsExactly(1, 2, 3);
