@@ -2,7 +2,9 @@ package io.surestate.statemachine.row;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import com.google.protobuf.UnsafeByteOperations;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -99,11 +101,11 @@ public final class HistoryRows {
     }
 
     static ByteString value(long revision, MessageLite message) {
-        return revisionBytes(revision).concat(message.toByteString());
+        return value(revision, message.toByteArray());
     }
 
     static ByteString value(long revision, String text) {
-        return revisionBytes(revision).concat(ByteString.copyFromUtf8(text));
+        return value(revision, text.getBytes(StandardCharsets.UTF_8));
     }
 
     /** The revision at which a row was written. */
@@ -116,8 +118,10 @@ public final class HistoryRows {
         return value.substring(Long.BYTES);
     }
 
-    private static ByteString revisionBytes(long revision) {
-        return ByteString.copyFrom(
-                ByteBuffer.allocate(Long.BYTES).putLong(revision).flip());
+    private static ByteString value(long revision, byte[] content) {
+        ByteBuffer value = ByteBuffer.allocate(Long.BYTES + content.length)
+                .putLong(revision)
+                .put(content);
+        return UnsafeByteOperations.unsafeWrap(value.array());
     }
 }

@@ -2,43 +2,41 @@ package io.surestate.statemachine.row;
 
 import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 
 /** The sums of all live rows, in buckets by key so that a mismatch can be narrowed down. Apply thread only. */
 final class LiveSums {
     static final int BUCKETS = 256;
 
-    private final Sum[] buckets = new Sum[BUCKETS];
+    private final ByteBuffer buckets = ByteBuffer.allocate(BUCKETS * Sum.BYTES);
     private final Sha256 sha;
 
     LiveSums(Sha256 sha) {
         this.sha = sha;
-        Arrays.fill(buckets, Sum.ZERO);
     }
 
     void add(ByteString key, ByteString value) {
-        int bucket = bucket(key);
-        buckets[bucket] = buckets[bucket].plus(sha.rowSum(key, value));
+        change(key, sha.rowSum(key, value));
     }
 
     void remove(ByteString key, ByteString value) {
-        int bucket = bucket(key);
-        buckets[bucket] = buckets[bucket].minus(sha.rowSum(key, value));
+        change(key, Sum.ZERO.minus(sha.rowSum(key, value)));
     }
 
+    private void change(ByteString key, Sum by) {
+        int at = bucket(key) * Sum.BYTES;
+        Sum.of(buckets.position(at)).plus(by).writeTo(buckets.position(at));
+    }
+
+    /** Valid until the next change. */
     ByteBuffer bytes() {
-        ByteBuffer out = ByteBuffer.allocate(BUCKETS * Sum.BYTES);
-        for (Sum bucket : buckets) {
-            bucket.writeTo(out);
-        }
-        return out.flip();
+        return ByteBuffer.wrap(buckets.array());
     }
 
     /** Any stable spread of keys will do. */
     private static int bucket(ByteString key) {
         int hash = 1;
-        for (byte b : key) {
-            hash = 31 * hash + b;
+        for (int i = 0; i < key.size(); i++) {
+            hash = 31 * hash + key.byteAt(i);
         }
         return (hash ^ hash >>> 8 ^ hash >>> 16 ^ hash >>> 24) & (BUCKETS - 1);
     }

@@ -49,7 +49,7 @@ record JobTable(
 
     JobTable with(Job job) {
         return job(job.getUid())
-                .map(before -> without(before).with(before.with(job)))
+                .map(before -> updating(before, before.with(job)))
                 .orElseGet(() -> with(JobEntry.of(job)));
     }
 
@@ -62,6 +62,11 @@ record JobTable(
     JobTable withSpares(String uid, int more) {
         return job(uid).map(before -> replacing(before, before.withSpares(before.spares() + more)))
                 .orElse(this);
+    }
+
+    /** A job keeps its uid and name, so only the other indexes drop it first. */
+    private JobTable updating(JobEntry before, JobEntry entry) {
+        return unindexed(before, byUid, uidByName).indexed(entry, uidByName);
     }
 
     /** The same job with other tasks or spares. */
@@ -85,11 +90,16 @@ record JobTable(
 
     JobTable with(JobEntry entry) {
         Job job = entry.job();
+        return indexed(entry, uidByName.plus(nameKey(job.getTenant(), job.getName()), job.getUid()));
+    }
+
+    private JobTable indexed(JobEntry entry, TreePMap<String, String> names) {
+        Job job = entry.job();
         JobPhase phase = job.getStatus().getPhase();
         Invariants.check(!isFinished(phase), "job %s in live state is %s", job.getUid(), phase);
         return new JobTable(
                 byUid.plus(job.getUid(), entry),
-                uidByName.plus(nameKey(job.getTenant(), job.getName()), job.getUid()),
+                names,
                 JobGates.isSchedulable(job) ? pending.plus(PendingJob.of(job)) : pending,
                 entry.wantsMore() ? growing.plus(PendingJob.of(job)) : growing,
                 running + (phase == JobPhase.JOB_PHASE_RUNNING ? 1 : 0),
@@ -101,10 +111,15 @@ record JobTable(
 
     JobTable without(JobEntry entry) {
         Job job = entry.job();
+        return unindexed(entry, byUid.minus(job.getUid()), uidByName.minus(nameKey(job.getTenant(), job.getName())));
+    }
+
+    private JobTable unindexed(JobEntry entry, TreePMap<String, JobEntry> jobs, TreePMap<String, String> names) {
+        Job job = entry.job();
         JobPhase phase = job.getStatus().getPhase();
         return new JobTable(
-                byUid.minus(job.getUid()),
-                uidByName.minus(nameKey(job.getTenant(), job.getName())),
+                jobs,
+                names,
                 JobGates.isSchedulable(job) ? pending.minus(PendingJob.of(job)) : pending,
                 entry.wantsMore() ? growing.minus(PendingJob.of(job)) : growing,
                 running - (phase == JobPhase.JOB_PHASE_RUNNING ? 1 : 0),

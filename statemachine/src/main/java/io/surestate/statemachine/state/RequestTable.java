@@ -16,9 +16,7 @@ record RequestTable(
         TreePSet<Expiry> expiries,
         TreePMap<Owner, Count> perOwner,
         long bytes) {
-    private static final Comparator<RequestKey> KEY_ORDER = Comparator.comparing(RequestKey::getRequestId)
-            .thenComparing(RequestKey::getPrincipal)
-            .thenComparing(RequestKey::getTenant);
+    private static final Comparator<RequestKey> KEY_ORDER = RequestTable::compare;
 
     static final RequestTable EMPTY =
             new RequestTable(TreePMap.empty(KEY_ORDER), TreePSet.empty(), TreePMap.empty(), 0);
@@ -76,6 +74,15 @@ record RequestTable(
                 TreePSet.fromSortedSet(expiries),
                 TreePMap.fromSortedMap(perOwner),
                 bytes);
+    }
+
+    /** Not composed of {@link Comparator#comparing}, which is several times slower; each command compares about 100 keys. */
+    private static int compare(RequestKey left, RequestKey right) {
+        int order = left.getRequestId().compareTo(right.getRequestId());
+        if (order == 0) {
+            order = left.getPrincipal().compareTo(right.getPrincipal());
+        }
+        return order != 0 ? order : left.getTenant().compareTo(right.getTenant());
     }
 
     Optional<RequestOutcome> outcome(RequestKey key) {
