@@ -46,6 +46,8 @@ public final class SchedulingLoop implements LeaderDuty {
     private static final int LOADED_PER_POLL = 5_000;
     /** After a pass that placed nothing the loop rests this many times as long, so that it leaves most time to requests. */
     private static final int REST_FACTOR = 4;
+    /** But no longer than this or the pass, since new jobs wait meanwhile. */
+    private static final long REST_NANOS_MAX = 200_000_000;
     /** A pass this short needs no rest. */
     private static final long SHORT_PASS_NANOS = 10_000_000;
     /** Reading history does not compete with a leader's start. */
@@ -178,7 +180,9 @@ public final class SchedulingLoop implements LeaderDuty {
         }
         Optional<Plan> plan = present.plan(telemetry);
         long ended = at.monotonicNanos().getAsLong();
-        restUntilNanos = ended + Math.max(0, ended - began - SHORT_PASS_NANOS) * (plan.isPresent() ? 1 : REST_FACTOR);
+        long excess = Math.max(0, ended - began - SHORT_PASS_NANOS);
+        restUntilNanos =
+                ended + (plan.isPresent() ? excess : Math.max(excess, Math.min(REST_NANOS_MAX, excess * REST_FACTOR)));
         plan.ifPresent(some -> {
             planInFlight = true;
             at.proposals()
