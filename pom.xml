@@ -457,6 +457,8 @@
             <arg>-parameters</arg>
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
+            <!-- Otherwise each concatenation is linked when it first runs, which slows a start. -->
+            <arg>-XDstringConcat=inline</arg>
             <arg>${lint.sources}</arg>
           </compilerArgs>
           <fork>false</fork>

@@ -21,7 +21,7 @@ final class BenchCluster {
                     + " -XX:Tier4CompileThreshold=300000 -XX:Tier4BackEdgeThreshold=800000"
                     + " -XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.*::*,0.01"
                     + " -XX:CompileCommand=CompileThresholdScaling,sun.security.provider.*::*,0.01"
-                    + " -Dio.netty.jfr.enabled=false";
+                    + " -Dio.netty.jfr.enabled=false -XX:+UseTransparentHugePages";
 
     private BenchCluster() {}
 

@@ -62,6 +62,7 @@ public final class Benchmarks implements Callable<Integer> {
     private Benchmarks() {}
 
     public static void main(String[] args) {
+        System.setProperty("logback.configurationFile", "logback-bench.xml");
         System.exit(commandLine().execute(args));
     }
 

@@ -6,7 +6,6 @@ import io.grpc.Server;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
-import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.surestate.api.Limits;
@@ -20,7 +19,6 @@ import io.surestate.server.ServerConfig.ServerAddress;
 import io.surestate.server.api.ApiContext;
 import io.surestate.server.api.GrpcPeers;
 import io.surestate.server.api.LeaderCalls;
-import io.surestate.server.api.MalformedRequests;
 import io.surestate.server.api.Pages;
 import io.surestate.server.api.Reads;
 import io.surestate.server.api.Refused;
@@ -38,6 +36,7 @@ import io.surestate.server.cluster.MembershipMonitor;
 import io.surestate.server.cluster.PeersService;
 import io.surestate.server.cluster.ServerRegistry;
 import io.surestate.server.console.WebConsole;
+import io.surestate.server.election.LeaderMonitor;
 import io.surestate.server.http.HttpEndpoint;
 import io.surestate.server.http.Meters;
 import io.surestate.server.job.JobsService;
@@ -45,7 +44,6 @@ import io.surestate.server.ledger.LedgerService;
 import io.surestate.server.log.ReplicatedLog;
 import io.surestate.server.node.AgentsService;
 import io.surestate.server.node.NodesService;
-import io.surestate.server.oidc.OidcVerifier;
 import io.surestate.server.queue.QueueQueries;
 import io.surestate.server.queue.SchedulingService;
 import io.surestate.server.raft.RaftSettings;
@@ -60,7 +58,6 @@ import io.surestate.server.watch.WatchOpening;
 import io.surestate.server.watch.WatchService;
 import io.surestate.server.wire.MessageMemoryLimit;
 import io.surestate.statemachine.decision.FeatureLevels;
-import io.surestate.tls.TlsContexts;
 import io.surestate.tls.TlsStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -102,10 +99,6 @@ public final class ServerAssembly implements AutoCloseable {
     private static final long APPLY_WAIT_MILLIS = 100;
     private static final long STOP_WAIT_MILLIS = 2_000;
     private static final long LOG_CLOSE_MILLIS = 30_000;
-    private static final long KEEP_ALIVE_SECONDS_MIN = 5;
-    /** Keepalive detects peers that lost power without closing their connections. */
-    private static final long KEEP_ALIVE_SECONDS = 30;
-
     private static final int REQUEST_THREADS = 16;
     private static final int REQUESTS_WAITING_MAX = 10_000;
 
@@ -129,6 +122,7 @@ public final class ServerAssembly implements AutoCloseable {
     private final JoinState joinState;
     private final ServerRegistry directory;
     private final MembershipMonitor vote;
+    private final LeaderMonitor leaderMonitor;
     private final WatchService watch;
     private final BackupWriter backups;
 
@@ -207,6 +201,7 @@ public final class ServerAssembly implements AutoCloseable {
                 channels,
                 joinState);
         vote = new MembershipMonitor(directory, dataDir::voted, this::fault);
+        leaderMonitor = new LeaderMonitor(config.serverId(), core.log(), ratis().elections(), channels);
         watch = watchService();
         backups = new BackupWriter(
                 core.applyLoop(),
@@ -216,7 +211,12 @@ public final class ServerAssembly implements AutoCloseable {
                 dataDir.folder().resolve("state/checkpoints.tmp"),
                 Version.current());
         List<ServerServiceDefinition> services = services();
-        grpc = grpcServer(services);
+        grpc = GrpcEndpoint.create(
+                String.valueOf(config.self().client()),
+                tls,
+                services,
+                requests,
+                new MessageMemoryLimit(MEMORY.clientMessages()));
         http = new HttpEndpoint(
                 new InetSocketAddress(ServerConfig.host(config.http()), ServerConfig.port(config.http())),
                 meters::scrape,
@@ -289,7 +289,13 @@ public final class ServerAssembly implements AutoCloseable {
                 new LedgerService(mutations, api),
                 new RequestsService(core.commit(), memory, api),
                 new ClusterService(mutations, directory, serverChanges(), api, core.log(), applyLoop, core.clock()),
-                new PeersService(config.serverId(), core.log(), core.readIndex(), leaderCalls, joinState::welcome),
+                new PeersService(
+                        config.serverId(),
+                        core.log(),
+                        core.readIndex(),
+                        leaderCalls,
+                        leaderMonitor,
+                        joinState::welcome),
                 watch,
                 new AgentsService(core.agents(), outputs, execs, leaderCalls, access.jobTokenKeys()),
                 access.service(mutations, core.log()::voters, channels),
@@ -301,25 +307,6 @@ public final class ServerAssembly implements AutoCloseable {
                 .map(service -> ServerInterceptors.intercept(
                         service, new RestoreGuard(applyLoop.views()), access.interceptor()))
                 .toList();
-    }
-
-    private Server grpcServer(List<ServerServiceDefinition> services) {
-        MessageMemoryLimit messages = new MessageMemoryLimit(MEMORY.clientMessages());
-        String address = String.valueOf(config.self().client());
-        NettyServerBuilder builder = NettyServerBuilder.forAddress(
-                        new InetSocketAddress(ServerConfig.host(address), ServerConfig.port(address)))
-                .executor(requests)
-                .flowControlWindow(MessageMemoryLimit.WINDOW_BYTES)
-                .addStreamTracerFactory(messages)
-                .maxInboundMessageSize(Limits.MESSAGE_BYTES_MAX)
-                .maxInboundMetadataSize(2 * OidcVerifier.TOKEN_CHARS_MAX)
-                .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
-                .permitKeepAliveTime(KEEP_ALIVE_SECONDS_MIN, TimeUnit.SECONDS)
-                .intercept(LeaderCalls.recogniseForwarded());
-        tls.ifPresent(secured -> builder.sslContext(TlsContexts.grpcServer(secured.clients())));
-        services.forEach(service ->
-                builder.addService(ServerInterceptors.intercept(MalformedRequests.refusedBy(() -> service), messages)));
-        return builder.build();
     }
 
     private MembershipChanges serverChanges() {
@@ -364,6 +351,7 @@ public final class ServerAssembly implements AutoCloseable {
                     manager.beat();
                     manager.status(statusLine());
                     vote.poll();
+                    leaderMonitor.poll();
                 },
                 STATUS_MILLIS);
         http.start();

@@ -37,7 +37,7 @@ public enum Permission {
     AUDIT("admin server", "Access/ListAuditRecords"),
     BACKUP("admin server", "Backups/CreateBackup"),
     AGENT("agent", "Agents/Connect Agents/SendOutput Agents/AttachExec"),
-    PEER("server", "Peers/GetTerm Peers/GetReadIndex Peers/Welcome"),
+    PEER("server", "Peers/CheckLeader Peers/GetTerm Peers/GetReadIndex Peers/Welcome"),
     /** Of whatever is not listed above. */
     NONE("", "");
 

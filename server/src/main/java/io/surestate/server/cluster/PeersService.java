@@ -2,6 +2,8 @@ package io.surestate.server.cluster;
 
 import io.grpc.stub.StreamObserver;
 import io.surestate.api.Names;
+import io.surestate.api.v1.CheckLeaderRequest;
+import io.surestate.api.v1.CheckLeaderResponse;
 import io.surestate.api.v1.GetReadIndexRequest;
 import io.surestate.api.v1.GetReadIndexResponse;
 import io.surestate.api.v1.GetTermRequest;
@@ -12,17 +14,19 @@ import io.surestate.api.v1.WelcomeResponse;
 import io.surestate.server.api.LeaderCalls;
 import io.surestate.server.api.Problems;
 import io.surestate.server.api.Replies;
+import io.surestate.server.election.LeaderMonitor;
 import io.surestate.server.log.ReadIndexRounds;
 import io.surestate.server.log.ReplicatedLog;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** The Peers gRPC service: term and read-index queries between servers. */
+/** The Peers gRPC service: queries about leadership between servers. */
 public final class PeersService extends PeersGrpc.PeersImplBase {
     private final String self;
     private final ReplicatedLog log;
     private final ReadIndexRounds readIndex;
     private final LeaderCalls leaderCalls;
+    private final LeaderMonitor leaderMonitor;
     private final Consumer<String> takePart;
 
     /** {@code takePart} begins the log of a server that waits to join, for the cluster of the given history. */
@@ -31,7 +35,9 @@ public final class PeersService extends PeersGrpc.PeersImplBase {
             ReplicatedLog log,
             ReadIndexRounds readIndex,
             LeaderCalls leaderCalls,
+            LeaderMonitor leaderMonitor,
             Consumer<String> takePart) {
+        this.leaderMonitor = leaderMonitor;
         this.self = self;
         this.log = log;
         this.readIndex = readIndex;
@@ -49,6 +55,11 @@ public final class PeersService extends PeersGrpc.PeersImplBase {
             return CompletableFuture.completedFuture(
                     GetTermResponse.newBuilder().setTerm(log.currentTerm()).build());
         });
+    }
+
+    @Override
+    public void checkLeader(CheckLeaderRequest request, StreamObserver<CheckLeaderResponse> caller) {
+        Replies.read(caller, () -> leaderMonitor.check(request));
     }
 
     @Override

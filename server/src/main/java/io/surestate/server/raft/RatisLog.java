@@ -4,6 +4,7 @@ import com.google.protobuf.CodedOutputStream;
 import io.surestate.log.v1.LogEntry;
 import io.surestate.server.disk.Folders;
 import io.surestate.server.log.DamagedLogException;
+import io.surestate.server.log.Elections;
 import io.surestate.server.log.LeaderConfirmation;
 import io.surestate.server.log.Leadership;
 import io.surestate.server.log.LogConsumer;
@@ -29,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLContext;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroup;
@@ -210,10 +212,14 @@ public final class RatisLog implements ReplicatedLog {
                 .build();
         CompletableFuture<RaftClientReply> reply;
         try {
-            reply = server.submitClientRequestAsync(request);
-        } catch (IOException refused) {
+            // The server's own method hands the request to another thread and waits for it.
+            reply = ((RaftClientAsynchronousProtocol) server.getDivision(groupId)).submitClientRequestAsync(request);
+        } catch (IOException | RuntimeException failed) {
+            String reason = String.valueOf(failed.getMessage());
             return CompletableFuture.failedFuture(
-                    ProposalFailedException.rejected(String.valueOf(refused.getMessage())));
+                    proposal.mayBeAppended()
+                            ? ProposalFailedException.unknown(reason)
+                            : ProposalFailedException.rejected(reason));
         }
         return reply.handle((answer, failure) -> {
             if (failure != null) {
@@ -347,6 +353,10 @@ public final class RatisLog implements ReplicatedLog {
         Files.createDirectories(snapshots.getSnapshotDir().toPath());
         snapshots.publish(snapshot, position);
         Folders.sync(logFolder);
+    }
+
+    public Elections elections() {
+        return new RatisElections(server, groupId);
     }
 
     /** Membership changes. */

@@ -46,7 +46,7 @@ final class RatisStateMachine extends BaseStateMachine {
     /** Log that is kept for followers that lag, beyond what the snapshots need: the smaller of both. Every start reads all of it. */
     private static final long ENTRIES_KEPT_MAX = 20_000;
 
-    private static final long BYTES_KEPT_MAX = 16L << 20;
+    private static final long BYTES_KEPT_MAX = 8L << 20;
 
     private final LogConsumer consumer;
     private final PendingProposals proposals;

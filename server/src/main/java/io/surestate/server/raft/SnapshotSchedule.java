@@ -17,9 +17,13 @@ final class SnapshotSchedule {
 
     static final long BYTES_MAX = 32 << 20;
     static final Duration AGE_MAX = Duration.ofMinutes(10);
+    /** After a start, commands do not count for this long: most are replayed, and a snapshot would delay readiness. */
+    static final Duration START_GRACE = Duration.ofSeconds(10);
+
     private static final int PAUSE_FACTOR = 3;
 
     private final long entriesMax;
+    private final long graceEndNanos;
     private Counted since = Counted.NOTHING;
     private Counted atBegin = Counted.NOTHING;
     private long begunNanos;
@@ -35,6 +39,7 @@ final class SnapshotSchedule {
 
     SnapshotSchedule(long entriesMax, long nowNanos) {
         this.entriesMax = entriesMax;
+        this.graceEndNanos = nowNanos + START_GRACE.toNanos();
         this.begunNanos = nowNanos;
         this.notBeforeNanos = nowNanos;
     }
@@ -46,10 +51,10 @@ final class SnapshotSchedule {
     }
 
     synchronized boolean isDue(long nowNanos) {
-        boolean much = since.entries >= entriesMax || since.commands >= COMMANDS_MAX || since.bytes >= BYTES_MAX;
+        long commands = nowNanos - graceEndNanos >= 0 ? since.commands : 0;
+        boolean much = since.entries >= entriesMax || commands >= COMMANDS_MAX || since.bytes >= BYTES_MAX;
         boolean old = since.entries > 0 && nowNanos - begunNanos >= AGE_MAX.toNanos();
-        boolean some =
-                since.commands >= COMMANDS_AFTER_A_SECOND && nowNanos - begunNanos >= TimeUnit.SECONDS.toNanos(1);
+        boolean some = commands >= COMMANDS_AFTER_A_SECOND && nowNanos - begunNanos >= TimeUnit.SECONDS.toNanos(1);
         return (much || some || old) && nowNanos - notBeforeNanos >= 0;
     }
 

@@ -265,7 +265,7 @@ final class SnapshotStore implements StateMachineStorage {
     }
 
     private boolean intact(Path folder) {
-        boolean intact = SnapshotFolder.verify(folder).isPresent();
+        boolean intact = SnapshotFolder.verifyQuickly(folder).isPresent();
         if (!intact) {
             damaged.add(folder);
             LOG.error("Corrupt snapshot ignored: {} is incomplete or differs from its manifest", folder);

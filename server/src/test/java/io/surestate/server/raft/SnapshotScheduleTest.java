@@ -6,11 +6,19 @@ import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.LogEntry;
 import io.surestate.log.v1.RequestKey;
 import java.time.Duration;
+import java.util.Collections;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class SnapshotScheduleTest {
     private static final long START = 1_000;
-    private final SnapshotSchedule schedule = new SnapshotSchedule(100, START);
+    private final SnapshotSchedule schedule = new SnapshotSchedule(100, START - SnapshotSchedule.START_GRACE.toNanos());
+
+    @BeforeEach
+    void writeTheFirst() {
+        schedule.begin(START);
+        schedule.end(START);
+    }
 
     private void count(int entries, int commands) {
         LogEntry.Builder entry = LogEntry.newBuilder();
@@ -84,5 +92,16 @@ class SnapshotScheduleTest {
         count(1, (int) SnapshotSchedule.COMMANDS_AFTER_A_SECOND);
         assertThat(schedule.isDue(START + 999_000_000)).isFalse();
         assertThat(schedule.isDue(START + 1_000_000_000)).isTrue();
+    }
+
+    @Test
+    void replayedCommandsWaitForTheEndOfTheStart() {
+        SnapshotSchedule fresh = new SnapshotSchedule(100, START);
+        fresh.count(LogEntry.newBuilder()
+                .addAllCommands(Collections.nCopies((int) SnapshotSchedule.COMMANDS_MAX, Envelope.getDefaultInstance()))
+                .build());
+        long end = START + SnapshotSchedule.START_GRACE.toNanos();
+        assertThat(fresh.isDue(end - 1)).isFalse();
+        assertThat(fresh.isDue(end)).isTrue();
     }
 }

@@ -1,7 +1,5 @@
 package io.surestate.statemachine.store;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -10,6 +8,7 @@ import java.util.Deque;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -21,7 +20,6 @@ import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
-import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBufferManager;
@@ -45,7 +43,7 @@ final class RocksHandles implements AutoCloseable {
     private final RocksDB db;
 
     private RocksHandles(Path folder) throws RocksDBException {
-        loadLibrary(folder);
+        NativeLibrary.load(Objects.requireNonNull(folder.toAbsolutePath().getParent()));
         try {
             db = owned(open(folder.toString()));
             handles.forEach(this::owned);
@@ -56,20 +54,6 @@ final class RocksHandles implements AutoCloseable {
             close();
             throw failed;
         }
-    }
-
-    /**
-     * Unpacks the native library beside the database, over the one of the run before. Left to itself it is unpacked under a new name in
-     * the system's temporary folder, where each killed process leaves one behind.
-     */
-    private static void loadLibrary(Path folder) {
-        Path beside = folder.toAbsolutePath().getParent();
-        try {
-            NativeLibraryLoader.getInstance().loadLibrary(String.valueOf(beside));
-        } catch (IOException cannotUnpack) {
-            throw new UncheckedIOException(cannotUnpack);
-        }
-        RocksDB.loadLibrary();
     }
 
     static RocksHandles at(Path folder) {
@@ -104,6 +88,7 @@ final class RocksHandles implements AutoCloseable {
                 .setWriteBufferManager(owned(new WriteBufferManager(WRITE_BUFFERS_BYTES, cache)));
         ColumnFamilyOptions familyOptions = owned(new ColumnFamilyOptions());
         familyOptions
+                .setDisableAutoCompactions(true)
                 .setWriteBufferSize(WRITE_BUFFER_BYTES)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setTableFormatConfig(new BlockBasedTableConfig()
@@ -129,6 +114,11 @@ final class RocksHandles implements AutoCloseable {
                 .setLevel0StopWritesTrigger(6 * HISTORY_FLUSHES_PER_COMPACTION)
                 .setMaxBytesForLevelBase(HISTORY_FILE_BYTES)
                 .setTargetFileSizeBase(HISTORY_FILE_BYTES);
+    }
+
+    /** Compactions are off after opening, so that they do not compete with recovery. */
+    void enableCompactions() throws RocksDBException {
+        db.enableAutoCompaction(handles);
     }
 
     RocksDB db() {

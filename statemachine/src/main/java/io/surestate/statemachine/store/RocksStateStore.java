@@ -7,6 +7,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
@@ -25,8 +27,13 @@ import org.rocksdb.WriteOptions;
  * <p>Readers share a lock that closing takes exclusively, because a native handle used after close kills the process.
  */
 public final class RocksStateStore implements StateStore {
+    /** Less than a write buffer, so that flushed files never pile up. */
+    private static final long BYTES_BEFORE_COMPACTIONS = 8 << 20;
+
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
     private final RocksHandles handles;
+    private final AtomicLong bytesWritten = new AtomicLong();
+    private final AtomicBoolean compacting = new AtomicBoolean();
     private boolean open = true;
 
     private RocksStateStore(RocksHandles handles) {
@@ -94,6 +101,9 @@ public final class RocksStateStore implements StateStore {
                     }
                 }
                 handles.db().write(options, rows);
+                if (bytesWritten.addAndGet(rows.getDataSize()) >= BYTES_BEFORE_COMPACTIONS) {
+                    startCompactions();
+                }
             } catch (RocksDBException failed) {
                 throw new StoreException("write", failed);
             }
@@ -112,6 +122,7 @@ public final class RocksStateStore implements StateStore {
                     Checkpoint checkpoint = Checkpoint.create(handles.db())) {
                 handles.db().flush(flush, all);
                 checkpoint.createCheckpoint(folder.toString());
+                startCompactions();
             } catch (RocksDBException failed) {
                 throw new StoreException("checkpoint into " + folder, failed);
             }
@@ -129,6 +140,12 @@ public final class RocksStateStore implements StateStore {
             }
         } finally {
             lock.writeLock().unlock();
+        }
+    }
+
+    private void startCompactions() throws RocksDBException {
+        if (!compacting.getAndSet(true)) {
+            handles.enableCompactions();
         }
     }
 

@@ -40,7 +40,12 @@ public final class SnapshotFolder {
 
     /** Reads the manifest and checks every file's size and SHA-256. Empty = not a whole snapshot. */
     public static Optional<SnapshotManifest> verify(Path folder) {
-        return checked(folder, file -> sized(folder, file) && sameContent(folder, file));
+        return checked(folder, file -> sized(folder, file) && sameContent(folder, file, false));
+    }
+
+    /** As {@link #verify}, by CRC-32C where the manifest has it: enough to find damage on the server's own disk. */
+    public static Optional<SnapshotManifest> verifyQuickly(Path folder) {
+        return checked(folder, file -> sized(folder, file) && sameContent(folder, file, file.hasCrc32C()));
     }
 
     /** As {@link #verify} without reading the files' content: manifest whole, every file there with its size. */
@@ -105,6 +110,7 @@ public final class SnapshotFolder {
                 .setName(file.getFileName().toString())
                 .setBytes(Files.size(file))
                 .setChecksum(DiskFiles.sha256(file))
+                .setCrc32C(DiskFiles.crc32c(file))
                 .build();
     }
 
@@ -169,9 +175,12 @@ public final class SnapshotFolder {
         }
     }
 
-    private static boolean sameContent(Path folder, SnapshotFile file) {
+    private static boolean sameContent(Path folder, SnapshotFile file, boolean byCrc) {
+        Path path = folder.resolve(file.getName());
         try {
-            return DiskFiles.sha256(folder.resolve(file.getName())).equals(file.getChecksum());
+            return byCrc
+                    ? DiskFiles.crc32c(path) == file.getCrc32C()
+                    : DiskFiles.sha256(path).equals(file.getChecksum());
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.surestate.log.v1.SnapshotFile;
 import io.surestate.log.v1.SnapshotManifest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,6 +15,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SnapshotFolderTest {
     private static final SnapshotManifest HEAD =
@@ -66,15 +69,26 @@ class SnapshotFolderTest {
         }
     }
 
-    @Test
-    void anAlteredFileIsFoundOut() throws IOException {
-        SnapshotFolder.seal(snapshot, HEAD);
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anAlteredFileIsFoundOut(boolean sealedWithCrc) throws IOException {
+        SnapshotManifest.Builder manifest = SnapshotFolder.seal(snapshot, HEAD).toBuilder();
+        assertThat(manifest.getFilesList()).allMatch(SnapshotFile::hasCrc32C);
+        if (!sealedWithCrc) {
+            manifest.getFilesBuilderList().forEach(SnapshotFile.Builder::clearCrc32C);
+            ByteString body = manifest.build().toByteString();
+            Files.write(
+                    snapshot.resolve(SnapshotFolder.MANIFEST_NAME),
+                    DiskFiles.sha256(body).concat(body).toByteArray());
+        }
+        assertThat(SnapshotFolder.verifyQuickly(snapshot)).isPresent();
         Path table = tables().get(0);
         byte[] bytes = Files.readAllBytes(table);
         bytes[bytes.length / 2] ^= 1;
         Files.write(table, bytes);
         assertThat(SnapshotFolder.peek(snapshot)).isPresent();
         assertThat(SnapshotFolder.verify(snapshot)).isEmpty();
+        assertThat(SnapshotFolder.verifyQuickly(snapshot)).isEmpty();
     }
 
     @Test

@@ -1,0 +1,48 @@
+package io.surestate.server;
+
+import io.grpc.Server;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.netty.NettyServerBuilder;
+import io.surestate.api.Limits;
+import io.surestate.server.api.LeaderCalls;
+import io.surestate.server.api.MalformedRequests;
+import io.surestate.server.oidc.OidcVerifier;
+import io.surestate.server.wire.MessageMemoryLimit;
+import io.surestate.tls.TlsContexts;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/** Configures the gRPC server of the client port. */
+final class GrpcEndpoint {
+    private static final long KEEP_ALIVE_SECONDS_MIN = 5;
+    /** Keepalive detects peers that lost power without closing their connections. */
+    private static final long KEEP_ALIVE_SECONDS = 30;
+
+    private GrpcEndpoint() {}
+
+    static Server create(
+            String address,
+            Optional<ServerTls> tls,
+            List<ServerServiceDefinition> services,
+            Executor requests,
+            MessageMemoryLimit messages) {
+        NettyServerBuilder builder = NettyServerBuilder.forAddress(
+                        new InetSocketAddress(ServerConfig.host(address), ServerConfig.port(address)))
+                .executor(requests)
+                .flowControlWindow(MessageMemoryLimit.WINDOW_BYTES)
+                .addStreamTracerFactory(messages)
+                .maxInboundMessageSize(Limits.MESSAGE_BYTES_MAX)
+                .maxInboundMetadataSize(2 * OidcVerifier.TOKEN_CHARS_MAX)
+                .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
+                .permitKeepAliveTime(KEEP_ALIVE_SECONDS_MIN, TimeUnit.SECONDS)
+                .intercept(LeaderCalls.recogniseForwarded());
+        tls.ifPresent(secured -> builder.sslContext(TlsContexts.grpcServer(secured.clients())));
+        services.forEach(service ->
+                builder.addService(ServerInterceptors.intercept(MalformedRequests.refusedBy(() -> service), messages)));
+        return builder.build();
+    }
+}

@@ -1,0 +1,22 @@
+package io.surestate.server.log;
+
+import java.util.Comparator;
+
+/** Lets a follower start an election before its timeout. Thread-safe. */
+public interface Elections {
+    /** The end of a log, in the order in which Raft compares candidates. */
+    record LastEntry(long term, long index) {
+        public static final Comparator<LastEntry> ORDER =
+                Comparator.comparingLong(LastEntry::term).thenComparingLong(LastEntry::index);
+    }
+
+    /** Zeros if the log is empty. */
+    LastEntry lastEntry();
+
+    /**
+     * Becomes a candidate without a pre-vote, which would depose a healthy leader.
+     *
+     * @return false if this server does not follow that leader any more, or has no entry of its term
+     */
+    boolean start(String leaderId);
+}
