@@ -74,6 +74,7 @@ final class QueueLoad implements Callable<Integer> {
                     impossible,
                     number -> submit(api, FakeJobs.job("never-" + number, 1, 9 + number % IMPOSSIBLE_SHAPES, 0, 0)));
             starts(api);
+            examined(api);
             idle(impossible + " impossible jobs");
             Callers.run(
                     threads,
@@ -87,6 +88,7 @@ final class QueueLoad implements Callable<Integer> {
                     () -> "the cluster is not full");
             Callers.run(threads, FILLING_CALLERS, waiting, number -> submit(api, waitingJob("waits-", number)));
             submits(api, threads);
+            examined(api);
             idle(api.status().getJobsPending() + " pending jobs");
             queries(api);
         });
@@ -151,6 +153,20 @@ final class QueueLoad implements Callable<Integer> {
                 micros.getValueAtPercentile(99) / 1e3,
                 micros.getMaxValue() / 1e3,
                 refused.get());
+    }
+
+    /** Waits until the leader has examined each request once, at a low priority; a new leader begins again. */
+    private void examined(Api api) throws InterruptedException {
+        long began = System.nanoTime();
+        for (int number = Math.max(0, impossible - IMPOSSIBLE_SHAPES); number < impossible; number++) {
+            String name = "never-" + number;
+            new StallTimeout(Duration.ofMinutes(5))
+                    .awaitNone(
+                            () -> api.job(name).getPendingReason().contains("tasks fit") ? 0 : 1,
+                            Duration.ofMillis(200),
+                            () -> name + " has no reason");
+        }
+        System.out.printf(Locale.ROOT, "all have their reason %.0f s later%n", (System.nanoTime() - began) / 1e9);
     }
 
     /** The leader loop also serves the heartbeats of all nodes. */
