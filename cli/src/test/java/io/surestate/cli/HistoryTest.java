@@ -81,4 +81,10 @@ class HistoryTest {
         assertThat(size.err()).contains("--max-size: \"much\"");
         assertThat(run("cluster", "history", "--max-age", "90").code()).isEqualTo(2);
     }
+
+    @Test
+    void namesALimitThatIsOutOfRangeAsItWasTyped() {
+        assertThat(run("cluster", "history", "--max-age", "1s").err()).contains("--max-age: \"1s\" (expected: 1h to");
+        assertThat(run("cluster", "history", "--max-size", "5Ki").err()).contains("--max-size: \"5Ki\" (expected: 1Mi");
+    }
 }

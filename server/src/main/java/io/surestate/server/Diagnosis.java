@@ -53,8 +53,8 @@ final class Diagnosis {
         if (cause instanceof LogStoppedException stopped) {
             return String.valueOf(stopped.getMessage());
         }
-        return cause + " (expected: a whole data directory. If a file of " + dataDir + " is damaged: "
-                + DataDir.wayBack("ID") + ")";
+        return cause + " (expected: a whole data directory. If a file of " + dataDir
+                + " is damaged, replace the server. " + DataDir.wayBack("ID") + ")";
     }
 
     static Throwable rootCause(Throwable failure) {

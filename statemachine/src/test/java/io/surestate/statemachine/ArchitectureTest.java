@@ -19,10 +19,19 @@ class ArchitectureTest {
             .resideInAPackage("org.rocksdb..");
 
     @ArchTest
-    static final ArchRule NO_THREADS_NETWORK_OR_RAFT = noClasses()
+    static final ArchRule NO_THREADS_GRPC_OR_RAFT = noClasses()
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage("io.grpc..", "org.apache.ratis..", "java.net..", "java.util.concurrent");
+            .resideInAnyPackage("io.grpc..", "org.apache.ratis..", "java.util.concurrent");
+
+    /** The exception reads an entry of a jar by its URL. */
+    @ArchTest
+    static final ArchRule NO_NETWORK = noClasses()
+            .that()
+            .doNotHaveSimpleName("NativeLibrary")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("java.net..");
 
     @ArchTest
     static final ArchRule DECISIONS_DO_NOT_KNOW_ROWS_OR_STORES = noClasses()

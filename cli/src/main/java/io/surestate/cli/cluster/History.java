@@ -1,5 +1,7 @@
 package io.surestate.cli.cluster;
 
+import io.surestate.api.Limits;
+import io.surestate.api.Names;
 import io.surestate.api.v1.ClusterGrpc;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.GetStatusRequest;
@@ -74,8 +76,7 @@ public final class History extends ClusterCommand {
     private ClusterMeta limit(Session session, HistoryLimits present) {
         HistoryLimits.Builder limits = present.toBuilder();
         if (maxAge != null) {
-            limits.setAgeMillis(
-                    maxAge.equals(NONE) ? 0 : Durations.of("--max-age", maxAge).toMillis());
+            limits.setAgeMillis(maxAge.equals(NONE) ? 0 : millis(maxAge));
         }
         if (maxSize != null) {
             limits.setBytes(maxSize.equals(NONE) ? 0 : bytes(maxSize));
@@ -89,9 +90,21 @@ public final class History extends ClusterCommand {
                 .getMeta();
     }
 
+    private static long millis(String typed) {
+        long millis = Durations.of("--max-age", typed).toMillis();
+        if (millis < Limits.HISTORY_AGE_MILLIS_MIN || millis > Limits.HISTORY_AGE_MILLIS_MAX) {
+            throw CliException.usage(Names.message("--max-age", typed, "1h to 100 years, or none"));
+        }
+        return millis;
+    }
+
     private static long bytes(String typed) {
         try {
-            return Quantity.bytes("--max-size", typed);
+            long bytes = Quantity.bytes("--max-size", typed);
+            if (bytes != 0 && bytes < Limits.HISTORY_BYTES_MIN) {
+                throw CliException.usage(Names.message("--max-size", typed, "1Mi or more, or none"));
+            }
+            return bytes;
         } catch (IllegalArgumentException bad) {
             throw CliException.usage(String.valueOf(bad.getMessage()));
         }

@@ -9,10 +9,10 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** With the longest election timeout that a server accepts. */
+/** The election timeout is long enough for an early election to come first, yet a split first vote is repeated in time. */
 class EarlyElectionTest {
     private static final ClusterLayout.Timing TIMING = new ClusterLayout.Timing(
-            Duration.ofMinutes(5), Duration.ofSeconds(1), Duration.ofSeconds(1), Duration.ofMinutes(1));
+            Duration.ofMinutes(5), Duration.ofSeconds(1), Duration.ofSeconds(1), Duration.ofSeconds(15));
 
     @TempDir
     private Path folder;
@@ -21,7 +21,7 @@ class EarlyElectionTest {
     void followersReplaceAKilledLeaderWithoutWaitingForTheTimeout() {
         ClusterLayout layout = ClusterLayout.of(folder, 3).with(TIMING);
         try (ProcessCluster cluster = ProcessCluster.start(layout);
-                Api api = Api.of(layout)) {
+                Api api = new Api(layout.endpoints(), layout.admin(), Duration.ofMinutes(3))) {
             api.submit(Api.shellJob("before", 1, "true"), "before");
             String leaderId = api.status().getLeaderId();
             int leader = Integer.parseInt(leaderId.substring(1)) - 1;
@@ -34,7 +34,8 @@ class EarlyElectionTest {
             cluster.killServer(leader);
             api.submit(Api.shellJob("after", 1, "true"), "after");
 
-            assertThat(cluster.logs()).contains("cannot reconnect to leader " + leaderId);
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> assertThat(cluster.logs()).contains("cannot reconnect to leader " + leaderId));
             assertThat(api.jobs()).extracting(job -> job.getName()).containsExactly("before", "after");
         }
     }

@@ -50,7 +50,7 @@ final class Mutants {
                                 "if (entry.revision() % 97 != 0) { kept.put(entry.revision(), added); }"))),
                 new Mutant(
                         "a command of a leader that was replaced takes effect",
-                        2,
+                        1,
                         List.of(core("Core", "if (term != 0 && term != context.term()) {", "if (term < 0) {"))),
                 new Mutant(
                         "the outcome of a request is forgotten",
@@ -84,7 +84,7 @@ final class Mutants {
                                 "Nominations.settle(txn, changed);"))),
                 new Mutant(
                         "commands about an earlier epoch of a node are taken",
-                        2,
+                        13,
                         List.of(core("node.NodeCheck", "return epoch == present", "return epoch >= 0"))),
                 new Mutant(
                         "the lease of a suspected node is renewed",
@@ -106,7 +106,7 @@ final class Mutants {
                                 "if (nowMillis < 0) {\n            return false;"))),
                 new Mutant(
                         "a leader begins before it has applied what was committed",
-                        9,
+                        29,
                         List.of(server(
                                 "leader.LeaderDuties",
                                 "if (next.ready()) {\n            awaitBarrier(next);",
@@ -143,7 +143,7 @@ final class Mutants {
                                         "if (node.ready() && node.schedulable() && !node.ready()) {"))),
                 new Mutant(
                         "a gang that moves is promised places that are taken",
-                        16,
+                        6,
                         List.of(
                                 ENTRY_TAKES_ALL,
                                 core(
@@ -152,7 +152,7 @@ final class Mutants {
                                         "nominated ? node.capacity() : node.free()"))),
                 new Mutant(
                         "a hold never ends by itself",
-                        2,
+                        3,
                         List.of(core(
                                 "ledger.Holds",
                                 "expire(txn, hold);\n            } else {",
