@@ -286,4 +286,23 @@ class OutputsTest {
         assertThat(CommandRun.of(cluster, "alloc", "list", "-o", "json").out())
                 .isEqualTo("{\n  \"allocations\" : [ ]\n}\n");
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"table", "name"})
+    void aListIntoAClosedPipeSucceedsAsReleased(String format) throws IOException {
+        OutputStream closed = OutputStream.nullOutputStream();
+        closed.close();
+        CommandRun run = CommandRun.into(
+                closed,
+                Map.of("SSCTL_SERVER", cluster.address()),
+                Path.of("/nonexistent"),
+                "",
+                "job",
+                "list",
+                "-o",
+                format);
+
+        assertThat(run.code()).isZero();
+        assertThat(run.err()).isEmpty();
+    }
 }

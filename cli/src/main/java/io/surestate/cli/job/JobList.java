@@ -13,7 +13,6 @@ import io.surestate.api.v1.WatchRequest;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.CliException;
 import io.surestate.cli.ExitCode;
-import io.surestate.cli.OutputClosedException;
 import io.surestate.cli.connect.ClusterCommand;
 import io.surestate.cli.connect.Connection;
 import io.surestate.cli.connect.Session;
@@ -90,7 +89,6 @@ public final class JobList extends ClusterCommand {
 
     private void printEachPage(Session session, JobFilter filter, Printer printer) {
         JobTable table = new JobTable();
-
         boolean none = true;
         for (ListJobsResponse page : pages(session, filter, all)) {
             List<JobRow> jobs = rows(page);
@@ -99,7 +97,8 @@ public final class JobList extends ClusterCommand {
                 printer.many("jobs", resources(jobs), () -> table.page(jobs, Ages.of(session.status())));
             }
             if (context.out().checkError()) {
-                throw new OutputClosedException();
+                // Still exit code 0: scripts pipe lists into head and grep -q.
+                break;
             }
         }
         if (none && output.format() == OutputFormat.TABLE) {
