@@ -2,6 +2,7 @@ package io.surestate.statemachine.store;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.surestate.api.Checksums;
 import io.surestate.log.v1.SnapshotFile;
 import io.surestate.log.v1.SnapshotManifest;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.security.MessageDigest;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -17,6 +19,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 
 /**
  * A folder that holds one snapshot: the store's files and, written last, the manifest that makes it one. The manifest's file is
@@ -106,11 +109,17 @@ public final class SnapshotFolder {
 
     private static SnapshotFile forced(Path file) throws IOException {
         DiskFiles.force(file);
+        MessageDigest sha256 = Checksums.sha256();
+        CRC32C crc = new CRC32C();
+        DiskFiles.read(file, (bytes, offset, length) -> {
+            sha256.update(bytes, offset, length);
+            crc.update(bytes, offset, length);
+        });
         return SnapshotFile.newBuilder()
                 .setName(file.getFileName().toString())
                 .setBytes(Files.size(file))
-                .setChecksum(DiskFiles.sha256(file))
-                .setCrc32C(DiskFiles.crc32c(file))
+                .setChecksum(ByteString.copyFrom(sha256.digest()))
+                .setCrc32C((int) crc.getValue())
                 .build();
     }
 
