@@ -5,6 +5,8 @@ import io.surestate.api.v1.Job;
 import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.queue.QueuedJob;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Whole nodes and cluster-wide resources that are reserved for the first job in the queue that does not fit.
@@ -18,6 +20,17 @@ public record BackfillReservation(Job job, Reserved reserved, OptionalLong start
         return start.isPresent()
                 && limit < QueuedJob.UNLIMITED
                 && now + (tentative ? predicted : limit) <= start.getAsLong();
+    }
+
+    /** Whether it has all nodes of the other. */
+    boolean covers(BackfillReservation other) {
+        return reserved.nodes().containsAll(other.reserved.nodes());
+    }
+
+    BackfillReservation withNodesOf(BackfillReservation other) {
+        Set<String> nodes = new TreeSet<>(reserved.nodes());
+        nodes.addAll(other.reserved.nodes());
+        return new BackfillReservation(job, new Reserved(nodes, reserved.countables()), start, tentative);
     }
 
     /** For display: {@code 2 nodes and licenses/ansys}. */

@@ -25,6 +25,9 @@ final class HeadReservations {
     private final BackfillPlanner planner;
     private final Timers expiries;
     private Optional<BackfillReservation> last = Optional.empty();
+    /** The open-ended reservation that {@link #last} is or contains. */
+    private Optional<BackfillReservation> draining = Optional.empty();
+
     private long lastAt = -1;
     private boolean lastTentative;
     /** The first predicted end that it counts on. */
@@ -55,6 +58,7 @@ final class HeadReservations {
     /** Continues with this reservation, whose start is computed again. */
     void adopt(Optional<BackfillReservation> reservation) {
         last = reservation;
+        draining = reservation.filter(adopted -> adopted.start().isEmpty());
         lastAt = -1;
     }
 
@@ -70,11 +74,20 @@ final class HeadReservations {
                 && now < lastValidUntil) {
             return own;
         }
-        Optional<BackfillReservation> found = timed(job, started, now, tentative)
-                .or(() -> own.filter(reservation -> planner.stillHolds(reservation, job, now)))
-                .or(() -> maySearchOpenEnded(job, now) ? openEnded(job, now) : Optional.empty());
+        Optional<BackfillReservation> timed = timed(job, started, now, tentative);
+        Optional<BackfillReservation> held =
+                own.flatMap(same -> draining).filter(reservation -> planner.stillHolds(reservation, job, now));
+        // An overdue job keeps its draining nodes: they may be free before the start that time limits guarantee
+        // elsewhere.
+        Optional<BackfillReservation> openEnded = timed.isPresent()
+                ? held.filter(reservation -> !tentative && !reservation.covers(timed.get()))
+                : held.or(() -> maySearchOpenEnded(job, now) ? openEnded(job, now) : Optional.empty());
+        Optional<BackfillReservation> found = openEnded
+                .map(reservation -> timed.map(reservation::withNodesOf).orElse(reservation))
+                .or(() -> timed);
         if (found.isPresent()) {
             last = found;
+            draining = openEnded;
             lastAt = tracker.releases();
             lastTentative = tentative;
         }

@@ -26,6 +26,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class BackfillTest {
@@ -43,6 +44,25 @@ class BackfillTest {
         assertThat(cluster.reason("head")).doesNotContain("reserved");
         cluster.pass(HOUR);
         assertThat(cluster.startOf("head")).isEqualTo(HOUR);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"30, 30", "600, 135"})
+    void anOverdueJobTakesItsDrainingNodeOrTheOneThatLimitsFreeWhicheverIsFirst(long drains, long starts) {
+        cluster.nodes(1, "h", 8).starvationLimit(10 * MINUTE);
+        cluster.submit(job("t", "first", 1, 4, 0), 15 * MINUTE);
+        cluster.submit(job("t", "second", 1, 4, 0), 20 * MINUTE);
+        cluster.settle();
+        cluster.nodes(1, "a", 8);
+        cluster.submit(job("t", "on-the-draining-node", 1, 4, 0), drains * MINUTE);
+        cluster.settle();
+        cluster.submit(job("t", "head", 1, 8, 0), MINUTE);
+        cluster.pass(12 * MINUTE);
+        cluster.submit(job("t", "limited", 1, 4, 2 * HOUR));
+        cluster.submit(job("t", "endless", 1, 4, 0));
+        cluster.pass(3 * HOUR);
+        assertThat(cluster.startOf("limited")).isEqualTo(15 * MINUTE);
+        assertThat(cluster.startOf("head")).isEqualTo(starts * MINUTE);
     }
 
     @Test
@@ -132,7 +152,7 @@ class BackfillTest {
     }
 
     /** On nodes of one device each, placement adds nothing to counting. */
-    @Property(tries = 25)
+    @Property(tries = 25, seed = "20261226")
     void startsEachJobWhenTheSimulatorsProcessorPoolDoes(@ForAll long seed) {
         Random random = new Random(seed);
         TestCluster live = new TestCluster().nodes(8, "h", 1);

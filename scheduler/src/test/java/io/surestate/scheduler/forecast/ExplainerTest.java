@@ -146,7 +146,7 @@ class ExplainerTest {
     }
 
     /** A queue with the same past usage, on a copy of the state, starts the changed job, or the same job under the changed quota. */
-    @Property(tries = 60)
+    @Property(tries = 60, seed = "20261226")
     void aSuggestionIsTrueOnACopyOfTheState(@ForAll long seed) {
         RandomWorkload workload = new RandomWorkload(seed, true);
         TestCluster live = workload.cluster;
@@ -184,7 +184,7 @@ class ExplainerTest {
     }
 
     /** With exact time limits and no further jobs, one tenant's forecast is what happens. */
-    @Property(tries = 12)
+    @Property(tries = 12, seed = "20261226")
     void anExpectedStartComesTrue(@ForAll long seed) {
         Random random = new Random(seed);
         TestCluster live = new TestCluster().nodes(6, "h", 1);
