@@ -19,6 +19,8 @@ final class BenchCluster {
     private static final String SHIPPED_FLAGS =
             "-Xmx1g -XX:MetaspaceSize=96m -XX:+UseSerialGC -XX:Tier4InvocationThreshold=100000 -XX:Tier4MinInvocationThreshold=12000"
                     + " -XX:Tier4CompileThreshold=300000 -XX:Tier4BackEdgeThreshold=800000"
+                    + " -XX:Tier3InvocationThreshold=500 -XX:Tier3MinInvocationThreshold=250 -XX:Tier3CompileThreshold=3000"
+                    + " -XX:Tier3BackEdgeThreshold=15000 -XX:C1MaxInlineSize=12 -XX:C1MaxInlineLevel=3"
                     + " -XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.*::*,0.01"
                     + " -XX:CompileCommand=CompileThresholdScaling,sun.security.provider.*::*,0.01"
                     + " -Dio.netty.jfr.enabled=false -XX:+UseTransparentHugePages";

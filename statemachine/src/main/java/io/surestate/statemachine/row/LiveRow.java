@@ -151,5 +151,16 @@ sealed interface LiveRow {
         public Optional<? extends MessageLite> in(ClusterState state) {
             return state.outcome(request);
         }
+
+        /** The message's own hash code would build the descriptors of the whole schema in the first apply. */
+        @Override
+        public int hashCode() {
+            return request.getRequestId().hashCode();
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof OutcomeRow row && request.equals(row.request);
+        }
     }
 }
