@@ -227,10 +227,20 @@ final class RatisStateMachine extends BaseStateMachine {
         }
         long purgeable = purgeableIndex();
         if (purgeable < reportedIndex) {
+            // After a start Ratis accepts no index below the snapshot it started from, and so would not purge.
+            purge(purgeable);
             return RaftLog.INVALID_LOG_INDEX;
         }
         reportedIndex = purgeable;
         return purgeable;
+    }
+
+    /** Ratis deletes the files later, and logs a failure. */
+    @SuppressWarnings("FutureReturnValueIgnored")
+    private void purge(long index) throws IOException {
+        if (index >= 0) {
+            getServer().join().getDivision(getGroupId()).getRaftLog().purge(index);
+        }
     }
 
     private long purgeableIndex() throws IOException {

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server alone, on its folder, whose newest snapshot is damaged while it is stopped. */
+/** A server alone, on its folder, that restarts from its snapshots and its log. */
 class SnapshotRecoveryTest {
     private static final Duration SOON = Duration.ofMinutes(1);
     private static final int SNAPSHOT_EVERY_ENTRIES = 20;
@@ -85,5 +85,27 @@ class SnapshotRecoveryTest {
                             LongStream.rangeClosed(1, entries).boxed().toList());
             assertThat(state.problems()).isEmpty();
         }
+    }
+
+    @Test
+    void theLogIsPurgedAlthoughTheServerRestartsOften() throws Exception {
+        int starts = 10;
+        int entries = 0;
+        for (int start = 0; start < starts; start++) {
+            try (RatisLog log = open(new RecordingConsumer())) {
+                for (int i = 0; i < SNAPSHOT_EVERY_ENTRIES / 2; i++) {
+                    log.propose(ReplicatedLogContract.entry(++entries)).get();
+                }
+            }
+        }
+
+        // Each start begins a new file.
+        try (Stream<Path> files = Files.walk(folder)) {
+            assertThat(files.filter(file -> file.getFileName().toString().startsWith("log_")))
+                    .hasSizeLessThan(starts - 2);
+        }
+        RecordingConsumer state = new RecordingConsumer();
+        open(state).close();
+        assertThat(state.contents()).hasSize(entries);
     }
 }
