@@ -11,16 +11,26 @@ final class LeaderConnection {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderConnection.class);
 
     private final long term;
+    private final String leaderId;
     private final ManagedChannel channel;
     private final CompletableFuture<Boolean> lost = new CompletableFuture<>();
 
-    LeaderConnection(long term, ManagedChannel channel) {
+    LeaderConnection(long term, String leaderId, ManagedChannel channel) {
         this.term = term;
+        this.leaderId = leaderId;
         this.channel = channel;
     }
 
     long term() {
         return term;
+    }
+
+    String leaderId() {
+        return leaderId;
+    }
+
+    boolean isLost() {
+        return lost.getNow(false);
     }
 
     /** True once a connection has closed and the next attempt has failed; false after {@link #stop}. */

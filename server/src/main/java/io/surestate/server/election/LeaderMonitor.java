@@ -57,15 +57,22 @@ public final class LeaderMonitor {
                 .isEmpty()) {
             connection.ifPresent(LeaderConnection::stop);
             connection = leader.flatMap(id -> watch(now.term(), id));
+        } else {
+            // A follower that was paused during the first round answers a later one.
+            connection.filter(LeaderConnection::isLost).ifPresent(lost -> askOthers(lost.term(), lost.leaderId()));
         }
     }
 
     private Optional<LeaderConnection> watch(long term, String leader) {
         return channels.to(leader).map(channel -> {
-            LeaderConnection watched = new LeaderConnection(term, channel);
+            LeaderConnection watched = new LeaderConnection(term, leader, channel);
             watched.lost().thenAccept(lost -> {
                 if (lost) {
-                    askOthers(term, leader);
+                    askOthers(term, leader).thenAccept(majority -> {
+                        if (!majority) {
+                            LOG.info("Leader {} is unreachable; no majority confirms that yet", leader);
+                        }
+                    });
                 }
             });
             watched.start();
@@ -90,7 +97,8 @@ public final class LeaderMonitor {
                 });
     }
 
-    private void askOthers(long term, String leader) {
+    /** Completes with whether a majority has lost the leader. */
+    private CompletableFuture<Boolean> askOthers(long term, String leader) {
         Map<String, LastEntry> disconnected = new ConcurrentHashMap<>();
         CompletableFuture<?>[] answers = otherVoters().stream()
                 .filter(id -> !id.equals(leader))
@@ -100,13 +108,14 @@ public final class LeaderMonitor {
                     }
                 }))
                 .toArray(CompletableFuture<?>[]::new);
-        CompletableFuture.allOf(answers).whenComplete((done, someFailed) -> {
+        return CompletableFuture.allOf(answers).handle((done, someFailed) -> {
             disconnected.put(self, elections.lastEntry());
-            boolean chosen =
-                    CandidateChoice.among(disconnected, log.voters().size()).equals(Optional.of(self));
-            if (chosen && log.currentTerm() == term && elections.start(leader)) {
+            Optional<String> candidate =
+                    CandidateChoice.among(disconnected, log.voters().size());
+            if (candidate.equals(Optional.of(self)) && log.currentTerm() == term && elections.start(leader)) {
                 LOG.info("Election started early: {} cannot reconnect to leader {}", disconnected.keySet(), leader);
             }
+            return candidate.isPresent();
         });
     }
 

@@ -6,8 +6,9 @@ import static org.awaitility.Awaitility.await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The election timeout is long enough for an early election to come first, yet a split first vote is repeated in time. */
 class EarlyElectionTest {
@@ -17,26 +18,39 @@ class EarlyElectionTest {
     @TempDir
     private Path folder;
 
-    @Test
-    void followersReplaceAKilledLeaderWithoutWaitingForTheTimeout() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void followersReplaceAKilledLeaderWithoutWaitingForTheTimeout(boolean oneIsPaused) {
         ClusterLayout layout = ClusterLayout.of(folder, 3).with(TIMING);
         try (ProcessCluster cluster = ProcessCluster.start(layout);
                 Api api = new Api(layout.endpoints(), layout.admin(), Duration.ofMinutes(3))) {
             api.submit(Api.shellJob("before", 1, "true"), "before");
             String leaderId = api.status().getLeaderId();
             int leader = Integer.parseInt(leaderId.substring(1)) - 1;
-            for (int distance = 1; distance < layout.size(); distance++) {
-                Path log = cluster.log("s" + ((leader + distance) % layout.size() + 1));
-                await().atMost(Duration.ofMinutes(1))
-                        .until(() -> Files.readString(log).contains(" at " + layout.endpoint(leader)));
-            }
+            // Of equal logs, the lower id is the candidate.
+            int candidate = leader == 0 ? 1 : 0;
+            int other = leader == 2 ? 1 : 2;
+            awaitLog(cluster, candidate, " at " + layout.endpoint(leader));
+            awaitLog(cluster, other, " at " + layout.endpoint(leader));
 
+            if (oneIsPaused) {
+                cluster.freezeServer(other);
+            }
             cluster.killServer(leader);
+            if (oneIsPaused) {
+                awaitLog(cluster, candidate, "no majority confirms that yet");
+                cluster.thawServer(other);
+            }
             api.submit(Api.shellJob("after", 1, "true"), "after");
 
             await().atMost(Duration.ofMinutes(1))
                     .untilAsserted(() -> assertThat(cluster.logs()).contains("cannot reconnect to leader " + leaderId));
             assertThat(api.jobs()).extracting(job -> job.getName()).containsExactly("before", "after");
         }
+    }
+
+    private static void awaitLog(ProcessCluster cluster, int server, String text) {
+        Path log = cluster.log("s" + (server + 1));
+        await().atMost(Duration.ofMinutes(1)).until(() -> Files.readString(log).contains(text));
     }
 }
