@@ -1,6 +1,7 @@
 package io.surestate.server.backup;
 
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /** A backup cannot be written or used; the message says why, for the operator. */
 public final class BackupException extends IOException {
@@ -10,7 +11,7 @@ public final class BackupException extends IOException {
         super(message);
     }
 
-    BackupException(String message, Throwable cause) {
+    BackupException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }
 }

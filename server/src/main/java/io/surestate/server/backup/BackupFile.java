@@ -23,6 +23,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
+import org.jspecify.annotations.Nullable;
 
 /** The format of a backup: a ZIP archive of a {@link BackupInfo}, then a snapshot, whose manifest has the SHA-256 of every file. */
 public final class BackupFile implements AutoCloseable {
@@ -85,19 +86,23 @@ public final class BackupFile implements AutoCloseable {
         try {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
                 if (!SnapshotFolder.isFileName(entry.getName())) {
-                    throw new ZipException("an entry is no file of a snapshot");
+                    throw damaged("an entry is no file of a snapshot", null);
                 }
                 Files.copy(zip, folder.resolve(entry.getName()));
             }
             return SnapshotFolder.verify(folder)
-                    .orElseThrow(() -> new ZipException("a file is missing or differs from its checksum"));
+                    .orElseThrow(() -> damaged("a file is missing or differs from its checksum", null));
         } catch (ZipException | EOFException | FileAlreadyExistsException | IllegalArgumentException unreadable) {
             throw damaged(unreadable);
         }
     }
 
     private static BackupException damaged(Exception cause) {
-        String what = cause instanceof EOFException ? "it ends early" : cause.getMessage();
+        boolean cut = cause instanceof EOFException;
+        return damaged(cut ? "it ends early" : "its bytes differ from what was written", cause);
+    }
+
+    private static BackupException damaged(String what, @Nullable Exception cause) {
         return new BackupException(
                 "damaged or incomplete: " + what + " (expected: another copy, or an older backup)", cause);
     }

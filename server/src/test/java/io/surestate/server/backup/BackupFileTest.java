@@ -63,6 +63,13 @@ class BackupFileTest {
             assertThat(unpacked.resolve("1.sst")).hasContent("rows");
             return true;
         } catch (BackupException refused) {
+            assertThat(refused.getMessage())
+                    .containsAnyOf(
+                            "not a Surestate backup",
+                            "it ends early",
+                            "its bytes differ",
+                            "no file of a snapshot",
+                            "differs from its checksum");
             return false;
         }
     }
