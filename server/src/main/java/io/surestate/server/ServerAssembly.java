@@ -8,14 +8,9 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
-import io.surestate.api.Limits;
 import io.surestate.api.v1.ErrorCode;
-import io.surestate.api.v1.HistoryLimits;
 import io.surestate.api.v1.ReadOptions;
-import io.surestate.api.v1.Settings;
 import io.surestate.daemon.ServiceManager;
-import io.surestate.log.v1.InitCluster;
-import io.surestate.server.ServerConfig.ServerAddress;
 import io.surestate.server.api.ApiContext;
 import io.surestate.server.api.GrpcPeers;
 import io.surestate.server.api.LeaderCalls;
@@ -46,7 +41,6 @@ import io.surestate.server.node.AgentsService;
 import io.surestate.server.node.NodesService;
 import io.surestate.server.queue.QueueQueries;
 import io.surestate.server.queue.SchedulingService;
-import io.surestate.server.raft.RaftSettings;
 import io.surestate.server.raft.RatisLog;
 import io.surestate.server.relay.ExecRelay;
 import io.surestate.server.relay.OutputRelay;
@@ -57,7 +51,6 @@ import io.surestate.server.rest.RestApi;
 import io.surestate.server.watch.WatchOpening;
 import io.surestate.server.watch.WatchService;
 import io.surestate.server.wire.MessageMemoryLimit;
-import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.tls.TlsStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -67,7 +60,6 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -168,7 +160,7 @@ public final class ServerAssembly implements AutoCloseable {
         core = new ServerCore(
                 new ServerCore.Environment(
                         config.serverId(),
-                        init(config),
+                        DerivedSettings.initCluster(config),
                         System::currentTimeMillis,
                         System::nanoTime,
                         this::onLeaderLoop,
@@ -179,7 +171,7 @@ public final class ServerAssembly implements AutoCloseable {
                         log -> notLeader(),
                         this::fault),
                 consumer -> new RatisLog(
-                        raft(config, dataDir),
+                        DerivedSettings.raft(config, dataDir, MEMORY),
                         consumer,
                         new GrpcPeers(channels),
                         new PeerSnapshots(channels, config.clusterId(), config.serverId()),
@@ -239,33 +231,6 @@ public final class ServerAssembly implements AutoCloseable {
 
     private Refused notLeader() {
         return leaderCalls.notLeader();
-    }
-
-    private static InitCluster init(ServerConfig config) {
-        return InitCluster.newBuilder()
-                .setClusterId(config.clusterId())
-                .setHistoryId(UUID.randomUUID().toString())
-                .setFeatureLevel(FeatureLevels.NEWEST)
-                .setHistoryLimits(HistoryLimits.newBuilder().setBytes(Limits.HISTORY_BYTES_DEFAULT))
-                .setSettings(Settings.newBuilder()
-                        .setLeaseMillis(config.lease().toMillis())
-                        .setLeaseMarginMillis(config.leaseMargin().toMillis())
-                        .setHeartbeatMillis(config.heartbeat().toMillis())
-                        .setKeepRoomAfterMillis(config.reserveAfter().toMillis())
-                        .setHoldDownMillis(config.holdDown().toMillis()))
-                .build();
-    }
-
-    private static RaftSettings raft(ServerConfig config, DataDir dataDir) {
-        return new RaftSettings(
-                config.serverId(),
-                config.clusterId(),
-                config.servers().stream().map(ServerAddress::voter).toList(),
-                dataDir.joins(),
-                dataDir.folder().resolve("raft"),
-                config.electionTimeout(),
-                config.snapshotEveryEntries(),
-                config.within(MEMORY).logSegmentBytes());
     }
 
     private WatchService watchService() {

@@ -1,0 +1,42 @@
+package io.surestate.server;
+
+import io.surestate.api.Limits;
+import io.surestate.api.v1.HistoryLimits;
+import io.surestate.api.v1.Settings;
+import io.surestate.log.v1.InitCluster;
+import io.surestate.server.ServerConfig.ServerAddress;
+import io.surestate.server.raft.RaftSettings;
+import io.surestate.statemachine.decision.FeatureLevels;
+import java.util.UUID;
+
+/** What the ledger and the log take from a server's configuration. */
+final class DerivedSettings {
+    private DerivedSettings() {}
+
+    static InitCluster initCluster(ServerConfig config) {
+        return InitCluster.newBuilder()
+                .setClusterId(config.clusterId())
+                .setHistoryId(UUID.randomUUID().toString())
+                .setFeatureLevel(FeatureLevels.NEWEST)
+                .setHistoryLimits(HistoryLimits.newBuilder().setBytes(Limits.HISTORY_BYTES_DEFAULT))
+                .setSettings(Settings.newBuilder()
+                        .setLeaseMillis(config.lease().toMillis())
+                        .setLeaseMarginMillis(config.leaseMargin().toMillis())
+                        .setHeartbeatMillis(config.heartbeat().toMillis())
+                        .setKeepRoomAfterMillis(config.reserveAfter().toMillis())
+                        .setHoldDownMillis(config.holdDown().toMillis()))
+                .build();
+    }
+
+    static RaftSettings raft(ServerConfig config, DataDir dataDir, MemoryLimits memory) {
+        return new RaftSettings(
+                config.serverId(),
+                config.clusterId(),
+                config.servers().stream().map(ServerAddress::voter).toList(),
+                dataDir.joins(),
+                dataDir.folder().resolve("raft"),
+                config.electionTimeout(),
+                config.snapshotEveryEntries(),
+                config.within(memory).logSegmentBytes());
+    }
+}
