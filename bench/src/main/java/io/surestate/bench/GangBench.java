@@ -13,6 +13,7 @@ import io.surestate.scheduler.gang.TaskPlacement;
 import io.surestate.scheduler.policy.Policies;
 import io.surestate.scheduler.pool.DeviceRequirement;
 import io.surestate.scheduler.pool.NodeRow;
+import io.surestate.scheduler.pool.NodeRowBuilder;
 import io.surestate.scheduler.pool.Placer;
 import io.surestate.scheduler.pool.Pool;
 import io.surestate.scheduler.pool.Shape;
@@ -86,7 +87,7 @@ public class GangBench {
         for (int node = 0; node < nodes; node++) {
             int supernode = node / NODES_PER_SUPERNODE;
             int percentUsed = supernode % 8 == 0 ? 2 : 80;
-            NodeRow.Builder row =
+            NodeRowBuilder row =
                     NodeRow.builder(String.format(Locale.ROOT, "n%06d", node)).memory(1L << 40);
             for (int core = 0; core < CORES; core++) {
                 row.core(core, 1_000, core / 64);

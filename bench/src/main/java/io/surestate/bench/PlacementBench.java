@@ -5,6 +5,7 @@ import io.surestate.scheduler.policy.Policies;
 import io.surestate.scheduler.policy.Policy;
 import io.surestate.scheduler.pool.DeviceRequirement;
 import io.surestate.scheduler.pool.NodeRow;
+import io.surestate.scheduler.pool.NodeRowBuilder;
 import io.surestate.scheduler.pool.Placer;
 import io.surestate.scheduler.pool.Pool;
 import io.surestate.scheduler.pool.ScoredPlacement;
@@ -71,7 +72,7 @@ public class PlacementBench {
     public void fill() {
         List<NodeRow> rows = new ArrayList<>();
         for (int i = 0; i < nodes; i++) {
-            NodeRow.Builder row = NodeRow.builder(String.format("node-%05d", i)).memory(1024 * GIB);
+            NodeRowBuilder row = NodeRow.builder(String.format("node-%05d", i)).memory(1024 * GIB);
             for (int core = 0; core < CORES; core++) {
                 row.core(core, 1000);
             }

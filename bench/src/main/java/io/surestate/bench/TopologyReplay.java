@@ -13,6 +13,7 @@ import io.surestate.scheduler.gang.TaskPlacement;
 import io.surestate.scheduler.policy.Policies;
 import io.surestate.scheduler.pool.DeviceRequirement;
 import io.surestate.scheduler.pool.NodeRow;
+import io.surestate.scheduler.pool.NodeRowBuilder;
 import io.surestate.scheduler.pool.Placer;
 import io.surestate.scheduler.pool.Pool;
 import io.surestate.scheduler.pool.Shape;
@@ -69,7 +70,7 @@ final class TopologyReplay {
         List<NodeRow> rows = new ArrayList<>();
         List<List<Domain>> paths = new ArrayList<>();
         for (int node = 0; node < SUPERNODES * TRAYS; node++) {
-            NodeRow.Builder row = NodeRow.builder(String.format(Locale.ROOT, "n%03d", node))
+            NodeRowBuilder row = NodeRow.builder(String.format(Locale.ROOT, "n%03d", node))
                     .flatCpu(144_000)
                     .memory(1L << 40);
             for (int gpu = 0; gpu < GPUS_PER_TRAY; gpu++) {

@@ -11,14 +11,15 @@ import io.surestate.api.v1.PcieSwitch;
 import io.surestate.api.v1.Storage;
 import io.surestate.scheduler.pool.DeviceClass;
 import io.surestate.scheduler.pool.NodeRow;
+import io.surestate.scheduler.pool.NodeRowBuilder;
 
 /** Converts node specs into the scheduler's rows. Pure. */
 public final class NodeRows {
     private NodeRows() {}
 
     /** A row for that spec, without epoch and penalty. */
-    public static NodeRow.Builder of(String name, NodeSpec spec, FreeAmounts free) {
-        NodeRow.Builder row = NodeRow.builder(name).describedBy(spec).memory(spec.getMemoryBytes(), free.memoryBytes());
+    public static NodeRowBuilder of(String name, NodeSpec spec, FreeAmounts free) {
+        NodeRowBuilder row = NodeRow.builder(name).describedBy(spec).memory(spec.getMemoryBytes(), free.memoryBytes());
         for (NumaNode numaNode : spec.getNumaList()) {
             for (int core : numaNode.getCoreIdsList()) {
                 row.core(core, free.coreMilli(core), numaNode.getId());

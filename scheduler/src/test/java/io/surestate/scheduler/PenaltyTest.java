@@ -11,6 +11,7 @@ import io.surestate.api.v1.Telemetry;
 import io.surestate.scheduler.PlacementView.NodeOffer;
 import io.surestate.scheduler.policy.Policies;
 import io.surestate.scheduler.pool.NodeRow;
+import io.surestate.scheduler.pool.NodeRowBuilder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -33,7 +34,7 @@ class PenaltyTest {
                 List.of(name, penalty),
                 List.of(),
                 () -> {
-                    NodeRow.Builder row =
+                    NodeRowBuilder row =
                             NodeRow.builder(name).penalty(penalty).epoch(1).memory(1 << 20);
                     for (int core = 0; core < CORES; core++) {
                         row.core(core, 1_000, core / 2);

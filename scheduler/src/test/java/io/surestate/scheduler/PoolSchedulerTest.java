@@ -14,6 +14,7 @@ import io.surestate.api.v1.TaskGroup;
 import io.surestate.scheduler.PlacementView.NodeOffer;
 import io.surestate.scheduler.policy.Policies;
 import io.surestate.scheduler.pool.NodeRow;
+import io.surestate.scheduler.pool.NodeRowBuilder;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -32,7 +33,7 @@ class PoolSchedulerTest {
 
     private static NodeOffer node(String name, int cores, long memoryBytes, int gpus, Domain... domains) {
         return new NodeOffer(name, 1, List.of(domains), () -> {
-            NodeRow.Builder row = NodeRow.builder(name).epoch(7).memory(memoryBytes);
+            NodeRowBuilder row = NodeRow.builder(name).epoch(7).memory(memoryBytes);
             for (int i = 0; i < cores; i++) {
                 row.core(i, 1000);
             }

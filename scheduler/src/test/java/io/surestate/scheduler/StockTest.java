@@ -14,6 +14,7 @@ import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.policy.Policies;
 import io.surestate.scheduler.pool.ConsumableResources;
 import io.surestate.scheduler.pool.NodeRow;
+import io.surestate.scheduler.pool.NodeRowBuilder;
 import io.surestate.scheduler.rule.Rules;
 import java.util.List;
 import java.util.Set;
@@ -117,7 +118,7 @@ class StockTest {
 
     private static NodeOffer node(String name) {
         return new NodeOffer(name, 1, List.of(), () -> {
-            NodeRow.Builder row = NodeRow.builder(name).memory(1 << 20);
+            NodeRowBuilder row = NodeRow.builder(name).memory(1 << 20);
             for (int core = 0; core < 8; core++) {
                 row.core(core, 1_000);
             }

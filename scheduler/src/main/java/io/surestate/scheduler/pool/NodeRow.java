@@ -4,7 +4,6 @@ import io.surestate.api.Names;
 import io.surestate.api.v1.Claim;
 import io.surestate.api.v1.CoreShare;
 import io.surestate.api.v1.Countable;
-import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.DeviceShare;
 import io.surestate.api.v1.NicShare;
 import io.surestate.api.v1.NodeSpec;
@@ -13,9 +12,7 @@ import io.surestate.scheduler.rule.Rule;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.Collections;
 import java.util.Comparator;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -40,7 +37,7 @@ public final class NodeRow {
     private final int[] numaNodes;
     private long memoryFreeBytes;
 
-    private NodeRow(Builder from) {
+    NodeRow(NodeRowBuilder from) {
         name = from.name;
         spec = from.spec;
         epoch = from.epoch;
@@ -60,23 +57,25 @@ public final class NodeRow {
                 .distinct()
                 .sorted()
                 .toArray();
-        from.devices.sort(Comparator.comparingInt(Builder.Device::ordinal));
-        List<DeviceClass> classes =
-                from.devices.stream().map(Builder.Device::type).distinct().toList();
+        from.devices.sort(Comparator.comparingInt(NodeRowBuilder.Device::ordinal));
+        List<DeviceClass> classes = from.devices.stream()
+                .map(NodeRowBuilder.Device::type)
+                .distinct()
+                .toList();
         devices = new Devices(
                 classes,
                 from.devices.stream()
                         .mapToInt(device -> classes.indexOf(device.type()))
                         .toArray(),
-                from.devices.stream().mapToInt(Builder.Device::ordinal).toArray(),
-                from.devices.stream().mapToInt(Builder.Device::numaNode).toArray(),
-                from.devices.stream().mapToInt(Builder.Device::freeMilli).toArray());
+                from.devices.stream().mapToInt(NodeRowBuilder.Device::ordinal).toArray(),
+                from.devices.stream().mapToInt(NodeRowBuilder.Device::numaNode).toArray(),
+                from.devices.stream().mapToInt(NodeRowBuilder.Device::freeMilli).toArray());
         links = links(from.links);
         named = new NamedResources(from.named);
         switches = switches(from.switches);
     }
 
-    private PcieSwitches switches(List<Builder.Switched> known) {
+    private PcieSwitches switches(List<NodeRowBuilder.Switched> known) {
         if (known.isEmpty()) {
             return new PcieSwitches(new int[0], new int[0]);
         }
@@ -95,12 +94,12 @@ public final class NodeRow {
         return new PcieSwitches(ofDevices, ofNamed);
     }
 
-    private DeviceLinks links(List<Builder.Joined> joined) {
+    private DeviceLinks links(List<NodeRowBuilder.Joined> joined) {
         if (joined.isEmpty()) {
             return DeviceLinks.none(devices.count());
         }
         long[] bits = new long[devices.count() * devices.count()];
-        for (Builder.Joined pair : joined) {
+        for (NodeRowBuilder.Joined pair : joined) {
             int one = devices.position(pair.one());
             int other = devices.position(pair.other());
             bits[one * devices.count() + other] += pair.bits();
@@ -110,8 +109,8 @@ public final class NodeRow {
     }
 
     /** A builder for a row, initially without resources. */
-    public static Builder builder(String name) {
-        return new Builder(name);
+    public static NodeRowBuilder builder(String name) {
+        return new NodeRowBuilder(name);
     }
 
     public String name() {
@@ -396,134 +395,5 @@ public final class NodeRow {
         long hash = devices.stateHash(memoryFreeBytes) * 31 + cores.state();
         hash = (hash ^ (hash >>> 32)) * 0xD6E8FEB86659FD93L;
         return hash ^ (hash >>> 32);
-    }
-
-    /** Describes a row. Not thread-safe. */
-    public static final class Builder {
-        private record Device(int ordinal, DeviceClass type, int numaNode, int freeMilli) {}
-
-        private record Joined(int one, int other, long bits) {}
-
-        private record Switched(List<Integer> ordinals, List<String> nics) {}
-
-        private final String name;
-        private final List<int[]> coreFree = new ArrayList<>();
-        private final List<Device> devices = new ArrayList<>();
-        private final List<Joined> links = new ArrayList<>();
-        private final List<NamedResource> named = new ArrayList<>();
-        private final List<Switched> switches = new ArrayList<>();
-        private NodeSpec spec = NodeSpec.getDefaultInstance();
-        private long epoch;
-        private int penalty;
-        private Set<Rule> pressure = Set.of();
-        private long flatCapacityMilli;
-        private long flatFreeMilli;
-        private long memoryCapacityBytes;
-        private long memoryFreeBytes;
-
-        private Builder(String name) {
-            this.name = name;
-        }
-
-        /** What node selectors are matched against. */
-        public Builder describedBy(NodeSpec value) {
-            spec = value;
-            return this;
-        }
-
-        public Builder epoch(long value) {
-            epoch = value;
-            return this;
-        }
-
-        /** A base penalty for any placement; 0 = none. */
-        public Builder penalty(int value) {
-            penalty = value;
-            return this;
-        }
-
-        /** Pressure signals of the node, weighted by the placement rules. */
-        public Builder pressure(Set<Rule> value) {
-            pressure = value.isEmpty() ? Set.of() : Collections.unmodifiableSet(EnumSet.copyOf(value));
-            return this;
-        }
-
-        /** CPU as a sum of millicores, all free; cores named by {@link #core} win over it. */
-        public Builder flatCpu(long capacityMilli) {
-            flatCapacityMilli = capacityMilli;
-            flatFreeMilli = capacityMilli;
-            return this;
-        }
-
-        /** A core by its id, with what is free of it in thousandths. */
-        public Builder core(int id, int freeMilli) {
-            return core(id, freeMilli, DeviceChoice.ANYWHERE);
-        }
-
-        /** The same with its NUMA node. */
-        public Builder core(int id, int freeMilli, int numaNode) {
-            coreFree.add(new int[] {id, freeMilli, numaNode});
-            return this;
-        }
-
-        /** Memory, all free. */
-        public Builder memory(long capacityBytes) {
-            return memory(capacityBytes, capacityBytes);
-        }
-
-        public Builder memory(long capacityBytes, long freeBytes) {
-            if (freeBytes < 0 || freeBytes > capacityBytes) {
-                throw new IllegalArgumentException(
-                        Names.message("freeBytes", Long.toString(freeBytes), "0-" + capacityBytes));
-            }
-            memoryCapacityBytes = capacityBytes;
-            memoryFreeBytes = freeBytes;
-            return this;
-        }
-
-        /** A device by its node-local ordinal, with what is free of it in thousandths; 0 keeps it out of use. */
-        public Builder device(int ordinal, DeviceKind kind, String model, int freeMilli) {
-            return device(ordinal, new DeviceClass(kind, model), DeviceChoice.ANYWHERE, freeMilli);
-        }
-
-        /** The same with all that is known of it, and its NUMA node; -1 = unknown. */
-        public Builder device(int ordinal, DeviceClass type, int numaNode, int freeMilli) {
-            devices.add(new Device(ordinal, type, numaNode, freeMilli));
-            return this;
-        }
-
-        /** A link between two devices by their ordinals. */
-        public Builder link(int one, int other, long bitsPerSecond) {
-            links.add(new Joined(one, other, bitsPerSecond));
-            return this;
-        }
-
-        /** A NIC with its bandwidth and what is free of it, in bit/s. */
-        public Builder nic(String nic, long capacity, long free) {
-            named.add(new NamedResource(NamedResource.Kind.NIC, nic, capacity, free));
-            return this;
-        }
-
-        /** A PCIe switch with the ordinals of its devices and the names of its NICs. */
-        public Builder pcieSwitch(List<Integer> ordinals, List<String> nics) {
-            switches.add(new Switched(List.copyOf(ordinals), List.copyOf(nics)));
-            return this;
-        }
-
-        /** A local storage with its capacity and what is free of it, in bytes. */
-        public Builder storage(String storage, long capacity, long free) {
-            named.add(new NamedResource(NamedResource.Kind.STORAGE, storage, capacity, free));
-            return this;
-        }
-
-        /** A consumable resource with its capacity and free amount. */
-        public Builder countable(String countable, long capacity, long free) {
-            named.add(new NamedResource(NamedResource.Kind.COUNTABLE, countable, capacity, free));
-            return this;
-        }
-
-        public NodeRow build() {
-            return new NodeRow(this);
-        }
     }
 }

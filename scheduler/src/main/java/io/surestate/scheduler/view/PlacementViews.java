@@ -10,7 +10,7 @@ import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.PlacementView.NodeOffer;
 import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.pool.ConsumableResources;
-import io.surestate.scheduler.pool.NodeRow;
+import io.surestate.scheduler.pool.NodeRowBuilder;
 import io.surestate.scheduler.rule.Rule;
 import io.surestate.scheduler.rule.Rules;
 import io.surestate.statemachine.state.Amounts;
@@ -176,7 +176,7 @@ public final class PlacementViews {
                 () -> row(entry, entry.capacity()).build());
     }
 
-    static NodeRow.Builder row(NodeEntry entry, Amounts free) {
+    static NodeRowBuilder row(NodeEntry entry, Amounts free) {
         Node node = entry.node();
         return NodeRows.of(node.getName(), node.getSpec(), free)
                 .epoch(node.getStatus().getEpoch());

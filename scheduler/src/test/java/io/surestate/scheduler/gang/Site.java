@@ -8,6 +8,7 @@ import io.surestate.scheduler.fabric.Fabric;
 import io.surestate.scheduler.policy.Policies;
 import io.surestate.scheduler.pool.DeviceRequirement;
 import io.surestate.scheduler.pool.NodeRow;
+import io.surestate.scheduler.pool.NodeRowBuilder;
 import io.surestate.scheduler.pool.Placer;
 import io.surestate.scheduler.pool.Pool;
 import io.surestate.scheduler.pool.Shape;
@@ -23,7 +24,7 @@ final class Site {
 
     {
         for (int i = 0; i < 12; i++) {
-            NodeRow.Builder row =
+            NodeRowBuilder row =
                     NodeRow.builder("n" + i / 10 + i % 10).flatCpu(64_000).memory(1 << 20);
             for (int gpu = 0; gpu < 8; gpu++) {
                 row.device(gpu, DeviceKind.DEVICE_KIND_GPU, "B200", 1000);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.surestate.api.v1.DeviceKind;
 import io.surestate.scheduler.pool.DeviceRequirement;
 import io.surestate.scheduler.pool.NodeRow;
+import io.surestate.scheduler.pool.NodeRowBuilder;
 import io.surestate.scheduler.pool.Placer;
 import io.surestate.scheduler.pool.Pool;
 import io.surestate.scheduler.pool.Shape;
@@ -16,7 +17,7 @@ class SurestatePolicyTest {
     private static final long GIB = 1L << 30;
 
     private static NodeRow node(String name, long cores, String model, int... free) {
-        NodeRow.Builder row = NodeRow.builder(name).flatCpu(cores * 1000).memory(512 * GIB);
+        NodeRowBuilder row = NodeRow.builder(name).flatCpu(cores * 1000).memory(512 * GIB);
         for (int ordinal = 0; ordinal < free.length; ordinal++) {
             row.device(ordinal, DeviceKind.DEVICE_KIND_GPU, model, free[ordinal]);
         }

@@ -17,7 +17,7 @@ final class Cluster {
     record Step(boolean arrives, Shape shape, int turn) {}
 
     static NodeRow node(String name, boolean exact, int cores, int gibibytes, int gpus, String model) {
-        NodeRow.Builder row = NodeRow.builder(name).epoch(7).memory(gibibytes * GIB);
+        NodeRowBuilder row = NodeRow.builder(name).epoch(7).memory(gibibytes * GIB);
         if (exact) {
             for (int core = 0; core < cores; core++) {
                 row.core(core, 1000);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class DeviceLinksTest {
     /** Devices 0 to 7 in bridged pairs of 600, as cards with a bridge have them; 2 and 3 only by 100. */
     private static Placer bridged() {
-        NodeRow.Builder row = NodeRow.builder("a").memory(10);
+        NodeRowBuilder row = NodeRow.builder("a").memory(10);
         for (int ordinal = 0; ordinal < 8; ordinal++) {
             row.device(ordinal, DeviceKind.DEVICE_KIND_GPU, "X", 1_000);
         }

@@ -18,6 +18,7 @@ import io.surestate.scheduler.PoolScheduler;
 import io.surestate.scheduler.policy.Policies;
 import io.surestate.scheduler.pool.ConsumableResources;
 import io.surestate.scheduler.pool.NodeRow;
+import io.surestate.scheduler.pool.NodeRowBuilder;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -87,7 +88,7 @@ class RulesTest {
                 List.of(),
                 List.of(Domain.newBuilder().setLevel("rack").setName(rack).build()),
                 () -> {
-                    NodeRow.Builder row =
+                    NodeRowBuilder row =
                             NodeRow.builder(name).pressure(Set.of(pressure)).memory(1 << 20);
                     for (int core = 0; core < 4; core++) {
                         row.core(core, 1_000);

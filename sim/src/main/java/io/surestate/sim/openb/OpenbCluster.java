@@ -3,6 +3,7 @@ package io.surestate.sim.openb;
 import io.surestate.api.v1.DeviceKind;
 import io.surestate.scheduler.pool.DeviceRequirement;
 import io.surestate.scheduler.pool.NodeRow;
+import io.surestate.scheduler.pool.NodeRowBuilder;
 import io.surestate.scheduler.pool.Pool;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -54,7 +55,7 @@ final class OpenbCluster {
     }
 
     private static NodeRow row(OpenbNode node) {
-        NodeRow.Builder row =
+        NodeRowBuilder row =
                 NodeRow.builder(node.name()).flatCpu(node.cpuMilli()).memory(node.memoryMib() << MEBIBYTE_SHIFT);
         for (int ordinal = 0; ordinal < node.gpus(); ordinal++) {
             row.device(ordinal, DeviceKind.DEVICE_KIND_GPU, node.model(), DeviceRequirement.WHOLE_MILLI);

@@ -1,0 +1,140 @@
+package io.surestate.scheduler.pool;
+
+import io.surestate.api.Names;
+import io.surestate.api.v1.DeviceKind;
+import io.surestate.api.v1.NodeSpec;
+import io.surestate.scheduler.rule.Rule;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+
+/** Describes a {@link NodeRow}. Not thread-safe. */
+public final class NodeRowBuilder {
+    record Device(int ordinal, DeviceClass type, int numaNode, int freeMilli) {}
+
+    record Joined(int one, int other, long bits) {}
+
+    record Switched(List<Integer> ordinals, List<String> nics) {}
+
+    final String name;
+    final List<int[]> coreFree = new ArrayList<>();
+    final List<Device> devices = new ArrayList<>();
+    final List<Joined> links = new ArrayList<>();
+    final List<NamedResource> named = new ArrayList<>();
+    final List<Switched> switches = new ArrayList<>();
+    NodeSpec spec = NodeSpec.getDefaultInstance();
+    long epoch;
+    int penalty;
+    Set<Rule> pressure = Set.of();
+    long flatCapacityMilli;
+    long flatFreeMilli;
+    long memoryCapacityBytes;
+    long memoryFreeBytes;
+
+    NodeRowBuilder(String name) {
+        this.name = name;
+    }
+
+    /** What node selectors are matched against. */
+    public NodeRowBuilder describedBy(NodeSpec value) {
+        spec = value;
+        return this;
+    }
+
+    public NodeRowBuilder epoch(long value) {
+        epoch = value;
+        return this;
+    }
+
+    /** A base penalty for any placement; 0 = none. */
+    public NodeRowBuilder penalty(int value) {
+        penalty = value;
+        return this;
+    }
+
+    /** Pressure signals of the node, weighted by the placement rules. */
+    public NodeRowBuilder pressure(Set<Rule> value) {
+        pressure = value.isEmpty() ? Set.of() : Collections.unmodifiableSet(EnumSet.copyOf(value));
+        return this;
+    }
+
+    /** CPU as a sum of millicores, all free; cores named by {@link #core} win over it. */
+    public NodeRowBuilder flatCpu(long capacityMilli) {
+        flatCapacityMilli = capacityMilli;
+        flatFreeMilli = capacityMilli;
+        return this;
+    }
+
+    /** A core by its id, with what is free of it in thousandths. */
+    public NodeRowBuilder core(int id, int freeMilli) {
+        return core(id, freeMilli, DeviceChoice.ANYWHERE);
+    }
+
+    /** The same with its NUMA node. */
+    public NodeRowBuilder core(int id, int freeMilli, int numaNode) {
+        coreFree.add(new int[] {id, freeMilli, numaNode});
+        return this;
+    }
+
+    /** Memory, all free. */
+    public NodeRowBuilder memory(long capacityBytes) {
+        return memory(capacityBytes, capacityBytes);
+    }
+
+    public NodeRowBuilder memory(long capacityBytes, long freeBytes) {
+        if (freeBytes < 0 || freeBytes > capacityBytes) {
+            throw new IllegalArgumentException(
+                    Names.message("freeBytes", Long.toString(freeBytes), "0-" + capacityBytes));
+        }
+        memoryCapacityBytes = capacityBytes;
+        memoryFreeBytes = freeBytes;
+        return this;
+    }
+
+    /** A device by its node-local ordinal, with what is free of it in thousandths; 0 keeps it out of use. */
+    public NodeRowBuilder device(int ordinal, DeviceKind kind, String model, int freeMilli) {
+        return device(ordinal, new DeviceClass(kind, model), DeviceChoice.ANYWHERE, freeMilli);
+    }
+
+    /** The same with all that is known of it, and its NUMA node; -1 = unknown. */
+    public NodeRowBuilder device(int ordinal, DeviceClass type, int numaNode, int freeMilli) {
+        devices.add(new Device(ordinal, type, numaNode, freeMilli));
+        return this;
+    }
+
+    /** A link between two devices by their ordinals. */
+    public NodeRowBuilder link(int one, int other, long bitsPerSecond) {
+        links.add(new Joined(one, other, bitsPerSecond));
+        return this;
+    }
+
+    /** A NIC with its bandwidth and what is free of it, in bit/s. */
+    public NodeRowBuilder nic(String nic, long capacity, long free) {
+        named.add(new NamedResource(NamedResource.Kind.NIC, nic, capacity, free));
+        return this;
+    }
+
+    /** A PCIe switch with the ordinals of its devices and the names of its NICs. */
+    public NodeRowBuilder pcieSwitch(List<Integer> ordinals, List<String> nics) {
+        switches.add(new Switched(List.copyOf(ordinals), List.copyOf(nics)));
+        return this;
+    }
+
+    /** A local storage with its capacity and what is free of it, in bytes. */
+    public NodeRowBuilder storage(String storage, long capacity, long free) {
+        named.add(new NamedResource(NamedResource.Kind.STORAGE, storage, capacity, free));
+        return this;
+    }
+
+    /** A consumable resource with its capacity and free amount. */
+    public NodeRowBuilder countable(String countable, long capacity, long free) {
+        named.add(new NamedResource(NamedResource.Kind.COUNTABLE, countable, capacity, free));
+        return this;
+    }
+
+    public NodeRow build() {
+        return new NodeRow(this);
+    }
+}
