@@ -1,7 +1,7 @@
 package io.surestate.scheduler.cluster;
 
 import io.surestate.api.v1.Allocation;
-import io.surestate.api.v1.JobStatus;
+import io.surestate.api.v1.Job;
 import io.surestate.scheduler.tenant.Quantities;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.ArrayList;
@@ -118,13 +118,10 @@ final class HeadReservations {
         List<BackfillPlanner.End> ends = new ArrayList<>();
         for (Timers.Timer expiry : expiries.all()) {
             long limit = expiry.time() + state.meta().getWallOffsetMillis();
-            state.job(expiry.uid()).ifPresent(entry -> {
-                JobStatus status = entry.job().getStatus();
-                long predicted = status.getAllocatedMillis() + status.getPredictedRunMillis();
-                ends.add(new BackfillPlanner.End(
-                        tentative && predicted > now ? Math.min(predicted, limit) : limit,
-                        () -> JobFacts.allocations(state, entry)));
-            });
+            state.job(expiry.uid())
+                    .ifPresent(entry -> ends.add(new BackfillPlanner.End(
+                            tentative ? predictedEnd(entry.job(), limit, now) : limit,
+                            () -> JobFacts.allocations(state, entry))));
         }
         List<Allocation> planned = new ArrayList<>();
         for (PlannedGang gang : started) {
@@ -143,6 +140,17 @@ final class HeadReservations {
             job.requests().noStartTimeAt = tracker.releases();
         }
         return found;
+    }
+
+    private long predictedEnd(Job running, long limit, long now) {
+        long completingUntil = tracker.completing().until(running.getUid());
+        if (completingUntil > now) {
+            wakeAt = Math.min(wakeAt, completingUntil);
+            return now;
+        }
+        long predicted =
+                running.getStatus().getAllocatedMillis() + running.getStatus().getPredictedRunMillis();
+        return predicted > now ? Math.min(predicted, limit) : limit;
     }
 
     private boolean maySearchOpenEnded(PendingJobs.Entry job, long now) {

@@ -30,6 +30,7 @@ import java.util.stream.Stream;
 final class UsageTracker {
     private final Map<String, NodeEntry> nodes = new LinkedHashMap<>();
     private final Set<String> changedTenants = new TreeSet<>();
+    private final CompletingJobs completing = new CompletingJobs();
     private ClusterState state = ClusterState.empty();
     private QuotaMeter meter = new QuotaMeter(List.of());
     private TenantUsage usage = new TenantUsage(new TenantTree(List.of()));
@@ -61,6 +62,10 @@ final class UsageTracker {
 
     DecayedUsage past() {
         return past;
+    }
+
+    CompletingJobs completing() {
+        return completing;
     }
 
     /** Of the ready nodes. */
@@ -111,7 +116,7 @@ final class UsageTracker {
             inventoryChanged();
         }
         if (recount || !next.sharesNodesWith(state)) {
-            followNodes(next);
+            followNodes(next, now);
         }
         state = next;
         past.setHalfLife(JobFacts.settings(meta).getHalfLifeMillis());
@@ -119,13 +124,13 @@ final class UsageTracker {
         changedTenants.clear();
     }
 
-    private void followNodes(ClusterState next) {
+    private void followNodes(ClusterState next, long now) {
         for (NodeEntry entry : next.nodes()) {
             NodeEntry before = nodes.put(entry.node().getName(), entry);
             if (before == null) {
                 count(entry, 1);
             } else if (!before.equals(entry)) {
-                changed(before, entry);
+                changed(before, entry, now);
             }
         }
         if (nodes.size() > next.nodes().size()) {
@@ -136,7 +141,7 @@ final class UsageTracker {
         }
     }
 
-    private void changed(NodeEntry before, NodeEntry after) {
+    private void changed(NodeEntry before, NodeEntry after, long now) {
         if (before.ready() != after.ready()
                 || !before.node().getSpec().equals(after.node().getSpec())) {
             count(before, -1);
@@ -151,11 +156,14 @@ final class UsageTracker {
             inventoryChanged();
         }
         for (Allocation old : before.allocations()) {
-            Optional<Allocation> now = after.allocation(old.getId());
-            if (now.isEmpty() || now.get().getState() != old.getState()) {
+            Optional<Allocation> current = after.allocation(old.getId());
+            if (current.isEmpty() || current.get().getState() != old.getState()) {
                 released();
-                if (now.filter(UsageTracker::counts).isEmpty()) {
+                if (current.filter(UsageTracker::counts).isEmpty()) {
                     count(old, before, -1);
+                    if (old.hasTask()) {
+                        completing.taskEnded(old.getTask().getJobUid(), now);
+                    }
                 }
             }
         }

@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * A cluster without servers and agents: commands go straight to the core that servers apply them with, and conservation is checked after each
@@ -128,7 +129,13 @@ public final class VirtualCluster {
 
     /** Reports the tasks of a placed job as succeeded, on nodes that have an agent. */
     public void finish(String jobUid) {
+        finish(jobUid, task -> true);
+    }
+
+    /** The same for some of its tasks. */
+    public void finish(String jobUid, Predicate<Task> selected) {
         List<Task> placed = state.job(jobUid).orElseThrow().tasks().stream()
+                .filter(selected)
                 .filter(task ->
                         state.allocation(task.getNode(), task.getAllocationId()).isPresent())
                 .filter(task -> state.node(task.getNode()).orElseThrow().ready())

@@ -65,6 +65,21 @@ class BackfillTest {
         assertThat(cluster.startOf("head")).isEqualTo(starts * MINUTE);
     }
 
+    @ParameterizedTest
+    @CsvSource({"1000, head", "60000, short"})
+    void backfillWaitsBrieflyForTheOtherTasksOfACompletingJob(long lastTaskAfter, String next) {
+        cluster.nodes(2, "h", 8).run(job("t", "running", 2, 8, HOUR));
+        cluster.run(job("t", "head", 2, 8, 10 * MINUTE));
+        cluster.run(job("t", "short", 1, 8, 30 * MINUTE));
+        cluster.pass(MINUTE);
+        String running = cluster.live("running").getUid();
+        cluster.cluster.finish(running, task -> task.getNode().equals("h-0"));
+        cluster.pass(lastTaskAfter);
+        cluster.cluster.finish(running);
+        cluster.settle();
+        assertThat(cluster.runningNames()).containsExactly(next);
+    }
+
     @Test
     void aReasonFollowsLaterStarts() {
         cluster.nodes(2, "h", 8).run(job("t", "running", 1, 8, 0));

@@ -1,0 +1,29 @@
+package io.surestate.scheduler.cluster;
+
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Jobs of which a task has just ended. Nodes report the end of a gang one by one, and backfill on the first of them
+ * would delay the job that waits for all. Times are timestamps. Not thread-safe.
+ */
+final class CompletingJobs {
+    private static final long WAIT_MILLIS = 5_000;
+
+    /** By uid, earliest first. */
+    private final Map<String, Long> deadlines = new LinkedHashMap<>();
+
+    void taskEnded(String jobUid, long now) {
+        deadlines.remove(jobUid);
+        deadlines.put(jobUid, now + WAIT_MILLIS);
+        for (Iterator<Long> oldest = deadlines.values().iterator(); oldest.next() <= now; ) {
+            oldest.remove();
+        }
+    }
+
+    /** Until when its other tasks are expected to end; in the past for a job that is not completing. */
+    long until(String jobUid) {
+        return deadlines.getOrDefault(jobUid, Long.MIN_VALUE);
+    }
+}
