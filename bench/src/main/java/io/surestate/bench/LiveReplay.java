@@ -34,7 +34,8 @@ import picocli.CommandLine.Parameters;
 
 /**
  * Replays part of a job log against three servers and in the simulator. One second of the log is one millisecond, and
- * one processor is a simulated node with one device.
+ * one processor is a simulated node with one device. A log's run time is the time for which a job holds its processors,
+ * so tasks run that long less the {@link JobOverhead}, which would otherwise count a thousand times.
  */
 @Command(
         name = "LiveReplay",
@@ -45,6 +46,7 @@ final class LiveReplay implements Callable<Integer> {
     private static final long LIMIT_MIN = 1_000;
 
     private static final int WARM_UP_JOBS = 3_000;
+    private static final String WARM_UP_TENANT = "warm";
     private static final int JITTER_SEEDS = 8;
 
     @Parameters(index = "0", paramLabel = "SWF", description = "A log in Standard Workload Format.")
@@ -78,12 +80,18 @@ final class LiveReplay implements Callable<Integer> {
                     4,
                     WARM_UP_JOBS,
                     number -> api.submit(FakeJobs.job("warm-" + number, 1 + number % 4, 1, LIMIT_MIN * 60, 0)
-                            .setTenant("warm")
+                            .setTenant(WARM_UP_TENANT)
                             .build()));
             StallTimeout.ORDINARY.awaitNone(
                     () -> WARM_UP_JOBS - api.status().getJobsFinished(),
                     Duration.ofMillis(200),
                     () -> "the warm-up does not end");
+            JobOverhead overhead = JobOverhead.measure(api, workload.processors(), WARM_UP_TENANT);
+            System.out.printf(
+                    Locale.ROOT,
+                    "subtracted from run times: %d ms, and %.2f ms for each further task%n",
+                    overhead.oneTaskMillis(),
+                    overhead.furtherTaskMillis());
             QueueSettings scaled = QueueSettings.newBuilder()
                     .setStarvationLimitMillis(QueueOrder.AREA_LEARNED.guardSeconds())
                     .build();
@@ -94,7 +102,7 @@ final class LiveReplay implements Callable<Integer> {
                                     .setSettings(scaled)
                                     .build(),
                             CALL);
-            submit(log, api);
+            submit(log, overhead, api);
             new StallTimeout(Duration.ofMinutes(10))
                     .awaitNone(() -> api.status().getJobsPending(), Duration.ofSeconds(1), () -> "jobs do not start");
             report(log, workload.processors(), api);
@@ -127,11 +135,12 @@ final class LiveReplay implements Callable<Integer> {
         return part.build();
     }
 
-    private static void submit(JobLog log, Api api) throws InterruptedException {
+    private static void submit(JobLog log, JobOverhead overhead, Api api) throws InterruptedException {
         long began = System.nanoTime();
         for (int number = 0; number < log.size(); number++) {
-            Job.Builder job =
-                    FakeJobs.job("job-" + number, log.processors(number), 1, log.requested(number), log.run(number));
+            int tasks = log.processors(number);
+            long run = Math.max(0, log.run(number) - overhead.millis(tasks));
+            Job.Builder job = FakeJobs.job("job-" + number, tasks, 1, log.requested(number), run);
             job.getSpecBuilder().getGroupsBuilder(0).setUser("u" + log.user(number));
             TimeUnit.NANOSECONDS.sleep(began + TimeUnit.MILLISECONDS.toNanos(log.submit(number)) - System.nanoTime());
             api.submit(job.build());
@@ -176,7 +185,7 @@ final class LiveReplay implements Callable<Integer> {
         row("bounded slowdown", slowdown, simulated, jittered, QueueOutcome::boundedSlowdown);
         System.out.printf(
                 Locale.ROOT,
-                "jobs held their nodes %.0f ms longer than they ran; simulated with those times, the mean wait is %.1f s%n",
+                "jobs held their nodes %.0f ms longer than in the log; simulated with those times, the mean wait is %.1f s%n",
                 overhead,
                 simulate(observed.build(), processors).waitSeconds());
     }
