@@ -160,7 +160,7 @@ public final class ServerAssembly implements AutoCloseable {
         core = new ServerCore(
                 new ServerCore.Environment(
                         config.serverId(),
-                        DerivedSettings.initCluster(config),
+                        LogAssembly.initCluster(config),
                         System::currentTimeMillis,
                         System::nanoTime,
                         this::onLeaderLoop,
@@ -171,7 +171,7 @@ public final class ServerAssembly implements AutoCloseable {
                         log -> notLeader(),
                         this::fault),
                 consumer -> new RatisLog(
-                        DerivedSettings.raft(config, dataDir, MEMORY),
+                        LogAssembly.settings(config, dataDir, MEMORY),
                         consumer,
                         new GrpcPeers(channels),
                         new PeerSnapshots(channels, config.clusterId(), config.serverId()),

@@ -9,9 +9,9 @@ import io.surestate.server.raft.RaftSettings;
 import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.UUID;
 
-/** What the ledger and the log take from a server's configuration. */
-final class DerivedSettings {
-    private DerivedSettings() {}
+/** Builds the settings of the replicated log and its first command from the configuration. */
+final class LogAssembly {
+    private LogAssembly() {}
 
     static InitCluster initCluster(ServerConfig config) {
         return InitCluster.newBuilder()
@@ -28,7 +28,7 @@ final class DerivedSettings {
                 .build();
     }
 
-    static RaftSettings raft(ServerConfig config, DataDir dataDir, MemoryLimits memory) {
+    static RaftSettings settings(ServerConfig config, DataDir dataDir, MemoryLimits memory) {
         return new RaftSettings(
                 config.serverId(),
                 config.clusterId(),
