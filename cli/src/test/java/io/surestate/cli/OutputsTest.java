@@ -248,24 +248,7 @@ class OutputsTest {
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void endsQuietlyWhenNobodyReadsTheOutput(String tasks) {
         cluster.silentTasks.add(1);
-        OutputStream closed = new OutputStream() {
-            @Override
-            public void write(int b) throws IOException {
-                throw new IOException("Broken pipe");
-            }
-        };
-
-        CommandRun run = CommandRun.into(
-                closed,
-                Map.of("SSCTL_SERVER", cluster.address()),
-                Path.of("/nonexistent"),
-                "",
-                "job",
-                "logs",
-                tasks,
-                "-f",
-                "--timeout",
-                "200ms");
+        CommandRun run = intoClosedPipe("job", "logs", tasks, "-f", "--timeout", "200ms");
 
         assertThat(run.err()).isEmpty();
         assertThat(run.code()).isEqualTo(141);
@@ -289,20 +272,21 @@ class OutputsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"table", "name"})
-    void aListIntoAClosedPipeSucceedsAsReleased(String format) throws IOException {
-        OutputStream closed = OutputStream.nullOutputStream();
-        closed.close();
-        CommandRun run = CommandRun.into(
-                closed,
-                Map.of("SSCTL_SERVER", cluster.address()),
-                Path.of("/nonexistent"),
-                "",
-                "job",
-                "list",
-                "-o",
-                format);
+    void aListIntoAClosedPipeSucceedsAsReleased(String format) {
+        CommandRun run = intoClosedPipe("job", "list", "-o", format);
 
         assertThat(run.code()).isZero();
         assertThat(run.err()).isEmpty();
+    }
+
+    private CommandRun intoClosedPipe(String... arguments) {
+        OutputStream closed = new OutputStream() {
+            @Override
+            public void write(int b) throws IOException {
+                throw new IOException("Broken pipe");
+            }
+        };
+        return CommandRun.into(
+                closed, Map.of("SSCTL_SERVER", cluster.address()), Path.of("/nonexistent"), "", arguments);
     }
 }
