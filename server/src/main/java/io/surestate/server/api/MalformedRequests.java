@@ -22,8 +22,7 @@ public final class MalformedRequests implements ServerInterceptor {
 
     /** The service with its requests parsed where a failure can be caught. */
     public static ServerServiceDefinition refusedBy(BindableService service) {
-        return ServerInterceptors.intercept(
-                ServerInterceptors.useInputStreamMessages(service.bindService()), new MalformedRequests());
+        return ServerInterceptors.intercept(EncodedMessages.of(service.bindService()), new MalformedRequests());
     }
 
     @Override

@@ -1,10 +1,14 @@
 package io.surestate.server.wire;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
+import io.surestate.api.Limits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.server.api.MalformedRequests;
 import io.surestate.server.api.Refused;
@@ -17,6 +21,8 @@ import java.util.regex.Pattern;
 final class LimitedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     /** Only a read may lose its reply. */
     private static final Pattern READ = Pattern.compile("(Get|List|Watch).*");
+
+    private static final int CHUNK_BYTES = 64 << 10;
 
     private final ByteBudget arrivals;
     private final ByteBudget requests;
@@ -49,21 +55,41 @@ final class LimitedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         }
     }
 
-    /** All of it has, and it is about to be parsed. */
-    void received(InputStream request) {
+    /** All of it has, and it is about to be parsed. Returns the stream to parse, unless the call is refused now. */
+    InputStream received(InputStream arrived) {
+        InputStream request = arrived;
         try {
-            if (requests.counts(request.available())
+            request = arrived.markSupported() ? arrived : decompress(arrived);
+            if (!refused
+                    && requests.counts(request.available())
                     && getMethodDescriptor().getSchemaDescriptor() instanceof ProtoMethodDescriptorSupplier schema) {
                 resizeRequest(
                         ParsedSize.of(request, schema.getMethodDescriptor().getInputType()));
             }
         } catch (IOException malformed) {
             refuse(MalformedRequests.refusal(getMethodDescriptor()));
+        } catch (StatusRuntimeException overLimit) {
+            refuse(Refused.of(
+                    ErrorCode.ERROR_CODE_TOO_LARGE,
+                    "request: too large when decompressed (expected: at most " + Limits.MESSAGE_BYTES_MAX + " bytes)"));
         }
         synchronized (this) {
             delivered = true;
             releaseArrived();
         }
+        return request;
+    }
+
+    /** The size of a compressed request shows only while it is read. gRPC throws beyond its limit for messages. */
+    private InputStream decompress(InputStream compressed) throws IOException {
+        ByteString whole = ByteString.EMPTY;
+        byte[] chunk = compressed.readNBytes(CHUNK_BYTES);
+        while (chunk.length > 0 && !refused) {
+            receiving(chunk.length);
+            whole = whole.concat(UnsafeByteOperations.unsafeWrap(chunk));
+            chunk = compressed.readNBytes(CHUNK_BYTES);
+        }
+        return whole.newInput();
     }
 
     private synchronized void resizeRequest(long bytes) {

@@ -76,10 +76,11 @@ public final class MessageMemoryLimit extends ServerStreamTracer.Factory impleme
         }
 
         @Override
+        @SuppressWarnings("unchecked") // Messages are streams here.
         public void onMessage(Q message) {
-            call.received((InputStream) message);
+            InputStream request = call.received((InputStream) message);
             if (!call.refused()) {
-                super.onMessage(message);
+                super.onMessage((Q) request);
             }
         }
 

@@ -175,6 +175,26 @@ class MemoryPressureTest {
     }
 
     @Test
+    void compressedRequestsCountAsTheyAreDecompressed() {
+        api.status();
+        var jobs = JobsGrpc.newBlockingStub(
+                        api.client().channel(cluster.layout().endpoint(0)))
+                .withCompression("gzip");
+        Function<Job, Long> submit = job -> jobs.submitJob(SubmitJobRequest.newBuilder()
+                        .setHeader(RequestHeader.newBuilder().setRequestId(job.getName()))
+                        .setJob(job)
+                        .build())
+                .getRevision();
+
+        assertThat(submit.apply(withShortVariables("fits", 20))).isPositive();
+        assertThatThrownBy(() -> submit.apply(withShortVariables("huge", 1_000)))
+                .hasMessageContaining("Mi in memory");
+        assertThatThrownBy(() -> submit.apply(Api.shellJob("long", 1, "x".repeat(20_000_000))))
+                .hasMessageContaining("too large when decompressed");
+        assertThat(submit.apply(job("small", 1, 1, 1))).isPositive();
+    }
+
+    @Test
     void aBurstOfLargeRequestsIsRefusedWhileItArrives() {
         Job large = job("large", 8, 1, LARGE_ENV);
         SubmitJobRequest request = SubmitJobRequest.newBuilder()
