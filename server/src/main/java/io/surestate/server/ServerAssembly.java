@@ -394,9 +394,9 @@ public final class ServerAssembly implements AutoCloseable {
         }
     }
 
-    /** One waiting poll is enough, however much was applied. */
+    /** One waiting poll is enough, however much was applied; followers have no duties. */
     private void askPoll() {
-        if (!stopping && pollAsked.compareAndSet(false, true)) {
+        if (!stopping && log().leadership().leading() && pollAsked.compareAndSet(false, true)) {
             onLeaderLoop(() -> {
                 pollAsked.set(false);
                 core.poll();

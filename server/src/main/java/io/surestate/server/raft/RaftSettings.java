@@ -91,6 +91,9 @@ public record RaftSettings(
     private void logAndSnapshots(RaftProperties p) {
         SizeInBytes message = SizeInBytes.valueOf(Limits.MESSAGE_BYTES_MAX);
         RaftServerConfigKeys.Log.setLogMetadataEnabled(p, false);
+        // Followers append on the stream's thread. Composing takes two more threads per entry, and on two cores starts
+        // a new one.
+        RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(p, false);
         RaftServerConfigKeys.Log.setSegmentSizeMax(p, SizeInBytes.valueOf(segmentBytes));
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(p, SEGMENTS_CACHED);
         RaftServerConfigKeys.Log.setQueueByteLimit(p, message);
