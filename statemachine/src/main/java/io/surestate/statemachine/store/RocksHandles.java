@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Properties;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
@@ -86,7 +87,7 @@ final class RocksHandles implements AutoCloseable {
                 .setMaxLogFileSize(LOG_FILE_BYTES)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setWriteBufferManager(owned(new WriteBufferManager(WRITE_BUFFERS_BYTES, cache)));
-        ColumnFamilyOptions familyOptions = owned(new ColumnFamilyOptions());
+        ColumnFamilyOptions familyOptions = owned(withInsertHints());
         familyOptions
                 .setDisableAutoCompactions(true)
                 .setWriteBufferSize(WRITE_BUFFER_BYTES)
@@ -104,6 +105,14 @@ final class RocksHandles implements AutoCloseable {
                     name, family == Family.HISTORY ? forHistory(familyOptions) : familyOptions));
         }
         return RocksDB.open(options, folder, descriptors, handles);
+    }
+
+    /** A key's first byte names its table, and most tables grow at their end, so an insert searches from the table's last one. */
+    private static ColumnFamilyOptions withInsertHints() {
+        // The Java binding has no setter for this option.
+        Properties option = new Properties();
+        option.setProperty("memtable_insert_with_hint_prefix_extractor", "rocksdb.CappedPrefix.1");
+        return Objects.requireNonNull(ColumnFamilyOptions.getColumnFamilyOptionsFromProps(option));
     }
 
     /** Each snapshot flushes a small file. With RocksDB's defaults every fourth would rewrite up to 256 MB of history. */
