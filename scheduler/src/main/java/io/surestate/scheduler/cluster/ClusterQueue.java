@@ -133,7 +133,8 @@ public final class ClusterQueue {
         }
         if (status.getPhase() == JobPhase.JOB_PHASE_RUNNING && status.getExpiresMillis() != 0) {
             expiries.set(uid, status.getExpiresMillis());
-        } else {
+        } else if (!JobFacts.isStopping(job)) {
+            // A stopping job keeps its timer, or the job that waits for its nodes could lose its reservation.
             expiries.clear(uid);
         }
         if (status.getFinishedMillis() != 0) {

@@ -75,8 +75,9 @@ public final class FutureViews {
                     List<Allocation> staying = Stream.concat(entry.allocations().stream(), added.stream())
                             .filter(allocation -> stays(allocation, ended))
                             .toList();
+                    boolean freeAlready = staying.size() == entry.allocations().size() + added.size();
                     return PlacementViews.row(entry, entry.usableBeside(staying))
-                            .penalty(ended.isEmpty() == freeFirst ? 0 : 1)
+                            .penalty(freeAlready == freeFirst ? 0 : 1)
                             .build();
                 });
     }

@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Plan;
+import io.surestate.log.v1.CancelJob;
+import io.surestate.log.v1.Envelope;
 import io.surestate.scheduler.queue.Backfill;
 import io.surestate.scheduler.queue.JobQueue;
 import io.surestate.scheduler.queue.ProcessorPool;
@@ -78,6 +80,27 @@ class BackfillTest {
         cluster.cluster.finish(running);
         cluster.settle();
         assertThat(cluster.runningNames()).containsExactly(next);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void theReservationKeepsItsFreeNodesWhileAJobIsBeingStopped(int otherJobs) {
+        cluster.nodes(3 + otherJobs, "h", 8).run(job("t", "running", 2, 8, HOUR));
+        IntStream.range(0, otherJobs).forEach(other -> cluster.run(job("t", "other", 1, 8, 20 * HOUR)));
+        cluster.run(job("t", "head", 2, 8, 10 * MINUTE));
+        cluster.run(job("t", "second", 3, 8, 10 * MINUTE));
+        cluster.run(job("t", "long", 1, 8, 10 * HOUR));
+        assertThat(cluster.runningNames()).hasSize(1 + otherJobs);
+
+        String running = cluster.live("running").getUid();
+        cluster.cluster.apply(Envelope.newBuilder()
+                .setCancelJob(CancelJob.newBuilder().setTenant("t").setJob("running")));
+        cluster.pass(1_000);
+        cluster.cluster.stop(running);
+        cluster.pass(HOUR);
+
+        assertThat(cluster.startOf("head")).isEqualTo(1_000);
+        assertThat(cluster.startOf("second")).isEqualTo(1_000 + 10 * MINUTE);
     }
 
     @Test
