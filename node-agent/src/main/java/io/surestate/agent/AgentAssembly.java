@@ -406,6 +406,9 @@ final class AgentAssembly {
     private AgentProcess fakeNodes(DataDir dataDir, AgentThreads threads) throws IOException {
         FakeNodes.Count count = FakeNodes.Count.parse(set(config.fakeNodes()));
         String prefix = dataDir.nodeId(random).substring(0, 24);
+        // No watchdog shares their clock, and thousands of nodes would spend most of their time reading /proc/uptime.
+        long offsetMillis = clock.nowMillis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+        BootClock monotonic = () -> offsetMillis + TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
         List<AgentCore> cores = new ArrayList<>();
         List<ClusterClient> clients = new ArrayList<>();
         OutputStreams output = new OutputStreams(
@@ -422,16 +425,16 @@ final class AgentAssembly {
             cores.add(new AgentCore(
                     identity,
                     new AgentCore.Parts(
-                            new GrpcAgentLink(client, threads.agent(), clock),
+                            new GrpcAgentLink(client, threads.agent(), monotonic),
                             new SimulatedDriver(TaskScript.fromEnvironment()),
                             FakeNodes.watchdog(),
                             new SimulatedStreams(output, client),
                             () -> snapshot,
-                            () -> Optional.of(FakeTelemetry.of(fake, count.devices(), clock.nowMillis())),
+                            () -> Optional.of(FakeTelemetry.of(fake, count.devices(), monotonic.nowMillis())),
                             random),
-                    clock.nowMillis() + random.nextLong(FAKE_START_SPREAD_MILLIS)));
+                    monotonic.nowMillis() + random.nextLong(FAKE_START_SPREAD_MILLIS)));
         }
-        return new AgentProcess(threads, clock, cores, () -> {}, output, List.copyOf(clients));
+        return new AgentProcess(threads, monotonic, cores, () -> {}, output, List.copyOf(clients));
     }
 
     private AgentIdentity identity(String nodeName, String nodeId, ByteString jobTokenKey) throws IOException {
