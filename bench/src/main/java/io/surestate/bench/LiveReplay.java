@@ -6,6 +6,7 @@ import io.surestate.api.v1.SchedulingGrpc;
 import io.surestate.api.v1.SetQueueSettingsRequest;
 import io.surestate.scheduler.queue.Backfill;
 import io.surestate.scheduler.queue.QueueOrder;
+import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.sim.Progress;
 import io.surestate.sim.batch.BatchReplay;
 import io.surestate.sim.batch.EventOrder;
@@ -17,6 +18,7 @@ import io.surestate.sim.batch.Workload;
 import io.surestate.sim.trace.TraceBounds;
 import io.surestate.sim.trace.TraceException;
 import io.surestate.testkit.cluster.Api;
+import io.surestate.testkit.cluster.ClusterLayout;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -72,7 +74,7 @@ final class LiveReplay implements Callable<Integer> {
         JobLog log = part(workload.log());
         // The default of 100 ms would add minutes of log time to each job.
         BenchCluster.useShippedFlags("-Dsurestate.agentPollMillis=5");
-        BenchCluster.run((cluster, api, threads) -> {
+        BenchCluster.run(ClusterLayout::withDefaultTiming, (cluster, api, threads) -> {
             cluster.startFakeNodes("fake", workload.processors() + "x1");
             ReadyNodes.await(api, workload.processors());
             Callers.run(
@@ -141,10 +143,15 @@ final class LiveReplay implements Callable<Integer> {
             int tasks = log.processors(number);
             long run = Math.max(0, log.run(number) - overhead.millis(tasks));
             Job.Builder job = FakeJobs.job("job-" + number, tasks, 1, log.requested(number), run);
-            job.getSpecBuilder().getGroupsBuilder(0).setUser("u" + log.user(number));
+            job.getSpecBuilder().getGroupsBuilder(0).setUser(user(log, number));
             TimeUnit.NANOSECONDS.sleep(began + TimeUnit.MILLISECONDS.toNanos(log.submit(number)) - System.nanoTime());
             api.submit(job.build());
         }
+    }
+
+    /** The simulator learns nothing per user from jobs without one. Servers would take them all for one user's. */
+    private static String user(JobLog log, int job) {
+        return log.user(job) == QueuedJob.USER_UNKNOWN ? "unknown-" + job : "u" + log.user(job);
     }
 
     private static void report(JobLog log, int processors, Api api) {
