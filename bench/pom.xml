@@ -30,6 +30,11 @@
     </dependency>
     <dependency>
       <groupId>io.surestate</groupId>
+      <artifactId>surestate-cli</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.surestate</groupId>
       <artifactId>surestate-sim</artifactId>
       <version>${project.version}</version>
     </dependency>
@@ -63,6 +68,15 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <resource>
+        <!-- Benchmarks run servers with the shipped JVM flags. -->
+        <directory>../dist/src/main/lib</directory>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -6,7 +6,11 @@ import io.surestate.testkit.cluster.Api;
 import io.surestate.testkit.cluster.ClusterLayout;
 import io.surestate.testkit.cluster.ProcessCluster;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.UnaryOperator;
@@ -15,15 +19,8 @@ import java.util.stream.Stream;
 
 /** Runs three server processes for a benchmark. Their temporary directory and logs are kept if it fails. */
 final class BenchCluster {
-    /** As in bin/surestated. The tests' flags leave out the optimizing compiler, and with it the AES instructions. */
-    private static final String SHIPPED_FLAGS =
-            "-Xmx1g -XX:MetaspaceSize=96m -XX:+UseSerialGC -XX:Tier4InvocationThreshold=100000 -XX:Tier4MinInvocationThreshold=12000"
-                    + " -XX:Tier4CompileThreshold=300000 -XX:Tier4BackEdgeThreshold=800000"
-                    + " -XX:Tier3InvocationThreshold=500 -XX:Tier3MinInvocationThreshold=250 -XX:Tier3CompileThreshold=3000"
-                    + " -XX:Tier3BackEdgeThreshold=15000 -XX:C1MaxInlineSize=12 -XX:C1MaxInlineLevel=3"
-                    + " -XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.*::*,0.01"
-                    + " -XX:CompileCommand=CompileThresholdScaling,sun.security.provider.*::*,0.01"
-                    + " -Dio.netty.jfr.enabled=false -XX:+UseTransparentHugePages";
+    /** What bin/surestated adds to its options file by default. */
+    private static final String LAUNCHER_FLAGS = "-Xmx1g -XX:+UseTransparentHugePages";
 
     private BenchCluster() {}
 
@@ -40,10 +37,23 @@ final class BenchCluster {
 
     /** Unless {@code --jvm-flags} names others. Call before the first cluster starts. */
     static void useShippedFlags(String... more) {
-        String flags = System.getProperty("surestate.jvmFlags", SHIPPED_FLAGS);
+        String flags = System.getProperty("surestate.jvmFlags", shippedFlags());
         System.setProperty(
                 "surestate.jvmFlags",
                 Stream.concat(Stream.of(flags), Stream.of(more)).collect(Collectors.joining(" ")));
+    }
+
+    /** The tests' flags leave out the optimizing compiler, and with it the AES instructions. */
+    private static String shippedFlags() {
+        try (InputStream options =
+                Objects.requireNonNull(BenchCluster.class.getResourceAsStream("/surestated.options"))) {
+            return new String(options.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> line.startsWith("-"))
+                    .collect(Collectors.joining(" ", LAUNCHER_FLAGS + " ", ""));
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
     }
 
     static void run(Work work) throws IOException, InterruptedException {

@@ -54,6 +54,11 @@ class LaunchersTest {
     }
 
     @Test
+    void passesTheServersOptionsFileAsOneArgument() {
+        assertThat(arguments("surestated", "")).contains("@" + home.resolve("lib/surestated.options"));
+    }
+
+    @Test
     void trainsOnlyForANewArchive() {
         assertThat(arguments("surestated", "")).endsWith("io.surestate.server.ServerMain", "my file");
         assertThat(arguments("surestated", home.toString())).endsWith("io.surestate.server.TrainingMain", "my file");
