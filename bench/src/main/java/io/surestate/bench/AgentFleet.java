@@ -7,7 +7,7 @@ import io.surestate.client.ClusterPicture;
 import io.surestate.client.ClusterView;
 import io.surestate.client.ViewListener;
 import io.surestate.testkit.cluster.Api;
-import io.surestate.testkit.cluster.ClusterLayout.Timing;
+import io.surestate.testkit.cluster.ClusterLayout;
 import io.surestate.testkit.cluster.ProcessCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -24,15 +24,14 @@ import picocli.CommandLine.Parameters;
 
 /**
  * Measures missed leases (suspected and lost nodes) and the leader's resource usage per thousand agents. Uses three
- * server processes and one process for all agents. Thousands of nodes need {@code --jvm-flags="-Xmx2g
- * -XX:+UseSerialGC"}; the default 256 MiB is too small.
+ * server processes and one process for all agents.
  */
 @Command(
         name = "AgentFleet",
         description =
                 "Measure missed leases and leader CPU and memory under heartbeats and telemetry of many simulated agents.")
 final class AgentFleet implements Callable<Integer> {
-    private static final Duration LEASE = Duration.ofSeconds(20);
+
     private static final int DEVICES = 8;
     private static final double THOUSAND = 1_000;
     private static final double NANOS_PER_SECOND = 1e9;
@@ -80,7 +79,8 @@ final class AgentFleet implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        BenchCluster.run(layout -> layout.with(Timing.ofLease(LEASE)), (cluster, api, threads) -> {
+        BenchCluster.useShippedFlags();
+        BenchCluster.run(ClusterLayout::withDefaultTiming, (cluster, api, threads) -> {
             long began = System.nanoTime();
             cluster.startFakeNodes("fleet", nodes + "x" + DEVICES);
             WatchFilter nodesOnly = WatchFilter.newBuilder().setNodes(true).build();

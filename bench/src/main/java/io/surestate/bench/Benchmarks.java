@@ -28,7 +28,9 @@ import picocli.CommandLine.Spec;
             Compare.class,
             ConsoleFrames.class,
             DeviceRaceLoad.class,
+            ElectionSoak.class,
             FailoverTime.class,
+            JobListTime.class,
             JobLoad.class,
             JoinLoad.class,
             LiveReplay.class,
@@ -37,6 +39,7 @@ import picocli.CommandLine.Spec;
             ProcessLoad.class,
             QueueLoad.class,
             RestartTime.class,
+            ScaleLoad.class,
             TlsCost.class,
             TopologyComparison.class
         })

@@ -74,7 +74,9 @@ final class Compare implements Callable<Integer> {
             if (parts.contains(Part.scheduling)) {
                 scheduling(cluster, api, threads);
             }
-            row("| Longest pause of a server | %d ms | | |", ServerPauses.longestMillis(cluster));
+            row(
+                    "| Longest pause of a server | %d ms | | |",
+                    ServerPauses.of(cluster).longestMillis());
             if (parts.contains(Part.failover)) {
                 List<Long> millis = FailoverTime.measure(cluster, api, FAILOVERS_PER_ROUND * rounds);
                 row(

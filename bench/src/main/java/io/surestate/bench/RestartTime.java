@@ -1,13 +1,7 @@
 package io.surestate.bench;
 
-import io.surestate.api.v1.ListNodesRequest;
-import io.surestate.api.v1.NodesGrpc;
-import io.surestate.client.ClusterClient;
 import io.surestate.testkit.cluster.Api;
-import io.surestate.testkit.cluster.Digests;
-import io.surestate.testkit.cluster.ProcessCluster;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -25,8 +19,6 @@ import picocli.CommandLine.Parameters;
 final class RestartTime implements Callable<Integer> {
     private static final int SERVERS = 3;
     private static final int IN_FLIGHT = 256;
-    private static final Duration ANSWER = Duration.ofMinutes(10);
-    private static final double NANOS_PER_SECOND = 1e9;
 
     private static final int LOAD_SECONDS = 30;
 
@@ -48,11 +40,8 @@ final class RestartTime implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         BenchCluster.useShippedFlags();
         BenchCluster.run((cluster, api, threads) -> {
-            api.submit(Api.shellJob("first", 1, "true"));
-            Digests.awaitEqual(cluster.layout());
-            IntStream.range(0, SERVERS).forEach(cluster::stopServer);
-            SeededHistory.add(cluster.layout(), jobs);
-            report("stopped", restart(cluster, api.client()), api);
+            SeededHistory.add(cluster, api, jobs);
+            report("stopped", ServerRestart.seconds(cluster, api.client()), api);
             for (int kill = 0; kill < kills; kill++) {
                 ClosedLoop loop = SubmitCancelLoop.atLeader(api.client());
                 CountDownLatch ended = loop.start(IN_FLIGHT);
@@ -60,7 +49,7 @@ final class RestartTime implements Callable<Integer> {
                 loop.stop();
                 IntStream.range(0, SERVERS).forEach(cluster::killServer);
                 ended.await();
-                report("killed under load", restart(cluster, api.client()), api);
+                report("killed under load", ServerRestart.seconds(cluster, api.client()), api);
             }
         });
         return CommandLine.ExitCode.OK;
@@ -73,14 +62,5 @@ final class RestartTime implements Callable<Integer> {
                 api.status().getJobsFinished(),
                 how,
                 seconds);
-    }
-
-    private static double restart(ProcessCluster cluster, ClusterClient client) {
-        long began = System.nanoTime();
-        for (int server = 0; server < SERVERS; server++) {
-            cluster.restartServer(server);
-        }
-        client.call(NodesGrpc.getListNodesMethod(), ListNodesRequest.getDefaultInstance(), ANSWER);
-        return (System.nanoTime() - began) / NANOS_PER_SECOND;
     }
 }

@@ -13,20 +13,31 @@ import io.surestate.statemachine.StateEngine;
 import io.surestate.statemachine.StateView;
 import io.surestate.testkit.cluster.Api;
 import io.surestate.testkit.cluster.ClusterLayout;
+import io.surestate.testkit.cluster.Digests;
+import io.surestate.testkit.cluster.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Gives stopped servers a long history: the commands are applied once, without log and network, and each server gets the snapshot. */
+/** Gives servers a long history: the commands are applied once, without log and network, and each server gets the snapshot. */
 final class SeededHistory {
     private static final int JOBS_PER_ENTRY = 18;
 
     private SeededHistory() {}
 
-    static void add(ClusterLayout layout, int jobs) throws IOException {
+    /** Stops the servers, and leaves them stopped. */
+    static void add(ProcessCluster cluster, Api api, int jobs) throws IOException {
+        api.submit(Api.shellJob("first", 1, "true"));
+        Digests.awaitEqual(cluster.layout());
+        IntStream.range(0, cluster.layout().size()).forEach(cluster::stopServer);
+        add(cluster.layout(), jobs);
+    }
+
+    private static void add(ClusterLayout layout, int jobs) throws IOException {
         Optional<Path> stoppedAt;
         try (Stream<Path> snapshots = Files.list(raft(layout, 0).resolve("snapshots"))) {
             stoppedAt = snapshots.findAny();

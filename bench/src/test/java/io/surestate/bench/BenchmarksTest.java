@@ -54,6 +54,7 @@ class BenchmarksTest {
         "JobLoad 600 64, 'Missing required parameters: ''CALLERS'', ''NODES'', ''WARM_UP_JOBS'''",
         "JobLoad 600 many 16 40 300, '(TASKS): \"many\" (expected: a whole number, 1 or more)'",
         "JobLoad 600 64 0 40 300, '(CALLERS): \"0\" (expected: a whole number, 1 or more)'",
+        "ScaleLoad 100000 2, NODES: 100000 (expected: at most 20000)",
         "NodeLossTime 1 10 1, AGENTS: 1 (expected: 2 or more)",
         "CommitLoad here 1 1 1, 'server: \"here\" (expected: host:port'",
         "TopologyComparison no-such-file.csv, TRACE: no-such-file.csv: no such file",
