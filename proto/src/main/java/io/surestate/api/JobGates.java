@@ -23,4 +23,11 @@ public final class JobGates {
                 open.getAfterCount() + open.getAfterOkCount() + open.getAfterAnyCount() + open.getAfterNotOkCount();
         return job.getSpec().getHeld() || job.getStatus().getDeferred() || dependencies > 0;
     }
+
+    /** The gang is being stopped, for whatever reason. */
+    public static boolean isStopping(JobPhase phase) {
+        return phase == JobPhase.JOB_PHASE_RESTARTING
+                || phase == JobPhase.JOB_PHASE_FAILING
+                || phase == JobPhase.JOB_PHASE_CANCELLING;
+    }
 }

@@ -133,7 +133,7 @@ public final class ClusterQueue {
         }
         if (status.getPhase() == JobPhase.JOB_PHASE_RUNNING && status.getExpiresMillis() != 0) {
             expiries.set(uid, status.getExpiresMillis());
-        } else if (!JobFacts.isStopping(job)) {
+        } else if (!JobGates.isStopping(status.getPhase())) {
             // A stopping job keeps its timer, or the job that waits for its nodes could lose its reservation.
             expiries.clear(uid);
         }

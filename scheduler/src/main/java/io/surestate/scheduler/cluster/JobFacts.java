@@ -49,14 +49,6 @@ public final class JobFacts {
         return job.getSpec().getScheduler().equals(Names.SCHEDULER_DEFAULT);
     }
 
-    /** Whether its tasks are being stopped, and still hold their resources. */
-    static boolean isStopping(Job job) {
-        JobPhase phase = job.getStatus().getPhase();
-        return phase == JobPhase.JOB_PHASE_FAILING
-                || phase == JobPhase.JOB_PHASE_CANCELLING
-                || phase == JobPhase.JOB_PHASE_RESTARTING;
-    }
-
     /** {@link QueuedJob#UNLIMITED} = none. */
     public static long limit(Job job) {
         return job.getSpec().getTimeLimitMillis() == 0

@@ -103,7 +103,7 @@ record JobTable(
                 JobGates.isSchedulable(job) ? pending.plus(PendingJob.of(job)) : pending,
                 entry.wantsMore() ? growing.plus(PendingJob.of(job)) : growing,
                 running + (phase == JobPhase.JOB_PHASE_RUNNING ? 1 : 0),
-                stopping + (isStopping(phase) ? 1 : 0),
+                stopping + (JobGates.isStopping(phase) ? 1 : 0),
                 nominated + (phase == JobPhase.JOB_PHASE_NOMINATED ? 1 : 0),
                 tasks + entry.tasks().size(),
                 bytes + entry.heapBytes());
@@ -123,7 +123,7 @@ record JobTable(
                 JobGates.isSchedulable(job) ? pending.minus(PendingJob.of(job)) : pending,
                 entry.wantsMore() ? growing.minus(PendingJob.of(job)) : growing,
                 running - (phase == JobPhase.JOB_PHASE_RUNNING ? 1 : 0),
-                stopping - (isStopping(phase) ? 1 : 0),
+                stopping - (JobGates.isStopping(phase) ? 1 : 0),
                 nominated - (phase == JobPhase.JOB_PHASE_NOMINATED ? 1 : 0),
                 tasks - entry.tasks().size(),
                 bytes - entry.heapBytes());
@@ -139,12 +139,5 @@ record JobTable(
         return phase == JobPhase.JOB_PHASE_SUCCEEDED
                 || phase == JobPhase.JOB_PHASE_FAILED
                 || phase == JobPhase.JOB_PHASE_CANCELLED;
-    }
-
-    /** The gang is being stopped, for whatever reason. */
-    static boolean isStopping(JobPhase phase) {
-        return phase == JobPhase.JOB_PHASE_RESTARTING
-                || phase == JobPhase.JOB_PHASE_FAILING
-                || phase == JobPhase.JOB_PHASE_CANCELLING;
     }
 }
