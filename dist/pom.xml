@@ -246,11 +246,6 @@
                   </mapper>
                 </data>
                 <data>
-                  <type>file</type>
-                  <src>${project.basedir}/src/main/lib/surestated.options</src>
-                  <dst>/usr/lib/surestate/lib/surestated.options</dst>
-                </data>
-                <data>
                   <type>link</type>
                   <linkName>/usr/bin/surestated</linkName>
                   <linkTarget>../lib/surestate/bin/surestated</linkTarget>

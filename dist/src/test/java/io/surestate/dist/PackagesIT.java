@@ -67,6 +67,18 @@ class PackagesIT {
                 .noneMatch(line -> line.startsWith("E:") || line.startsWith("warning: cannot run"));
     }
 
+    /** dpkg refuses to install a package that contains a file of another. */
+    @Test
+    void noFileIsInTwoPackages() {
+        assumeTrue(has("dpkg-deb"), "no dpkg-deb here");
+        assertThat(Stream.of(packages().split(" "))
+                        .flatMap(deb -> run("dpkg-deb --fsys-tarfile " + deb + " | tar t")
+                                .lines())
+                        .filter(path -> !path.endsWith("/")))
+                .contains("./usr/lib/surestate/lib/surestated.options")
+                .doesNotHaveDuplicates();
+    }
+
     @Test
     void theServersUnitIsShutOffFromTheMachine() {
         assumeTrue(has("systemd-analyze"), "no systemd-analyze here");
