@@ -57,6 +57,11 @@ final class Channels implements AutoCloseable {
         return channel;
     }
 
+    /** Starts to connect, without waiting; true if the connection is ready already. */
+    synchronized boolean connect(Endpoint endpoint) {
+        return !closed && to(endpoint).getState(true) == ConnectivityState.READY;
+    }
+
     /** A connection keeps the identity of its handshake, so calls after a renewal get a new one. Open calls go on. */
     private void followCertificates(TlsStore store) {
         if (clock.nanos() - reloadedNanos >= TimeUnit.MILLISECONDS.toNanos(TlsStore.RELOAD_MILLIS)) {

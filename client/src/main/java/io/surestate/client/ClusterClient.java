@@ -17,6 +17,7 @@ import java.util.random.RandomGenerator;
 public final class ClusterClient implements AutoCloseable {
     private final Endpoints endpoints;
     private final Channels channels;
+    private final LeaderRouting routing;
     private final ClientClock clock;
     private final RandomGenerator random;
     private final RequestIds requestIds;
@@ -48,6 +49,7 @@ public final class ClusterClient implements AutoCloseable {
             Credentials credentials) {
         this.endpoints = new Endpoints(servers);
         this.channels = new Channels(networkThreads, credentials, clock);
+        this.routing = new LeaderRouting(endpoints, channels);
         this.clock = clock;
         this.random = random;
         this.requestIds = new RequestIds(random);
@@ -112,6 +114,10 @@ public final class ClusterClient implements AutoCloseable {
         return channels.to(endpoint);
     }
 
+    LeaderRouting routing() {
+        return routing;
+    }
+
     KnownHistory history() {
         return history;
     }
@@ -120,11 +126,16 @@ public final class ClusterClient implements AutoCloseable {
         return clock;
     }
 
-    /** Exponential backoff with jitter before attempt {@code attempt} (from 1), in milliseconds. */
+    /**
+     * Exponential backoff with jitter after attempt {@code attempt} (from 1), in milliseconds. While servers are
+     * unavailable it doubles once per round over all of them, or the client would wait longer than an election takes.
+     */
     long backoffMillis(int attempt, ErrorDetail detail) {
-        long full = Math.min(
-                Limits.CALL_BACKOFF_MILLIS_MAX,
-                Limits.CALL_BACKOFF_MILLIS_MIN << Math.min(Math.max(attempt - 1, 0), 10));
+        int perDoubling = detail.getCode() == ErrorCode.ERROR_CODE_UNAVAILABLE
+                ? endpoints.listed().size()
+                : 1;
+        int doublings = Math.min(Math.max(attempt - 1, 0) / perDoubling, 10);
+        long full = Math.min(Limits.CALL_BACKOFF_MILLIS_MAX, Limits.CALL_BACKOFF_MILLIS_MIN << doublings);
         return Math.max(full / 2 + random.nextLong(full / 2 + 1), detail.getRetryAfterMillis());
     }
 

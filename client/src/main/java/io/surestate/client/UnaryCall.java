@@ -1,19 +1,24 @@
 package io.surestate.client;
 
 import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
 import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ErrorDetail;
 import java.time.Duration;
 import java.util.LinkedHashSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 
 /**
@@ -51,16 +56,12 @@ final class UnaryCall<Q, R> {
     }
 
     R run() {
-        String history = client.history().id();
+        Metadata headers = client.history().requestHeaders();
         while (true) {
             Endpoint endpoint = client.endpoints().current();
             AtomicBoolean sent = new AtomicBoolean();
             try {
-                return client.history()
-                        .call(
-                                client.channel(endpoint),
-                                history,
-                                channel -> ClientCalls.blockingUnaryCall(channel, method, options(sent), request));
+                return attempt(endpoint, headers, sent);
             } catch (StatusRuntimeException e) {
                 ErrorDetail detail = ErrorDetails.of(e, endpoint);
                 heard(endpoint, ErrorDetails.attached(e), detail);
@@ -72,6 +73,21 @@ final class UnaryCall<Q, R> {
                 }
             }
         }
+    }
+
+    private R attempt(Endpoint endpoint, Metadata headers, AtomicBoolean sent) {
+        AtomicReference<Metadata> replyHeaders = new AtomicReference<>();
+        Channel channel = ClientInterceptors.intercept(
+                client.channel(endpoint),
+                MetadataUtils.newAttachHeadersInterceptor(headers),
+                MetadataUtils.newCaptureMetadataInterceptor(replyHeaders, new AtomicReference<>()));
+        R reply = ClientCalls.blockingUnaryCall(channel, method, options(sent), request);
+        Metadata received = Objects.requireNonNullElseGet(replyHeaders.get(), Metadata::new);
+        client.history().learn(received);
+        if (kind.mutation()) {
+            client.routing().learn(received);
+        }
+        return reply;
     }
 
     private CallOptions options(AtomicBoolean sent) {

@@ -245,4 +245,18 @@ class ClusterClientTest {
     private SurestateException refused(String requestId, Duration timeout) {
         return catchThrowableOfType(SurestateException.class, () -> submit(requestId, timeout));
     }
+
+    @Test
+    void backoffDuringAnElectionDoublesOnceForAllServers() {
+        ErrorDetail noLeader = FakeServer.refusal(ErrorCode.ERROR_CODE_UNAVAILABLE);
+        assertThat(client.backoffMillis(2, noLeader)).isBetween(10L, 20L);
+        assertThat(client.backoffMillis(6, noLeader)).isBetween(40L, 80L);
+        assertThat(client.backoffMillis(100, noLeader)).isBetween(250L, 500L);
+    }
+
+    @Test
+    void backoffFromOverloadDoublesWithEachAttempt() {
+        ErrorDetail overloaded = FakeServer.refusal(ErrorCode.ERROR_CODE_RESOURCE_EXHAUSTED);
+        assertThat(client.backoffMillis(5, overloaded)).isBetween(160L, 320L);
+    }
 }

@@ -2,12 +2,18 @@ package io.surestate.client;
 
 import com.google.protobuf.Any;
 import com.google.rpc.Status;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.Metadata;
 import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.StreamObserver;
 import io.surestate.api.ErrorCodes;
+import io.surestate.api.Headers;
 import io.surestate.api.v1.AcknowledgeOutcomesRequest;
 import io.surestate.api.v1.AcknowledgeOutcomesResponse;
 import io.surestate.api.v1.ClusterGrpc;
@@ -42,6 +48,9 @@ final class FakeServer extends JobsGrpc.JobsImplBase implements AutoCloseable {
     final List<String> read = new CopyOnWriteArrayList<>();
     final List<RequestHeader> headers = new CopyOnWriteArrayList<>();
     final List<AcknowledgeOutcomesRequest> acknowledged = new CopyOnWriteArrayList<>();
+    /** Named in replies, as by a follower. */
+    volatile Endpoint leader;
+
     volatile boolean silent;
     volatile long timeMillis;
     private final Server server;
@@ -52,6 +61,7 @@ final class FakeServer extends JobsGrpc.JobsImplBase implements AutoCloseable {
                     .addService(this)
                     .addService(new Clock())
                     .addService(new Outcomes())
+                    .intercept(new LeaderHeader())
                     .build()
                     .start();
         } catch (IOException e) {
@@ -114,6 +124,24 @@ final class FakeServer extends JobsGrpc.JobsImplBase implements AutoCloseable {
                 .setMessage(detail.getMessage())
                 .addDetails(Any.pack(detail))
                 .build());
+    }
+
+    private final class LeaderHeader implements ServerInterceptor {
+        @Override
+        public <Q, R> ServerCall.Listener<Q> interceptCall(
+                ServerCall<Q, R> call, Metadata request, ServerCallHandler<Q, R> next) {
+            return next.startCall(
+                    new SimpleForwardingServerCall<>(call) {
+                        @Override
+                        public void sendHeaders(Metadata reply) {
+                            if (leader != null) {
+                                reply.put(Headers.LEADER, leader.toString());
+                            }
+                            super.sendHeaders(reply);
+                        }
+                    },
+                    request);
+        }
     }
 
     private final class Clock extends ClusterGrpc.ClusterImplBase {

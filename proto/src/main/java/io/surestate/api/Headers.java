@@ -11,6 +11,10 @@ public final class Headers {
     public static final Metadata.Key<String> HISTORY_ID =
             Metadata.Key.of("surestate-history-id", Metadata.ASCII_STRING_MARSHALLER);
 
+    /** In replies of a follower: the leader's client address. Mutations that go there directly save a hop. */
+    public static final Metadata.Key<String> LEADER =
+            Metadata.Key.of("surestate-leader", Metadata.ASCII_STRING_MARSHALLER);
+
     /** In requests: {@code Bearer} and a token. */
     public static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);

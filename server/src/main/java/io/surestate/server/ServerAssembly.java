@@ -14,6 +14,7 @@ import io.surestate.daemon.ServiceManager;
 import io.surestate.server.api.ApiContext;
 import io.surestate.server.api.GrpcPeers;
 import io.surestate.server.api.LeaderCalls;
+import io.surestate.server.api.LeaderHeader;
 import io.surestate.server.api.Pages;
 import io.surestate.server.api.Reads;
 import io.surestate.server.api.Refused;
@@ -270,7 +271,10 @@ public final class ServerAssembly implements AutoCloseable {
         // The last interceptor runs first. Access control needs parsed requests for the audit log.
         return services.stream()
                 .map(service -> ServerInterceptors.intercept(
-                        service, new RestoreGuard(applyLoop.views()), access.interceptor()))
+                        service,
+                        new LeaderHeader(leaderCalls),
+                        new RestoreGuard(applyLoop.views()),
+                        access.interceptor()))
                 .toList();
     }
 

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -223,6 +224,24 @@ class JvmClusterTest {
             }
             cluster.restart(0);
             assertThat(api.job("before").getJob().getName()).isEqualTo("before");
+        }
+    }
+
+    @Test
+    void aClientThatStartsAtAFollowerMovesToTheLeader() {
+        ClusterLayout layout = ClusterLayout.of(folder, 3);
+        try (JvmCluster cluster = JvmCluster.start(layout);
+                Api api = Api.of(layout)) {
+            api.submit(Api.shellJob("first", 1, "true"));
+            int follower = (cluster.leader().orElseThrow() + 1) % layout.size();
+            api.client().endpoints().hint(layout.endpoint(follower).toString());
+            AtomicInteger jobs = new AtomicInteger();
+
+            await().pollInterval(Duration.ofMillis(1)).atMost(SOON).untilAsserted(() -> {
+                api.submit(Api.shellJob("job-" + jobs.incrementAndGet(), 1, "true"));
+                assertThat(api.client().endpoints().current())
+                        .isEqualTo(cluster.leader().map(layout::endpoint).orElse(null));
+            });
         }
     }
 }
