@@ -13,6 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the start scripts pass to Java from a path with spaces and other characters that shells and sed interpret. */
@@ -56,6 +57,20 @@ class LaunchersTest {
     @Test
     void passesTheServersOptionsFileAsOneArgument() {
         assertThat(arguments("surestated", "")).contains("@" + home.resolve("lib/surestated.options"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', -XX:+UseG1GC",
+        "-XX:+UseStringDeduplication -XX:+PrintGC, -XX:+UseG1GC",
+        "-XX:+UseSerialGC, -XX:+UseSerialGC",
+        "-Da=b -XX:-UseSerialGC -XX:+UseZGC -Dc=d, -XX:+UseZGC"
+    })
+    void selectsExactlyOneGarbageCollector(String options, String collector) {
+        Shell shell = new Shell(home, Map.of("JAVA_HOME", home.toString(), "SURESTATED_OPTS", options));
+        assertThat(shell.run("sh bin/surestated", 60).output().lines())
+                .filteredOn(argument -> argument.matches("-XX:\\+Use\\w+GC"))
+                .containsExactly(collector);
     }
 
     @Test
