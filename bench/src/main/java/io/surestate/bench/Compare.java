@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -39,6 +40,12 @@ final class Compare implements Callable<Integer> {
         failover
     }
 
+    @FunctionalInterface
+    private interface Load {
+        /** Returns the result, for the progress output. */
+        Object run(int turn) throws InterruptedException;
+    }
+
     @Option(names = "--only", split = ",", paramLabel = "PART", description = "Some of: ${COMPLETION-CANDIDATES}.")
     private Set<Part> parts = EnumSet.allOf(Part.class);
 
@@ -53,8 +60,9 @@ final class Compare implements Callable<Integer> {
             names = "--warm-up",
             paramLabel = "SECONDS",
             converter = IntegerArgument.Positive.class,
-            description = "Load on Surestate before it is measured. Default: 60.")
-    private int warmUpSeconds = 60;
+            description =
+                    "Load on Surestate before commits are measured, and again before scheduling is. Default: 150.")
+    private int warmUpSeconds = 150;
 
     private final List<String> rows =
             new ArrayList<>(List.of("| Measurement | Surestate | Peer | Ratio |", "|---|---|---|---|"));
@@ -67,7 +75,7 @@ final class Compare implements Callable<Integer> {
         BenchCluster.run(ClusterLayout::withDefaultTiming, (cluster, api, threads) -> {
             api.submit(Api.shellJob("first", 1, "true"));
             api.cancel("first");
-            progress("warm-up", SubmitCancelLoop.atLeader(api.client()).run(64, warmUpSeconds, 0));
+
             if (parts.contains(Part.commits)) {
                 commits(api);
             }
@@ -97,7 +105,17 @@ final class Compare implements Callable<Integer> {
         }
     }
 
+    /** Repeats the load, so that the JIT compiler has finished with all that is measured. */
+    private void warmUp(Load load) throws InterruptedException {
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(warmUpSeconds);
+        for (int turn = 0; System.nanoTime() - end < 0; turn++) {
+            progress("warm-up", load.run(turn));
+        }
+    }
+
     private void commits(Api api) throws IOException, InterruptedException {
+        warmUp(turn ->
+                SubmitCancelLoop.atLeader(api.client()).run(IN_FLIGHT.get(turn % IN_FLIGHT.size()), TURN_SECONDS, 0));
         try (PeerProcesses processes = new PeerProcesses();
                 EtcdCluster etcd = EtcdCluster.start(processes, 3)) {
             progress("warm-up, etcd", etcd.puts().run(64, 2 * TURN_SECONDS, 0));
@@ -135,7 +153,9 @@ final class Compare implements Callable<Integer> {
                 JobBatches batches = new JobBatches(api.client(), threads)) {
             KubernetesCluster kubernetes = new KubernetesCluster(processes, etcd.first(), NODES);
             progress("warm-up, pods/s", kubernetes.podsPerSecond(threads, "warm", PODS / 3, CALLERS));
-            progress("warm-up", batches.run("warm", 2 * JOBS, 1, CALLERS));
+            warmUp(turn -> turn % 2 == 0
+                    ? batches.run("warm" + turn, JOBS, 1, CALLERS)
+                    : batches.run("warm" + turn, GANGS, GANG_TASKS, CALLERS / 2));
             for (int round = 0; round < rounds; round++) {
                 jobs.add(progress("Surestate", batches.run("job" + round, JOBS, 1, CALLERS))
                         .allocatedPerSecond());
