@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 /** Runs three server processes for a benchmark. Their temporary directory and logs are kept if it fails. */
 final class BenchCluster {
     /** What bin/surestated adds to its options file by default. */
-    private static final String LAUNCHER_FLAGS = "-Xmx1g -XX:+UseG1GC -XX:+UseTransparentHugePages";
+    private static final String LAUNCHER_FLAGS = "-Xmx1g -XX:+UseTransparentHugePages";
 
     private BenchCluster() {}
 

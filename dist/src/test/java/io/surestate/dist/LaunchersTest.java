@@ -61,14 +61,25 @@ class LaunchersTest {
 
     @ParameterizedTest
     @CsvSource({
-        "'', -XX:+UseG1GC",
-        "-XX:+UseStringDeduplication -XX:+PrintGC, -XX:+UseG1GC",
-        "-XX:+UseSerialGC, -XX:+UseSerialGC",
-        "-Da=b -XX:-UseSerialGC -XX:+UseZGC -Dc=d, -XX:+UseZGC"
+        "SURESTATED_OPTS, '', -XX:+UseG1GC",
+        "SURESTATED_OPTS, -XX:+UseStringDeduplication -XX:+PrintGC, -XX:+UseG1GC",
+        "SURESTATED_OPTS, -XX:+UseSerialGC, -XX:+UseSerialGC",
+        "SURESTATED_OPTS, -Da=b -XX:-UseSerialGC -XX:+UseZGC -Dc=d, -XX:+UseZGC",
+        "JAVA_TOOL_OPTIONS, -XX:+UseSerialGC, -XX:+UseSerialGC"
     })
-    void selectsExactlyOneGarbageCollector(String options, String collector) {
-        Shell shell = new Shell(home, Map.of("JAVA_HOME", home.toString(), "SURESTATED_OPTS", options));
-        assertThat(shell.run("sh bin/surestated", 60).output().lines())
+    void selectsExactlyOneGarbageCollector(String variable, String options, String collector) throws IOException {
+        Files.copy(
+                Shell.source().resolve("dist/src/main/lib/surestated.options"), home.resolve("lib/surestated.options"));
+        Files.writeString(
+                home.resolve("bin/java"), "#!/bin/sh\nexec \"$JDK/bin/java\" -XX:+PrintCommandLineFlags \"$@\"\n");
+        Shell shell = new Shell(
+                home, Map.of("JAVA_HOME", home.toString(), "JDK", System.getProperty("java.home"), variable, options));
+
+        assertThat(shell.run("sh bin/surestated", 60)
+                        .output()
+                        .lines()
+                        .filter(line -> line.contains("-XX:+PrintCommandLineFlags"))
+                        .flatMap(line -> List.of(line.split(" ")).stream()))
                 .filteredOn(argument -> argument.matches("-XX:\\+Use\\w+GC"))
                 .containsExactly(collector);
     }
