@@ -3,7 +3,6 @@ package io.surestate.server.raft;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.UUID;
-import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -28,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * ("index == null"). Its {@code StreamObserverWithTimeout} retains each chunk until a timer fires, and after a failure blocks heartbeats
  * until then.
  */
-final class SnapshotSendingAppender extends GrpcLogAppender {
+final class SnapshotSendingAppender extends PacedAppender {
     private static final Logger TRANSFER_LOG = LoggerFactory.getLogger(SnapshotSendingAppender.class);
 
     private final Optional<SslContext> tls;
@@ -56,7 +55,8 @@ final class SnapshotSendingAppender extends GrpcLogAppender {
     }
 
     @Override
-    public AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat) throws RaftLogIOException {
+    public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
+            throws RaftLogIOException {
         return super.newAppendEntriesRequest(callId, heartbeat || followerNeedsSnapshot);
     }
 
