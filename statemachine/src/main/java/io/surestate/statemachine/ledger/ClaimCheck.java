@@ -21,6 +21,7 @@ import io.surestate.statemachine.state.NodeEntry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.ToLongFunction;
 
 /** Validates that a well-formed claim matches its group's resource request exactly, in one of its alternatives. */
 final class ClaimCheck {
@@ -45,7 +46,9 @@ final class ClaimCheck {
                             Math.max(asked.getMemoryBytes(), node.usage().capacityMemoryBytes()))
                     .build();
         }
-        return report(selected, placement, "node", placement.getNode(), "one that matches the group's nodeSelector")
+        return (selected
+                        || conflict(
+                                placement, "node", placement.getNode(), "one that matches the group's nodeSelector"))
                 && check(placement, asked, node);
     }
 
@@ -62,61 +65,57 @@ final class ClaimCheck {
     private boolean cores(Placement placement, Resources asked) {
         long whole = asked.getCpuMillicores() / Amounts.WHOLE_MILLI;
         long fraction = asked.getCpuMillicores() % Amounts.WHOLE_MILLI;
-        List<CoreShare> cores = placement.getClaim().getCoresList();
-        long wholes = cores.stream()
-                .filter(core -> core.getMilli() == Amounts.WHOLE_MILLI)
-                .count();
-        List<Integer> parts = cores.stream()
-                .map(CoreShare::getMilli)
-                .filter(milli -> milli != Amounts.WHOLE_MILLI)
-                .toList();
+        List<Integer> parts = new ArrayList<>();
+        for (CoreShare core : placement.getClaim().getCoresList()) {
+            if (core.getMilli() != Amounts.WHOLE_MILLI) {
+                parts.add(core.getMilli());
+            }
+        }
+        long wholes = placement.getClaim().getCoresCount() - (long) parts.size();
         boolean amounts = wholes == whole && (fraction == 0 ? parts.isEmpty() : parts.equals(List.of((int) fraction)));
-        return report(
-                amounts,
-                placement,
-                "cores",
-                wholes + " whole and parts " + parts,
-                whole + " whole cores and one part of " + fraction + " thousandths");
+        return amounts
+                || conflict(
+                        placement,
+                        "cores",
+                        wholes + " whole and parts " + parts,
+                        whole + " whole cores and one part of " + fraction + " thousandths");
     }
 
     private boolean memory(Placement placement, Resources asked) {
         long claimed = placement.getClaim().getMemoryBytes();
-        return report(
-                claimed == asked.getMemoryBytes(),
-                placement,
-                "memory",
-                Long.toString(claimed),
-                asked.getMemoryBytes() + " bytes");
+        return claimed == asked.getMemoryBytes()
+                || conflict(placement, "memory", Long.toString(claimed), asked.getMemoryBytes() + " bytes");
     }
 
     private boolean named(Placement placement, Resources asked) {
         Claim claim = placement.getClaim();
-        long network = claim.getNicsList().stream()
-                .mapToLong(NicShare::getBitsPerSecond)
-                .sum();
-        long storage = claim.getStorageList().stream()
-                .mapToLong(StorageShare::getBytes)
-                .sum();
+        long network = sum(claim.getNicsList(), NicShare::getBitsPerSecond);
+        long storage = sum(claim.getStorageList(), StorageShare::getBytes);
         long wholes = asked.getStorageBytes() == 0 ? 0 : 1;
-        return report(claim.getLinksCount() == 0, placement, "links", claim.getLinksCount() + " shares", "none")
-                && report(
-                        network == asked.getNetworkBitsPerSecond(),
-                        placement,
-                        "network",
-                        network + " bit/s",
-                        asked.getNetworkBitsPerSecond() + " bit/s")
-                && report(
-                        storage == asked.getStorageBytes() && claim.getStorageCount() == wholes,
-                        placement,
-                        "storage",
-                        storage + " bytes of " + claim.getStorageCount(),
-                        asked.getStorageBytes() + " bytes of " + wholes)
-                && report(
-                        ClusterResources.all(claim).equals(asked.getCountablesList()),
-                        placement,
-                        "countables",
-                        ClusterResources.all(claim).size() + " claimed",
-                        "exactly the " + asked.getCountablesCount() + " that the task asks for");
+        return (claim.getLinksCount() == 0 || conflict(placement, "links", claim.getLinksCount() + " shares", "none"))
+                && (network == asked.getNetworkBitsPerSecond()
+                        || conflict(
+                                placement, "network", network + " bit/s", asked.getNetworkBitsPerSecond() + " bit/s"))
+                && ((storage == asked.getStorageBytes() && claim.getStorageCount() == wholes)
+                        || conflict(
+                                placement,
+                                "storage",
+                                storage + " bytes of " + claim.getStorageCount(),
+                                asked.getStorageBytes() + " bytes of " + wholes))
+                && (ClusterResources.all(claim).equals(asked.getCountablesList())
+                        || conflict(
+                                placement,
+                                "countables",
+                                ClusterResources.all(claim).size() + " claimed",
+                                "exactly the " + asked.getCountablesCount() + " that the task asks for"));
+    }
+
+    private static <T> long sum(List<T> shares, ToLongFunction<T> amount) {
+        long sum = 0;
+        for (T share : shares) {
+            sum += amount.applyAsLong(share);
+        }
+        return sum;
     }
 
     private boolean devices(Placement placement, Resources asked, NodeEntry node) {
@@ -126,7 +125,7 @@ final class ClaimCheck {
                         variant.getDevicesList(),
                         claim.getDevicesList(),
                         node.node().getSpec()));
-        return report(served, placement, "devices", claim.getDevicesCount() + " claimed", expected(asked));
+        return served || conflict(placement, "devices", claim.getDevicesCount() + " claimed", expected(asked));
     }
 
     /** If NUMA alignment is requested, all resources of known locality are on one NUMA node. */
@@ -146,12 +145,12 @@ final class ClaimCheck {
                     .filter(device -> device.getOrdinal() == share.getOrdinal() && device.getNumaNode() >= 0)
                     .forEach(device -> numaNodes.add(device.getNumaNode()));
         }
-        return report(
-                numaNodes.size() <= 1,
-                placement,
-                "NUMA",
-                conflicts.text(StoredText.NUMA_NODES) + numaNodes,
-                conflicts.text(StoredText.ONE_NUMA_NODE));
+        return numaNodes.size() <= 1
+                || conflict(
+                        placement,
+                        "NUMA",
+                        conflicts.text(StoredText.NUMA_NODES) + numaNodes,
+                        conflicts.text(StoredText.ONE_NUMA_NODE));
     }
 
     /** If link bandwidth is requested, every pair of devices has it. */
@@ -168,7 +167,7 @@ final class ClaimCheck {
                 long joined = one < other ? joined(node.node().getSpec(), one, other) : least;
                 if (joined < least) {
                     String pair = "devices " + one + " and " + other;
-                    return report(false, placement, pair, "joined by " + joined + " bit/s", least + " bit/s");
+                    return conflict(placement, pair, "joined by " + joined + " bit/s", least + " bit/s");
                 }
             }
         }
@@ -203,10 +202,9 @@ final class ClaimCheck {
         return String.join(" ", words);
     }
 
-    private boolean report(boolean valid, Placement placement, String what, String value, String expected) {
-        if (!valid) {
-            conflicts.add(ConflictKind.CONFLICT_KIND_CLAIM, placement.getNode(), what, value, expected);
-        }
-        return valid;
+    /** Always false. Behind {@code ||}, so that a valid claim builds no text. */
+    private boolean conflict(Placement placement, String what, String value, String expected) {
+        conflicts.add(ConflictKind.CONFLICT_KIND_CLAIM, placement.getNode(), what, value, expected);
+        return false;
     }
 }

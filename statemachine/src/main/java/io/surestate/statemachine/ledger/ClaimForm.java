@@ -14,9 +14,8 @@ import io.surestate.statemachine.state.NamedAmounts;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
 import java.util.function.IntBinaryOperator;
-import java.util.stream.Stream;
+import java.util.function.ToLongFunction;
 
 /** Validates a claim's form: resources are unique, sorted, in valid amounts and present on the node. */
 final class ClaimForm {
@@ -103,17 +102,21 @@ final class ClaimForm {
         if (claim.getMemoryBytes() < 0) {
             return report(placement, "memory", Long.toString(claim.getMemoryBytes()), "0 or more bytes");
         }
-        return Stream.of(
-                        claim.getNicsList().stream().map(NicShare::getBitsPerSecond),
-                        claim.getLinksList().stream().map(LinkShare::getBitsPerSecond),
-                        claim.getStorageList().stream().map(StorageShare::getBytes),
-                        claim.getCountablesList().stream().map(Countable::getAmount),
-                        claim.getClusterCountablesList().stream().map(Countable::getAmount))
-                .flatMap(Function.identity())
-                .filter(amount -> amount <= 0)
-                .findFirst()
-                .map(amount -> report(placement, "amount", amount.toString(), "1 or more"))
-                .orElse(true);
+        return positive(placement, claim.getNicsList(), NicShare::getBitsPerSecond)
+                && positive(placement, claim.getLinksList(), LinkShare::getBitsPerSecond)
+                && positive(placement, claim.getStorageList(), StorageShare::getBytes)
+                && positive(placement, claim.getCountablesList(), Countable::getAmount)
+                && positive(placement, claim.getClusterCountablesList(), Countable::getAmount);
+    }
+
+    private <T> boolean positive(Placement placement, List<T> shares, ToLongFunction<T> amountOf) {
+        for (T share : shares) {
+            long amount = amountOf.applyAsLong(share);
+            if (amount <= 0) {
+                return report(placement, "amount", Long.toString(amount), "1 or more");
+            }
+        }
+        return true;
     }
 
     private static boolean isShare(int milli) {

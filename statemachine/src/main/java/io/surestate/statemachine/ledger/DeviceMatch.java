@@ -37,6 +37,9 @@ final class DeviceMatch {
 
     /** Whether each claimed device serves one request and none is left over on either side. */
     static boolean exact(List<DeviceRequest> requests, List<DeviceShare> claimed, NodeSpec node) {
+        if (requests.isEmpty()) {
+            return claimed.isEmpty();
+        }
         DeviceMatch match = new DeviceMatch(requests, claimed, node);
         return match.wanted.size() == claimed.size() && match.all();
     }

@@ -94,9 +94,12 @@ record AllocationIndex(TreePSet<Entry> entries) {
     }
 
     private static List<Entry> entries(Allocation allocation) {
-        return keys(allocation).stream()
-                .map(owner -> new Entry(owner, allocation.getNode(), allocation.getId()))
-                .toList();
+        List<String> keys = keys(allocation);
+        return keys.isEmpty()
+                ? List.of()
+                : keys.stream()
+                        .map(owner -> new Entry(owner, allocation.getNode(), allocation.getId()))
+                        .toList();
     }
 
     Collection<Entry> of(String owner) {

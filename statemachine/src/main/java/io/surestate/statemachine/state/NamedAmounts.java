@@ -83,6 +83,9 @@ public record NamedAmounts(TreePMap<String, Long> byName) {
     }
 
     NamedAmounts plus(NamedAmounts other) {
+        if (other.byName.isEmpty()) {
+            return this;
+        }
         NamedAmounts sum = this;
         for (Map.Entry<String, Long> entry : other.byName.entrySet()) {
             sum = sum.plus(entry.getKey(), entry.getValue());
@@ -91,6 +94,9 @@ public record NamedAmounts(TreePMap<String, Long> byName) {
     }
 
     NamedAmounts minus(NamedAmounts other) {
+        if (other.byName.isEmpty()) {
+            return this;
+        }
         NamedAmounts rest = this;
         for (Map.Entry<String, Long> entry : other.byName.entrySet()) {
             rest = rest.plus(entry.getKey(), -entry.getValue());
@@ -111,7 +117,8 @@ public record NamedAmounts(TreePMap<String, Long> byName) {
     }
 
     boolean covers(NamedAmounts other) {
-        return other.byName.entrySet().stream().allMatch(entry -> of(entry.getKey()) >= entry.getValue());
+        return other.byName.isEmpty()
+                || other.byName.entrySet().stream().allMatch(entry -> of(entry.getKey()) >= entry.getValue());
     }
 
     private NamedAmounts plus(String name, long more) {

@@ -137,8 +137,9 @@ public final class NodeEntry {
 
     /** Whether the disk is full. Such a node fails every task at once and would otherwise attract them all. */
     public boolean diskFull() {
-        return node.getStatus().getConditionsList().stream()
-                .anyMatch(condition -> condition.getName().equals(Names.DISK_CONDITION));
+        return node.getStatus().getConditionsCount() > 0
+                && node.getStatus().getConditionsList().stream()
+                        .anyMatch(condition -> condition.getName().equals(Names.DISK_CONDITION));
     }
 
     /** Whether its agent answers. */

@@ -72,6 +72,9 @@ public final class Shares {
 
     /** Subtracts the allocated amounts, clamping at 0. Keeps all ids. */
     Shares leftAfter(Shares held) {
+        if (held.ids.length == 0) {
+            return this;
+        }
         int[] left = milli.clone();
         int h = 0;
         for (int i = 0; i < ids.length; i++) {
@@ -86,22 +89,27 @@ public final class Shares {
     }
 
     private Shares merged(Shares other, int sign) {
+        if (ids.length == 0 && other.ids.length == 0) {
+            return this;
+        }
         int[] outIds = new int[ids.length + other.ids.length];
         int[] outMilli = new int[outIds.length];
         int n = 0;
         int a = 0;
         int b = 0;
+        int lowest = 0;
         while (a < ids.length || b < other.ids.length) {
             boolean takeA = b == other.ids.length || (a < ids.length && ids[a] <= other.ids[b]);
             boolean takeB = a == ids.length || (b < other.ids.length && other.ids[b] <= ids[a]);
             int id = takeA ? ids[a] : other.ids[b];
             int sum = (takeA ? milli[a++] : 0) + (takeB ? sign * other.milli[b++] : 0);
-            Invariants.check(sum >= 0, "shares of %d never below 0: %d", id, sum);
+            lowest = Math.min(lowest, sum);
             if (sum != 0) {
                 outIds[n] = id;
                 outMilli[n++] = sum;
             }
         }
+        Invariants.check(lowest == 0, "shares never below 0: %s less %s", this, other);
         return new Shares(Arrays.copyOf(outIds, n), Arrays.copyOf(outMilli, n));
     }
 

@@ -3,7 +3,6 @@ package io.surestate.statemachine.state;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.TaskGroup;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 
@@ -31,9 +30,9 @@ final class TaskLayout {
     }
 
     OptionalInt position(String group, int index) {
-        return Optional.ofNullable(spans.get(group))
-                .filter(span -> index >= 0 && index < span.count())
-                .map(span -> OptionalInt.of(span.first() + index))
-                .orElseGet(OptionalInt::empty);
+        Span span = spans.get(group);
+        return span == null || index < 0 || index >= span.count()
+                ? OptionalInt.empty()
+                : OptionalInt.of(span.first() + index);
     }
 }
