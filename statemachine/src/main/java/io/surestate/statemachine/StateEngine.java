@@ -12,6 +12,7 @@ import io.surestate.statemachine.row.StoredState;
 import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.Conservation;
+import io.surestate.statemachine.state.Invariants;
 import io.surestate.statemachine.store.Family;
 import io.surestate.statemachine.store.SnapshotFolder;
 import io.surestate.statemachine.store.StateStore;
@@ -22,6 +23,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +43,9 @@ public final class StateEngine implements AutoCloseable {
     private final EntryCheck check;
     private volatile Published published;
 
+    /** False after a failed {@link #apply}: the applier is then ahead of the published state. */
+    private boolean intact = true;
+
     private StateEngine(StateStore store, Core core, StoredState stored, EntryCheck check) {
         this.store = store;
         this.core = core;
@@ -57,7 +62,7 @@ public final class StateEngine implements AutoCloseable {
     }
 
     /**
-     * Loads the live state and checks it against the stored digest; throws {@link
+     * Loads the live state from a store that is empty or a checkpoint, and checks it against the stored digest; throws {@link
      * io.surestate.statemachine.row.CorruptStateException} where they differ. Takes over the store: closing the engine closes it.
      */
     public static StateEngine open(StateStore store, FaultListener faults) {
@@ -87,6 +92,8 @@ public final class StateEngine implements AutoCloseable {
      * revision are skipped, and answered without outcomes.
      */
     public List<AppliedEntry> apply(List<CommittedEntry> group) {
+        Invariants.check(intact, "nothing is applied after a failure");
+        intact = false;
         ClusterState state = published.view().state();
         DigestLog digests = published.digests();
         List<AppliedEntry> applied = new ArrayList<>(group.size());
@@ -109,6 +116,7 @@ public final class StateEngine implements AutoCloseable {
             store.write(batch);
             published = new Published(viewOf(store, state), digests);
         }
+        intact = true;
         return applied;
     }
 
@@ -154,23 +162,36 @@ public final class StateEngine implements AutoCloseable {
 
     /** Makes a whole snapshot in a folder that is not there yet; the manifest is written last, everything is forced to disk. */
     public SnapshotManifest checkpoint(Path targetFolder) {
-        return SnapshotFolder.seal(targetFolder, beginCheckpoint(targetFolder));
+        return SnapshotFolder.seal(
+                targetFolder, beginCheckpoint(targetFolder).get().orElseThrow());
     }
 
     /**
-     * The quick first half of {@link #checkpoint}: makes the files and returns the manifest's head. {@link SnapshotFolder#seal}
-     * with both is the slow half, which reads every file and may run on any thread.
+     * The quick first part of {@link #checkpoint}. The rest may run on any thread while entries are applied: the result makes
+     * the files and returns the manifest's head, for {@link SnapshotFolder#seal}. It is empty where {@link
+     * StateStore.PendingCheckpoint#finish} fails.
      */
-    public SnapshotManifest beginCheckpoint(Path targetFolder) {
+    public Supplier<Optional<SnapshotManifest>> beginCheckpoint(Path targetFolder) {
         StateView view = published.view();
-        store.checkpoint(targetFolder);
-        return SnapshotManifest.newBuilder()
+        flush(view.state());
+        StateStore.PendingCheckpoint files = store.beginCheckpoint(targetFolder);
+        SnapshotManifest head = SnapshotManifest.newBuilder()
                 .setTerm(view.term())
                 .setIndex(view.revision())
                 .setFeatureLevel(view.state().meta().getFeatureLevel())
                 .setDigest(published.digests().at(view.revision()).orElse(ByteString.EMPTY))
                 .setClusterId(view.state().meta().getClusterId())
                 .build();
+        return () -> files.finish() ? Optional.of(head) : Optional.empty();
+    }
+
+    private void flush(ClusterState state) {
+        Invariants.check(intact, "no checkpoint is made after a failure");
+        intact = false;
+        StoreBatch batch = new StoreBatch();
+        applier.flush(state, batch);
+        store.write(batch);
+        intact = true;
     }
 
     @Override

@@ -105,6 +105,8 @@ class StateEngineTest {
         InMemoryStateStore store = new InMemoryStateStore();
         StateEngine engine = StateEngine.open(store);
         engine.apply(List.of(entry(1, Commands.init()), entry(2, Commands.submit("train", Commands.gang(1)))));
+        engine.checkpoint(folder.resolve("snapshot"));
+        assertThat(StateEngine.open(store).digest(0)).isEqualTo(engine.digest(0));
         StoreBatch batch = new StoreBatch();
         store.scan(Family.LIVE, ByteString.EMPTY, ByteString.EMPTY, (key, value) -> {
             batch.delete(Family.LIVE, key);
@@ -113,6 +115,30 @@ class StateEngineTest {
         store.write(batch);
         assertThatThrownBy(() -> StateEngine.open(store)).isInstanceOf(CorruptStateException.class);
         engine.close();
+    }
+
+    @Test
+    void aCheckpointHoldsRowsThatWereWrittenBackAndThenChangedOrDeleted() {
+        InMemoryStateStore store = new InMemoryStateStore();
+        StateEngine engine = StateEngine.open(store);
+        long index = 0;
+        engine.apply(List.of(entry(++index, Commands.init())));
+        for (int i = 0; i < 40; i++) {
+            engine.apply(List.of(entry(++index, Commands.submit("job-" + i, Commands.gang(1_000)))));
+        }
+        assertThat(liveRows(store)).as("written back before a checkpoint").isBetween(1, 39_999);
+        for (int i = 0; i < 40; i += 2) {
+            engine.apply(List.of(entry(++index, Commands.cancel("job-" + i))));
+        }
+        engine.checkpoint(folder.resolve("snapshot"));
+        assertThat(liveRows(store)).as("metadata, jobs and tasks").isEqualTo(1 + 20 + 20_000);
+        assertThat(StateEngine.open(store).digest(0)).isEqualTo(engine.digest(0));
+    }
+
+    private static int liveRows(StateStore store) {
+        List<ByteString> keys = new ArrayList<>();
+        store.scan(Family.LIVE, ByteString.EMPTY, ByteString.EMPTY, (key, value) -> keys.add(key));
+        return keys.size();
     }
 
     @Test
@@ -126,6 +152,7 @@ class StateEngineTest {
                     entry(++index, Commands.submit("job-" + i, Commands.gang(2))),
                     entry(++index, Commands.cancel("job-" + i))));
         }
+        first.checkpoint(folder.resolve("snapshot"));
         NoHistoryReads guarded = new NoHistoryReads(store);
         StateEngine second = StateEngine.open(guarded);
         assertThat(second.view().state().counts().liveJobs()).isZero();
@@ -228,11 +255,30 @@ class StateEngineTest {
     }
 
     @Test
+    void nothingIsAppliedOrCheckpointedAfterAGroupFailedHalfway() {
+        try (StateEngine engine = StateEngine.open(new InMemoryStateStore())) {
+            engine.apply(List.of(entry(1, Commands.init()), entry(2, Commands.submit("train", Commands.gang(1)))));
+            CommittedEntry cancel = entry(3, Commands.cancel("train"));
+            LogEntry tooNew = LogEntry.newBuilder()
+                    .setFeatureLevel(FeatureLevels.NEWEST + 1)
+                    .build();
+            assertThatThrownBy(() -> engine.apply(List.of(cancel, CommittedEntry.of(1, 4, tooNew))))
+                    .isInstanceOf(UpgradeRequiredException.class);
+            assertThatThrownBy(() -> engine.checkpoint(folder.resolve("snapshot")))
+                    .hasMessageContaining("after a failure");
+            assertThatThrownBy(() -> engine.apply(List.of(cancel))).hasMessageContaining("after a failure");
+        }
+    }
+
+    @Test
     void dataOfANewerVersionIsNotOpened() {
         InMemoryStateStore store = new InMemoryStateStore();
         Envelope.Builder init = Commands.init().toBuilder();
         init.getInitClusterBuilder().setFeatureLevel(FeatureLevels.NEWEST + 1);
-        StateEngine.open(store).apply(List.of(entry(1, init.build())));
+        StateEngine newer = StateEngine.open(store);
+        newer.apply(List.of(entry(1, init.build())));
+        newer.checkpoint(folder.resolve("snapshot"));
+
         assertThatThrownBy(() -> StateEngine.open(store))
                 .isInstanceOf(UpgradeRequiredException.class)
                 .hasMessageContaining("upgrade this server");
@@ -300,8 +346,8 @@ class StateEngineTest {
         }
 
         @Override
-        public void checkpoint(Path target) {
-            store.checkpoint(target);
+        public PendingCheckpoint beginCheckpoint(Path target) {
+            return store.beginCheckpoint(target);
         }
 
         @Override

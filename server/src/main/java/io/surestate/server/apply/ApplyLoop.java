@@ -1,5 +1,6 @@
 package io.surestate.server.apply;
 
+import io.surestate.log.v1.SnapshotManifest;
 import io.surestate.server.apply.CommittedQueue.Item;
 import io.surestate.server.log.Leadership;
 import io.surestate.server.log.LogConsumer;
@@ -18,6 +19,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -174,10 +176,20 @@ public final class ApplyLoop implements LogConsumer {
         }
     }
 
-    /** Nothing is applied only while the files are linked; forcing and reading them takes the rest of the time. */
+    /**
+     * Makes the files of a snapshot, not yet sealed; empty while one is being installed. Entries are applied meanwhile. If
+     * they fill a memtable first, a second attempt holds them up.
+     */
+    public Optional<SnapshotManifest> checkpoint(Path newFolder) {
+        return withEngine(open -> open.beginCheckpoint(newFolder))
+                .flatMap(Supplier::get)
+                .or(() ->
+                        withEngine(open -> open.beginCheckpoint(newFolder).get().orElseThrow()));
+    }
+
     @Override
     public SnapshotPosition snapshot(Path newFolder, Optional<Path> earlier) {
-        return withEngine(open -> open.beginCheckpoint(newFolder))
+        return checkpoint(newFolder)
                 .map(head -> SnapshotFolder.seal(newFolder, head, earlier))
                 .map(manifest -> new SnapshotPosition(manifest.getTerm(), manifest.getIndex()))
                 .orElse(SnapshotPosition.NONE);

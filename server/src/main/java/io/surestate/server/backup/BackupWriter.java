@@ -70,7 +70,7 @@ public final class BackupWriter {
         Path folder = Files.createDirectories(scratch).resolve(Long.toString(written.incrementAndGet()));
         try {
             SnapshotManifest head = applyLoop
-                    .withEngine(engine -> engine.beginCheckpoint(folder))
+                    .checkpoint(folder)
                     .filter(begun -> !cluster.getClusterId().isEmpty())
                     .orElseThrow(() -> Refused.of(
                             ErrorCode.ERROR_CODE_UNAVAILABLE,

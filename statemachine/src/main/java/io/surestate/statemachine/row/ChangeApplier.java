@@ -1,7 +1,6 @@
 package io.surestate.statemachine.row;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.MessageLite;
 import io.surestate.api.Limits;
 import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.ClusterState;
@@ -10,21 +9,25 @@ import io.surestate.statemachine.store.StoreBatch;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Turns the changes of each entry into rows of a batch and into the digest, so that neither can differ from the state. A live row
- * is written as the state has it after the entry; its sum before is taken from the state before. Apply thread only.
+ * Turns the changes of each entry into rows of a batch and into the digest, so that neither can differ from the state. The store has all
+ * live rows only after {@link #flush}. Apply thread only.
  */
 public final class ChangeApplier {
+    /** Bounds the delay that a checkpoint adds to the next entry. */
+    private static final int DIRTY_ROWS_MAX = 32_768;
+
     private final Sha256 sha;
     private final LiveSums live;
+    private final LiveRowWriter liveRows;
     private HistorySums history;
 
     ChangeApplier(Sha256 sha, LiveSums live, HistorySums history) {
         this.sha = sha;
         this.live = live;
+        this.liveRows = new LiveRowWriter(sha, live);
         this.history = history;
     }
 
@@ -33,7 +36,7 @@ public final class ChangeApplier {
         TouchedRows touched = new TouchedRows(after.revision());
         changes.forEach(change -> change.accept(touched));
         for (LiveRow row : touched.live()) {
-            writeLive(row, before, after, batch);
+            liveRows.update(row, before, after, batch);
         }
         writeHistory(touched.history(), after.revision(), batch);
         // The digest still covers deleted rows; deletions show in the cluster metadata.
@@ -46,32 +49,21 @@ public final class ChangeApplier {
         return digest;
     }
 
-    /** Adds the last applied log position to the batch. */
+    /** Ends a batch with the last applied log position. */
     public void finish(ClusterState last, StoreBatch batch) {
+        liveRows.writeBack(last, DIRTY_ROWS_MAX, batch);
         ByteBuffer mark =
                 ByteBuffer.allocate(2 * Long.BYTES).putLong(last.term()).putLong(last.revision());
         batch.put(Family.META, StateRows.APPLIED, ByteString.copyFrom(mark.flip()));
     }
 
-    ByteString digest() {
-        return sha.hash(live.bytes(), history.bytes().asReadOnlyByteBuffer());
+    /** Adds the live rows that are not written yet; {@code last} is the state of the last {@link #finish}. */
+    public void flush(ClusterState last, StoreBatch batch) {
+        liveRows.writeBack(last, 0, batch);
     }
 
-    private void writeLive(LiveRow row, ClusterState before, ClusterState after, StoreBatch batch) {
-        Optional<? extends MessageLite> old = row.in(before);
-        Optional<? extends MessageLite> now = row.in(after);
-        if (old.equals(now)) {
-            return;
-        }
-        ByteString key = row.key();
-        old.ifPresent(value -> live.remove(key, value.toByteString()));
-        if (now.isPresent()) {
-            ByteString value = now.get().toByteString();
-            live.add(key, value);
-            batch.put(Family.LIVE, key, value, now.get()::toByteString);
-        } else {
-            batch.delete(Family.LIVE, key);
-        }
+    ByteString digest() {
+        return sha.hash(live.bytes(), history.bytes().asReadOnlyByteBuffer());
     }
 
     private void writeHistory(Map<ByteString, Supplier<ByteString>> rows, long revision, StoreBatch batch) {

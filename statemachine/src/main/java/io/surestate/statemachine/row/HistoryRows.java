@@ -1,8 +1,11 @@
 package io.surestate.statemachine.row;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.UnsafeByteOperations;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -101,11 +104,22 @@ public final class HistoryRows {
     }
 
     static ByteString value(long revision, MessageLite message) {
-        return value(revision, message.toByteArray());
+        ByteBuffer value =
+                ByteBuffer.allocate(Long.BYTES + message.getSerializedSize()).putLong(revision);
+        try {
+            message.writeTo(CodedOutputStream.newInstance(value.array(), Long.BYTES, value.remaining()));
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+        return UnsafeByteOperations.unsafeWrap(value.array());
     }
 
     static ByteString value(long revision, String text) {
-        return value(revision, text.getBytes(StandardCharsets.UTF_8));
+        byte[] content = text.getBytes(StandardCharsets.UTF_8);
+        ByteBuffer value = ByteBuffer.allocate(Long.BYTES + content.length)
+                .putLong(revision)
+                .put(content);
+        return UnsafeByteOperations.unsafeWrap(value.array());
     }
 
     /** The revision at which a row was written. */
@@ -116,12 +130,5 @@ public final class HistoryRows {
     /** The row's payload. */
     public static ByteString content(ByteString value) {
         return value.substring(Long.BYTES);
-    }
-
-    private static ByteString value(long revision, byte[] content) {
-        ByteBuffer value = ByteBuffer.allocate(Long.BYTES + content.length)
-                .putLong(revision)
-                .put(content);
-        return UnsafeByteOperations.unsafeWrap(value.array());
     }
 }

@@ -8,21 +8,9 @@ final class LiveSums {
     static final int BUCKETS = 256;
 
     private final ByteBuffer buckets = ByteBuffer.allocate(BUCKETS * Sum.BYTES);
-    private final Sha256 sha;
 
-    LiveSums(Sha256 sha) {
-        this.sha = sha;
-    }
-
-    void add(ByteString key, ByteString value) {
-        change(key, sha.rowSum(key, value));
-    }
-
-    void remove(ByteString key, ByteString value) {
-        change(key, Sum.ZERO.minus(sha.rowSum(key, value)));
-    }
-
-    private void change(ByteString key, Sum by) {
+    /** Adds a row's sum, or the difference between two of its versions. */
+    void add(ByteString key, Sum by) {
         int at = bucket(key) * Sum.BYTES;
         Sum.of(buckets.position(at)).plus(by).writeTo(buckets.position(at));
     }

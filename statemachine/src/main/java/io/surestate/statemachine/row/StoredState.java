@@ -29,10 +29,10 @@ public record StoredState(ClusterState state, TreeMap<Long, ByteString> digests,
     /** Loads it; throws {@link CorruptStateException} where the rows do not make up the stored digest. */
     public static StoredState load(StateStore store) {
         Sha256 sha = new Sha256();
-        LiveSums sums = new LiveSums(sha);
+        LiveSums sums = new LiveSums();
         StateLoader loader = new StateLoader();
         store.scan(Family.LIVE, ByteString.EMPTY, ByteString.EMPTY, (key, value) -> {
-            sums.add(key, value);
+            sums.add(key, sha.rowSum(key, value));
             add(loader, key, value);
             return true;
         });

@@ -77,7 +77,12 @@ public final class InMemoryStateStore implements StateStore {
     }
 
     @Override
-    public synchronized void checkpoint(Path folder) {
+    public PendingCheckpoint beginCheckpoint(Path folder) {
+        save(folder);
+        return () -> true;
+    }
+
+    private synchronized void save(Path folder) {
         try {
             Files.createDirectory(folder);
             try (DataOutputStream out =

@@ -24,6 +24,7 @@ import org.rocksdb.LRUCache;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBufferManager;
+import org.rocksdb.WriteOptions;
 
 /** An open RocksDB with all its native parts, each closed once and in the right order. Memory and open files are bounded. */
 final class RocksHandles implements AutoCloseable {
@@ -41,15 +42,19 @@ final class RocksHandles implements AutoCloseable {
     private final Deque<AutoCloseable> parts = new ArrayDeque<>();
     private final List<ColumnFamilyHandle> handles = new ArrayList<>();
     private final Map<Family, ColumnFamilyHandle> families = new EnumMap<>(Family.class);
+    private final Map<Family, Integer> familyIds = new EnumMap<>(Family.class);
     private final RocksDB db;
+    private final WriteOptions withoutLog;
 
     private RocksHandles(Path folder) throws RocksDBException {
         NativeLibrary.load(Objects.requireNonNull(folder.toAbsolutePath().getParent()));
+        withoutLog = owned(new WriteOptions()).setDisableWAL(true);
         try {
             db = owned(open(folder.toString()));
             handles.forEach(this::owned);
             for (Family family : Family.values()) {
                 families.put(family, named(family));
+                familyIds.put(family, family(family).getID());
             }
         } catch (RocksDBException failed) {
             close();
@@ -136,6 +141,18 @@ final class RocksHandles implements AutoCloseable {
 
     ColumnFamilyHandle family(Family family) {
         return Optional.ofNullable(families.get(family)).orElseThrow();
+    }
+
+    List<ColumnFamilyHandle> families() {
+        return List.copyOf(families.values());
+    }
+
+    int familyId(Family family) {
+        return Objects.requireNonNull(familyIds.get(family));
+    }
+
+    WriteOptions withoutLog() {
+        return withoutLog;
     }
 
     @Override

@@ -3,22 +3,18 @@ package io.surestate.statemachine.store;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.surestate.statemachine.state.Invariants;
+import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
-import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.FlushOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteBatch;
-import org.rocksdb.WriteOptions;
 
 /**
  * The store on disk, in RocksDB. Its own write-ahead log is off: the Raft log serves as one, and what is not in a
@@ -30,7 +26,11 @@ public final class RocksStateStore implements StateStore {
     /** Less than a write buffer, so that flushed files never pile up. */
     private static final long BYTES_BEFORE_COMPACTIONS = 8 << 20;
 
+    /** A large batch is encoded in parts, so that it is never on the heap as a whole. */
+    private static final long CHUNK_BYTES = 128 << 10;
+
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
+    private final Object writeLock = new Object();
     private final RocksHandles handles;
     private final AtomicLong bytesWritten = new AtomicLong();
     private final AtomicBoolean compacting = new AtomicBoolean();
@@ -88,46 +88,61 @@ public final class RocksStateStore implements StateStore {
     @Override
     public void write(StoreBatch batch) {
         reading(() -> {
-            try (WriteBatch rows = new WriteBatch();
-                    WriteOptions options = new WriteOptions().setDisableWAL(true)) {
-                for (StoreBatch.Write write : batch.writes()) {
-                    if (write instanceof StoreBatch.Put put) {
-                        rows.put(
-                                handle(put.family()),
-                                put.key().toByteArray(),
-                                put.value().toByteArray());
-                    } else {
-                        rows.delete(handle(write.family()), write.key().toByteArray());
-                    }
+            WriteBatchEncoder chunk = new WriteBatchEncoder();
+            for (StoreBatch.Write write : batch.writes()) {
+                if (chunk.bytes() >= CHUNK_BYTES) {
+                    writeChunk(chunk.encode());
+                    chunk = new WriteBatchEncoder();
                 }
-                handles.db().write(options, rows);
-                if (bytesWritten.addAndGet(rows.getDataSize()) >= BYTES_BEFORE_COMPACTIONS) {
-                    startCompactions();
+                if (write instanceof StoreBatch.Put put) {
+                    chunk.put(handles.familyId(put.family()), put.key(), put.value());
+                } else {
+                    chunk.delete(handles.familyId(write.family()), write.key());
                 }
-            } catch (RocksDBException failed) {
-                throw new StoreException("write", failed);
             }
+            writeChunk(chunk.encode());
             return true;
         });
     }
 
-    @Override
-    public void checkpoint(Path folder) {
-        reading(() -> {
-            List<ColumnFamilyHandle> all = new ArrayList<>();
-            for (Family family : Family.values()) {
-                all.add(handle(family));
+    private void writeChunk(byte[] encoded) {
+        try (WriteBatch rows = new WriteBatch(encoded)) {
+            synchronized (writeLock) {
+                handles.db().write(handles.withoutLog(), rows);
             }
-            try (FlushOptions flush = new FlushOptions().setWaitForFlush(true);
-                    Checkpoint checkpoint = Checkpoint.create(handles.db())) {
-                handles.db().flush(flush, all);
-                checkpoint.createCheckpoint(folder.toString());
+            if (bytesWritten.addAndGet(encoded.length) >= BYTES_BEFORE_COMPACTIONS) {
                 startCompactions();
+            }
+        } catch (RocksDBException failed) {
+            throw new StoreException("write", failed);
+        }
+    }
+
+    @Override
+    public PendingCheckpoint beginCheckpoint(Path folder) {
+        RocksCheckpoint checkpoint = reading(() -> {
+            try {
+                return RocksCheckpoint.begin(handles, writeLock);
             } catch (RocksDBException failed) {
                 throw new StoreException("checkpoint into " + folder, failed);
             }
-            return true;
         });
+        return () -> finish(checkpoint, folder);
+    }
+
+    private boolean finish(RocksCheckpoint checkpoint, Path folder) {
+        lock.readLock().lock();
+        try {
+            boolean made = open && checkpoint.finish(folder);
+            if (made) {
+                startCompactions();
+            }
+            return made;
+        } catch (RocksDBException | IOException failed) {
+            throw new StoreException("checkpoint into " + folder, failed);
+        } finally {
+            lock.readLock().unlock();
+        }
     }
 
     @Override

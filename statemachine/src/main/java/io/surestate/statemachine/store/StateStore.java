@@ -1,11 +1,12 @@
 package io.surestate.statemachine.store;
 
 import com.google.protobuf.ByteString;
+import io.surestate.statemachine.state.Invariants;
 import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * An ordered key-value store, written by atomic batches. One thread writes, any thread reads; {@link #close()} waits for readers,
+ * An ordered key-value store, written in batches. One thread writes, any thread reads; {@link #close()} waits for readers,
  * and every call after it throws {@link IllegalStateException}. What was written is durable in a {@link #checkpoint} only.
  */
 public interface StateStore extends AutoCloseable {
@@ -13,6 +14,15 @@ public interface StateStore extends AutoCloseable {
     interface RowVisitor {
         /** Returns whether to go on. */
         boolean row(ByteString key, ByteString value);
+    }
+
+    /** The slow half of a checkpoint, for any thread; writes go on meanwhile. */
+    interface PendingCheckpoint {
+        /**
+         * Makes the folder, from which the same rows can be opened again; its files are not yet forced to disk. Returns
+         * false and makes nothing if the store was closed, or later writes have reached its files.
+         */
+        boolean finish();
     }
 
     Optional<ByteString> get(Family family, ByteString key);
@@ -23,11 +33,16 @@ public interface StateStore extends AutoCloseable {
     /** Rows whose key begins with the prefix and is before {@code before} (empty = from the last on), descending. */
     void scanBack(Family family, ByteString prefix, ByteString before, RowVisitor visitor);
 
-    /** Writes the batch atomically. */
+    /** Meanwhile readers may see a part of the batch; a checkpoint holds it whole. */
     void write(StoreBatch batch);
 
-    /** Makes a folder, not there before, from which the same rows can be opened again. Its files are not yet forced to disk. */
-    void checkpoint(Path folder);
+    /** Fixes the rows of a checkpoint, between two writes. The folder must not exist. */
+    PendingCheckpoint beginCheckpoint(Path folder);
+
+    /** A whole checkpoint, between two writes. */
+    default void checkpoint(Path folder) {
+        Invariants.check(beginCheckpoint(folder).finish(), "nothing is written during a checkpoint");
+    }
 
     @Override
     void close();

@@ -6,7 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** An atomic, ordered batch of writes. Not thread-safe. */
+/** An ordered batch of writes. Not thread-safe. */
 public final class StoreBatch {
     /** One row is put, or deleted where the value is absent. */
     public sealed interface Write {
@@ -30,6 +30,11 @@ public final class StoreBatch {
 
     public void put(Family family, ByteString key, ByteString value) {
         writes.add(new Put(family, key, () -> value));
+    }
+
+    /** The value is encoded when it is written. */
+    public void put(Family family, ByteString key, Supplier<ByteString> encoder) {
+        writes.add(new Put(family, key, encoder));
     }
 
     /**

@@ -1,5 +1,5 @@
 /**
- * Storage: one ordered key space per {@link io.surestate.statemachine.store.Family}, written by atomic batches, and
+ * Storage: one ordered key space per {@link io.surestate.statemachine.store.Family}, written in batches, and
  * snapshot folders made of it. The only package that knows RocksDB.
  */
 @NullMarked

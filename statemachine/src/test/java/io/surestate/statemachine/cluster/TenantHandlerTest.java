@@ -24,11 +24,13 @@ import io.surestate.statemachine.fixture.TestCluster;
 import io.surestate.statemachine.row.StoredState;
 import io.surestate.statemachine.state.SchedulingPolicy;
 import io.surestate.statemachine.store.InMemoryStateStore;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class TenantHandlerTest {
     private final TestCluster cluster = TestCluster.with();
@@ -139,7 +141,7 @@ class TenantHandlerTest {
     }
 
     @Test
-    void tenantsAndReservationsAreLoadedFromTheStore() {
+    void tenantsAndReservationsAreLoadedFromTheStore(@TempDir Path folder) {
         InMemoryStateStore store = new InMemoryStateStore();
         StateEngine engine = StateEngine.open(store);
         LogEntry.Builder entry = LogEntry.newBuilder().setTimeMillis(1);
@@ -159,6 +161,7 @@ class TenantHandlerTest {
                 .setName("r")
                 .setDurationMillis(1_000);
         engine.apply(List.of(CommittedEntry.of(1, 1, entry.build())));
+        engine.checkpoint(folder.resolve("snapshot"));
         SchedulingPolicy loaded = StoredState.load(store).state().policy();
         assertThat(loaded.tenants()).extracting(Tenant::getName).containsExactly("a");
         assertThat(loaded.reservations())

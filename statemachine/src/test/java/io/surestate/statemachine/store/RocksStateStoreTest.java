@@ -1,10 +1,38 @@
 package io.surestate.statemachine.store;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
 
 class RocksStateStoreTest extends StateStoreContract {
     @Override
     StateStore open(Path live) {
         return RocksStateStore.open(live);
+    }
+
+    @Test
+    void aCheckpointIsGivenUpOnceLaterRowsWereFlushed() {
+        try (StateStore store = open(folder.resolve("busy"))) {
+            StateStore.PendingCheckpoint checkpoint = store.beginCheckpoint(folder.resolve("overtaken"));
+            StoreBatch batch = new StoreBatch();
+            for (int i = 0; i < 40; i++) {
+                batch.put(Family.HISTORY, ByteString.copyFromUtf8("k" + i), ByteString.copyFrom(new byte[1 << 20]));
+            }
+            store.write(batch);
+            assertThat(checkpoint.finish()).isFalse();
+            assertThat(folder.resolve("overtaken")).doesNotExist();
+            assertThat(store.beginCheckpoint(folder.resolve("overtaken")).finish())
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void aCheckpointIsGivenUpWhenTheStoreIsClosed() {
+        StateStore store = open(folder.resolve("closed"));
+        StateStore.PendingCheckpoint checkpoint = store.beginCheckpoint(folder.resolve("late"));
+        store.close();
+        assertThat(checkpoint.finish()).isFalse();
     }
 }

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -52,6 +53,25 @@ abstract class StateStoreContract {
         store.write(batch);
         assertThat(store.get(Family.LIVE, key("a"))).contains(key("2"));
         assertThat(store.get(Family.LIVE, key("b"))).isEmpty();
+    }
+
+    @Test
+    void aLargeBatchReachesEveryFamilyWhole() {
+        StoreBatch batch = new StoreBatch();
+        for (int i = 0; i < 600; i++) {
+            for (Family family : Family.values()) {
+                batch.put(family, key("k".repeat(i + 1)), key(family.label().repeat(10 * i)));
+            }
+            batch.delete(Family.META, key("k".repeat(i + 1)));
+        }
+        store.write(batch);
+        for (int i = 0; i < 600; i++) {
+            for (Family family : List.of(Family.LIVE, Family.HISTORY, Family.DIGEST)) {
+                assertThat(store.get(family, key("k".repeat(i + 1))))
+                        .contains(key(family.label().repeat(10 * i)));
+            }
+            assertThat(store.get(Family.META, key("k".repeat(i + 1)))).isEmpty();
+        }
     }
 
     @Test
@@ -103,6 +123,26 @@ abstract class StateStoreContract {
             restored.write(batch);
         }
         assertThat(SnapshotFolder.verify(snapshot)).isPresent();
+    }
+
+    @Test
+    void aCheckpointHoldsNothingThatWasWrittenAfterItBegan() {
+        for (int round = 1; round <= 20; round++) {
+            put("a", "before " + round, "b", "2");
+            Path snapshot = folder.resolve("snapshot-" + round);
+            StateStore.PendingCheckpoint checkpoint = store.beginCheckpoint(snapshot);
+            StoreBatch later = new StoreBatch();
+            later.put(Family.LIVE, key("a"), key("after"));
+            later.put(Family.HISTORY, key("c"), key("after " + round));
+            later.delete(Family.LIVE, key("b"));
+            store.write(later);
+            assertThat(checkpoint.finish()).isTrue();
+            try (StateStore restored = open(snapshot)) {
+                assertThat(restored.get(Family.LIVE, key("a"))).contains(key("before " + round));
+                assertThat(restored.get(Family.LIVE, key("b"))).contains(key("2"));
+                assertThat(restored.get(Family.HISTORY, key("c"))).isNotEqualTo(Optional.of(key("after " + round)));
+            }
+        }
     }
 
     @Test
