@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -84,6 +85,7 @@ final class Reconciler {
         isListed = listed::contains;
         learnEpochs(desired, known);
         List<Claim> leftovers = leftovers(known, listed);
+        Set<Member> running = running(known);
         Map<String, Gang> gangs = new HashMap<>();
         desired.getGangsList().forEach(gang -> gangs.put(gang.getJobUid(), gang));
         startsLeft = Limits.TASKS_PER_NODE_MAX - known.size();
@@ -92,7 +94,7 @@ final class Reconciler {
             String id = task.getAllocation().getId();
             KnownTask here = known.get(id);
             if (here == null && !resolvedStates.containsKey(id)) {
-                admit(withGang(task, gangs), known, leftovers, mayStart);
+                admit(withGang(task, gangs), running, leftovers, mayStart);
                 acted = true;
             } else if (here != null && task.getStop() && !here.ended()) {
                 end(task);
@@ -135,8 +137,7 @@ final class Reconciler {
                 .toList();
     }
 
-    private void admit(
-            DesiredTask task, Map<String, KnownTask> known, List<Claim> leftovers, Predicate<DesiredTask> mayStart) {
+    private void admit(DesiredTask task, Set<Member> running, List<Claim> leftovers, Predicate<DesiredTask> mayStart) {
         if (task.getStarted()) {
             resolve(task, TaskState.TASK_STATE_LOST, "the ledger has it as started, this node does not know it");
         } else if (task.getStop()) {
@@ -146,7 +147,7 @@ final class Reconciler {
         } else if (task.getAllocation().getState() == AllocationState.ALLOCATION_STATE_BOUND
                 && startsLeft > 0
                 && driver.acceptsStarts()
-                && !siblingRuns(task, known)
+                && !running.contains(Member.of(task.getAllocation().getTask()))
                 && leftovers.stream().noneMatch(used -> Claims.overlap(used, SharedDevices.accessible(task)))
                 && mayStart.test(task)) {
             LOG.info(
@@ -172,11 +173,11 @@ final class Reconciler {
     }
 
     /** Two attempts of one task never run at one time. */
-    private static boolean siblingRuns(DesiredTask task, Map<String, KnownTask> known) {
-        Member member = Member.of(task.getAllocation().getTask());
+    private static Set<Member> running(Map<String, KnownTask> known) {
         return known.values().stream()
-                .anyMatch(other ->
-                        !other.ended() && Member.of(other.report().getTask()).equals(member));
+                .filter(task -> !task.ended())
+                .map(task -> Member.of(task.report().getTask()))
+                .collect(Collectors.toSet());
     }
 
     private void resolve(DesiredTask task, TaskState state, String reason) {

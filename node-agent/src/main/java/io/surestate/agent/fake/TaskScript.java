@@ -28,7 +28,7 @@ public interface TaskScript {
                 .findFirst()
                 .orElse("");
         try {
-            return Math.max(0, Long.parseLong(text));
+            return text.isEmpty() ? otherwise : Math.max(0, Long.parseLong(text));
         } catch (NumberFormatException e) {
             return otherwise;
         }
