@@ -15,6 +15,8 @@ import java.util.random.RandomGenerator;
  * for every error. Thread-safe.
  */
 public final class ClusterClient implements AutoCloseable {
+    private static final int UNAVAILABLE_ROUNDS_PER_DOUBLING = 3;
+
     private final Endpoints endpoints;
     private final Channels channels;
     private final LeaderRouting routing;
@@ -128,11 +130,11 @@ public final class ClusterClient implements AutoCloseable {
 
     /**
      * Exponential backoff with jitter after attempt {@code attempt} (from 1), in milliseconds. While servers are
-     * unavailable it doubles once per round over all of them, or the client would wait longer than an election takes.
+     * unavailable it doubles only after some rounds over all of them, or the client would wait longer than an election takes.
      */
     long backoffMillis(int attempt, ErrorDetail detail) {
         int perDoubling = detail.getCode() == ErrorCode.ERROR_CODE_UNAVAILABLE
-                ? endpoints.listed().size()
+                ? UNAVAILABLE_ROUNDS_PER_DOUBLING * endpoints.listed().size()
                 : 1;
         int doublings = Math.min(Math.max(attempt - 1, 0) / perDoubling, 10);
         long full = Math.min(Limits.CALL_BACKOFF_MILLIS_MAX, Limits.CALL_BACKOFF_MILLIS_MIN << doublings);

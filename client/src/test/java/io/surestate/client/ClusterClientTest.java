@@ -247,10 +247,10 @@ class ClusterClientTest {
     }
 
     @Test
-    void backoffDuringAnElectionDoublesOnceForAllServers() {
+    void backoffDuringAnElectionDoublesAfterThreeRoundsOverAllServers() {
         ErrorDetail noLeader = FakeServer.refusal(ErrorCode.ERROR_CODE_UNAVAILABLE);
-        assertThat(client.backoffMillis(2, noLeader)).isBetween(10L, 20L);
-        assertThat(client.backoffMillis(6, noLeader)).isBetween(40L, 80L);
+        assertThat(client.backoffMillis(6, noLeader)).isBetween(10L, 20L);
+        assertThat(client.backoffMillis(18, noLeader)).isBetween(40L, 80L);
         assertThat(client.backoffMillis(100, noLeader)).isBetween(250L, 500L);
     }
 

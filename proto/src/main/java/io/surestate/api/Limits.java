@@ -197,7 +197,7 @@ public final class Limits {
     public static final long OUTPUT_FILE_BYTES_MAX = 16L << 20;
 
     /** Attempts that the client makes for one call within its deadline. */
-    public static final int CALL_ATTEMPTS_MAX = 200;
+    public static final int CALL_ATTEMPTS_MAX = 250;
 
     public static final long CALL_BACKOFF_MILLIS_MIN = 20;
     public static final long CALL_BACKOFF_MILLIS_MAX = 500;
