@@ -1,6 +1,8 @@
 package io.surestate.bench;
 
 import com.google.errorprone.annotations.FormatMethod;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthGrpc;
 import io.surestate.testkit.cluster.Api;
 import io.surestate.testkit.cluster.ClusterLayout;
 import io.surestate.testkit.cluster.ProcessCluster;
@@ -13,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -120,25 +123,40 @@ final class Compare implements Callable<Integer> {
                 EtcdCluster etcd = EtcdCluster.start(processes, 3)) {
             progress("warm-up, etcd", etcd.puts().run(64, 2 * TURN_SECONDS, 0));
             for (int inFlight : IN_FLIGHT) {
-                List<ClosedLoop.Result> own = new ArrayList<>();
-                List<ClosedLoop.Result> peer = new ArrayList<>();
-                for (int round = 0; round < rounds; round++) {
-                    own.add(progress(
-                            "Surestate", SubmitCancelLoop.atLeader(api.client()).run(inFlight, TURN_SECONDS, 1)));
-                    peer.add(progress("etcd", etcd.puts().run(inFlight, TURN_SECONDS, 1)));
-                }
-                double ownRate = median(own, ClosedLoop.Result::perSecond);
-                double peerRate = median(peer, ClosedLoop.Result::perSecond);
-                row(
-                        "| Commits/s, %d in flight | %,.0f, p99 %.1f ms | etcd: %,.0f, p99 %.1f ms | %.2f |",
-                        inFlight,
-                        ownRate,
-                        median(own, ClosedLoop.Result::p99Millis),
-                        peerRate,
-                        median(peer, ClosedLoop.Result::p99Millis),
-                        ownRate / peerRate);
+                inTurns("Commits/s", () -> SubmitCancelLoop.atLeader(api.client()), etcd, inFlight);
             }
+            int most = IN_FLIGHT.get(IN_FLIGHT.size() - 1);
+            progress("warm-up", healthChecks(api).run(most, 4 * TURN_SECONDS, 0));
+            inTurns("Health checks/s", () -> healthChecks(api), etcd, most);
         }
+    }
+
+    /** Calls that touch neither log nor state: the ceiling of any commit rate with this client and server. */
+    private static ClosedLoop healthChecks(Api api) {
+        HealthGrpc.HealthStub health = HealthGrpc.newStub(SubmitCancelLoop.leaderChannel(api.client()));
+        return new ClosedLoop(() -> completion -> health.withDeadlineAfter(1, TimeUnit.MINUTES)
+                .check(HealthCheckRequest.getDefaultInstance(), completion.observer()));
+    }
+
+    private void inTurns(String name, Supplier<ClosedLoop> calls, EtcdCluster etcd, int inFlight)
+            throws InterruptedException {
+        List<ClosedLoop.Result> own = new ArrayList<>();
+        List<ClosedLoop.Result> peer = new ArrayList<>();
+        for (int round = 0; round < rounds; round++) {
+            own.add(progress("Surestate", calls.get().run(inFlight, TURN_SECONDS, 1)));
+            peer.add(progress("etcd", etcd.puts().run(inFlight, TURN_SECONDS, 1)));
+        }
+        double ownRate = median(own, ClosedLoop.Result::perSecond);
+        double peerRate = median(peer, ClosedLoop.Result::perSecond);
+        row(
+                "| %s, %d in flight | %,.0f, p99 %.1f ms | etcd's commits: %,.0f, p99 %.1f ms | %.2f |",
+                name,
+                inFlight,
+                ownRate,
+                median(own, ClosedLoop.Result::p99Millis),
+                peerRate,
+                median(peer, ClosedLoop.Result::p99Millis),
+                ownRate / peerRate);
     }
 
     private void scheduling(ProcessCluster cluster, Api api, ExecutorService threads)

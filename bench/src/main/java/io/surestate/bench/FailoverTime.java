@@ -33,8 +33,12 @@ final class FailoverTime implements Callable<Integer> {
         BenchCluster.run(ClusterLayout::withDefaultTiming, (cluster, api, threads) -> {
             List<Long> millis = measure(cluster, api, trials);
             System.out.printf(
-                    "leader kill to next commit: min %d median %d max %d ms, %d trials%n",
-                    millis.get(0), millis.get(millis.size() / 2), millis.get(millis.size() - 1), millis.size());
+                    "leader kill to next commit: min %d median %d p99 %d max %d ms, %d trials%n",
+                    millis.get(0),
+                    millis.get(trials / 2),
+                    millis.get((int) Math.ceil(0.99 * trials) - 1),
+                    millis.get(trials - 1),
+                    trials);
         });
         return CommandLine.ExitCode.OK;
     }

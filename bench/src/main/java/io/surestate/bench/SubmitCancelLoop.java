@@ -61,16 +61,16 @@ final class SubmitCancelLoop implements ClosedLoop.Worker {
         long clusterMillis = ClusterTime.of(
                 client.call(ClusterGrpc.getGetStatusMethod(), GetStatusRequest.getDefaultInstance(), FIND_LEADER));
         long ahead = clusterMillis - System.currentTimeMillis();
-        return on(client.channel(leader(client)), ahead);
+        return on(leaderChannel(client), ahead);
     }
 
-    private static Endpoint leader(ClusterClient client) {
+    static Channel leaderChannel(ClusterClient client) {
         List<Server> servers = client.call(
                         ClusterGrpc.getListServersMethod(), ListServersRequest.getDefaultInstance(), FIND_LEADER)
                 .getServersList();
         return servers.stream()
                 .filter(server -> server.getRole() == ServerRole.SERVER_ROLE_LEADER)
-                .map(server -> Endpoint.parse(server.getClientAddress()))
+                .map(server -> client.channel(Endpoint.parse(server.getClientAddress())))
                 .findFirst()
                 .orElseThrow(() -> new BenchmarkFailed("no leader among " + servers));
     }

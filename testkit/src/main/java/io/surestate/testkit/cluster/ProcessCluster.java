@@ -329,7 +329,7 @@ public final class ProcessCluster implements AutoCloseable {
         List<String> command =
                 new ArrayList<>(hosts.containsKey(name) ? hosts.get(name).within() : List.of());
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of(JVM_FLAGS.split(" ", -1)));
+        command.addAll(List.of(JVM_FLAGS.strip().split(" +", -1)));
         command.addAll(
                 classPaths.containsKey(name)
                         ? List.of("-cp", classPaths.get(name), mainClass)
