@@ -36,7 +36,9 @@ final class RocksHandles implements AutoCloseable {
     private static final long LOG_FILE_BYTES = 4L << 20;
     private static final int BLOCK_BYTES = 16 << 10;
     private static final double BLOOM_BITS_PER_KEY = 10;
-    private static final int HISTORY_FLUSHES_PER_COMPACTION = 12;
+    /** Each snapshot flushes a small file. With the default, every fourth would rewrite the live state and up to 256 MB of history. */
+    private static final int FLUSHES_PER_COMPACTION = 12;
+
     private static final long HISTORY_FILE_BYTES = 16L << 20;
 
     private final Deque<AutoCloseable> parts = new ArrayDeque<>();
@@ -95,6 +97,9 @@ final class RocksHandles implements AutoCloseable {
         ColumnFamilyOptions familyOptions = owned(withInsertHints());
         familyOptions
                 .setDisableAutoCompactions(true)
+                .setLevel0FileNumCompactionTrigger(FLUSHES_PER_COMPACTION)
+                .setLevel0SlowdownWritesTrigger(4 * FLUSHES_PER_COMPACTION)
+                .setLevel0StopWritesTrigger(6 * FLUSHES_PER_COMPACTION)
                 .setWriteBufferSize(WRITE_BUFFER_BYTES)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setTableFormatConfig(new BlockBasedTableConfig()
@@ -120,12 +125,9 @@ final class RocksHandles implements AutoCloseable {
         return Objects.requireNonNull(ColumnFamilyOptions.getColumnFamilyOptionsFromProps(option));
     }
 
-    /** Each snapshot flushes a small file. With RocksDB's defaults every fourth would rewrite up to 256 MB of history. */
+    /** A small first level keeps each compaction of flushed files small. */
     private ColumnFamilyOptions forHistory(ColumnFamilyOptions common) {
         return owned(new ColumnFamilyOptions(common))
-                .setLevel0FileNumCompactionTrigger(HISTORY_FLUSHES_PER_COMPACTION)
-                .setLevel0SlowdownWritesTrigger(4 * HISTORY_FLUSHES_PER_COMPACTION)
-                .setLevel0StopWritesTrigger(6 * HISTORY_FLUSHES_PER_COMPACTION)
                 .setMaxBytesForLevelBase(HISTORY_FILE_BYTES)
                 .setTargetFileSizeBase(HISTORY_FILE_BYTES);
     }
