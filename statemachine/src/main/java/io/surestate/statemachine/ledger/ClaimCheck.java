@@ -2,7 +2,6 @@ package io.surestate.statemachine.ledger;
 
 import io.surestate.api.LabelSelector;
 import io.surestate.api.v1.Claim;
-import io.surestate.api.v1.ConflictKind;
 import io.surestate.api.v1.CoreShare;
 import io.surestate.api.v1.DeviceRequest;
 import io.surestate.api.v1.DeviceShare;
@@ -47,7 +46,7 @@ final class ClaimCheck {
                     .build();
         }
         return (selected
-                        || conflict(
+                        || conflicts.rejectClaim(
                                 placement, "node", placement.getNode(), "one that matches the group's nodeSelector"))
                 && check(placement, asked, node);
     }
@@ -74,7 +73,7 @@ final class ClaimCheck {
         long wholes = placement.getClaim().getCoresCount() - (long) parts.size();
         boolean amounts = wholes == whole && (fraction == 0 ? parts.isEmpty() : parts.equals(List.of((int) fraction)));
         return amounts
-                || conflict(
+                || conflicts.rejectClaim(
                         placement,
                         "cores",
                         wholes + " whole and parts " + parts,
@@ -84,7 +83,8 @@ final class ClaimCheck {
     private boolean memory(Placement placement, Resources asked) {
         long claimed = placement.getClaim().getMemoryBytes();
         return claimed == asked.getMemoryBytes()
-                || conflict(placement, "memory", Long.toString(claimed), asked.getMemoryBytes() + " bytes");
+                || conflicts.rejectClaim(
+                        placement, "memory", Long.toString(claimed), asked.getMemoryBytes() + " bytes");
     }
 
     private boolean named(Placement placement, Resources asked) {
@@ -92,18 +92,19 @@ final class ClaimCheck {
         long network = sum(claim.getNicsList(), NicShare::getBitsPerSecond);
         long storage = sum(claim.getStorageList(), StorageShare::getBytes);
         long wholes = asked.getStorageBytes() == 0 ? 0 : 1;
-        return (claim.getLinksCount() == 0 || conflict(placement, "links", claim.getLinksCount() + " shares", "none"))
+        return (claim.getLinksCount() == 0
+                        || conflicts.rejectClaim(placement, "links", claim.getLinksCount() + " shares", "none"))
                 && (network == asked.getNetworkBitsPerSecond()
-                        || conflict(
+                        || conflicts.rejectClaim(
                                 placement, "network", network + " bit/s", asked.getNetworkBitsPerSecond() + " bit/s"))
                 && ((storage == asked.getStorageBytes() && claim.getStorageCount() == wholes)
-                        || conflict(
+                        || conflicts.rejectClaim(
                                 placement,
                                 "storage",
                                 storage + " bytes of " + claim.getStorageCount(),
                                 asked.getStorageBytes() + " bytes of " + wholes))
                 && (ClusterResources.all(claim).equals(asked.getCountablesList())
-                        || conflict(
+                        || conflicts.rejectClaim(
                                 placement,
                                 "countables",
                                 ClusterResources.all(claim).size() + " claimed",
@@ -125,7 +126,8 @@ final class ClaimCheck {
                         variant.getDevicesList(),
                         claim.getDevicesList(),
                         node.node().getSpec()));
-        return served || conflict(placement, "devices", claim.getDevicesCount() + " claimed", expected(asked));
+        return served
+                || conflicts.rejectClaim(placement, "devices", claim.getDevicesCount() + " claimed", expected(asked));
     }
 
     /** If NUMA alignment is requested, all resources of known locality are on one NUMA node. */
@@ -146,7 +148,7 @@ final class ClaimCheck {
                     .forEach(device -> numaNodes.add(device.getNumaNode()));
         }
         return numaNodes.size() <= 1
-                || conflict(
+                || conflicts.rejectClaim(
                         placement,
                         "NUMA",
                         conflicts.text(StoredText.NUMA_NODES) + numaNodes,
@@ -167,7 +169,7 @@ final class ClaimCheck {
                 long joined = one < other ? joined(node.node().getSpec(), one, other) : least;
                 if (joined < least) {
                     String pair = "devices " + one + " and " + other;
-                    return conflict(placement, pair, "joined by " + joined + " bit/s", least + " bit/s");
+                    return conflicts.rejectClaim(placement, pair, "joined by " + joined + " bit/s", least + " bit/s");
                 }
             }
         }
@@ -200,11 +202,5 @@ final class ClaimCheck {
         words.add(asked.getShareMilli() == 0 ? "" : asked.getShareMilli() + " thousandths each");
         words.removeIf(String::isEmpty);
         return String.join(" ", words);
-    }
-
-    /** Always false. Behind {@code ||}, so that a valid claim builds no text. */
-    private boolean conflict(Placement placement, String what, String value, String expected) {
-        conflicts.add(ConflictKind.CONFLICT_KIND_CLAIM, placement.getNode(), what, value, expected);
-        return false;
     }
 }

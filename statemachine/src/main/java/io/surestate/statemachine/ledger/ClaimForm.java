@@ -1,7 +1,6 @@
 package io.surestate.statemachine.ledger;
 
 import io.surestate.api.v1.Claim;
-import io.surestate.api.v1.ConflictKind;
 import io.surestate.api.v1.CoreShare;
 import io.surestate.api.v1.Countable;
 import io.surestate.api.v1.DeviceShare;
@@ -62,7 +61,7 @@ final class ClaimForm {
     }
 
     private boolean ordered(Placement placement, String what, boolean ascends) {
-        return ascends || report(placement, what, "not ascending", "each once, in ascending order");
+        return ascends || conflicts.rejectClaim(placement, what, "not ascending", "each once, in ascending order");
     }
 
     private static int order(CoreShare one, CoreShare other) {
@@ -91,16 +90,18 @@ final class ClaimForm {
     private boolean amounts(Placement placement, Claim claim) {
         for (CoreShare core : claim.getCoresList()) {
             if (!isShare(core.getMilli())) {
-                return report(placement, "core " + core.getCoreId(), Integer.toString(core.getMilli()), SHARE);
+                return conflicts.rejectClaim(
+                        placement, "core " + core.getCoreId(), Integer.toString(core.getMilli()), SHARE);
             }
         }
         for (DeviceShare device : claim.getDevicesList()) {
             if (!isShare(device.getMilli())) {
-                return report(placement, "device " + device.getOrdinal(), Integer.toString(device.getMilli()), SHARE);
+                return conflicts.rejectClaim(
+                        placement, "device " + device.getOrdinal(), Integer.toString(device.getMilli()), SHARE);
             }
         }
         if (claim.getMemoryBytes() < 0) {
-            return report(placement, "memory", Long.toString(claim.getMemoryBytes()), "0 or more bytes");
+            return conflicts.rejectClaim(placement, "memory", Long.toString(claim.getMemoryBytes()), "0 or more bytes");
         }
         return positive(placement, claim.getNicsList(), NicShare::getBitsPerSecond)
                 && positive(placement, claim.getLinksList(), LinkShare::getBitsPerSecond)
@@ -113,7 +114,7 @@ final class ClaimForm {
         for (T share : shares) {
             long amount = amountOf.applyAsLong(share);
             if (amount <= 0) {
-                return report(placement, "amount", Long.toString(amount), "1 or more");
+                return conflicts.rejectClaim(placement, "amount", Long.toString(amount), "1 or more");
             }
         }
         return true;
@@ -141,11 +142,7 @@ final class ClaimForm {
                 missing.add(name);
             }
         }
-        return missing.isEmpty() || report(placement, missing.get(0), "claimed", "one that the node has");
-    }
-
-    private boolean report(Placement placement, String what, String value, String expected) {
-        conflicts.add(ConflictKind.CONFLICT_KIND_CLAIM, placement.getNode(), what, value, expected);
-        return false;
+        return missing.isEmpty()
+                || conflicts.rejectClaim(placement, missing.get(0), "claimed", "one that the node has");
     }
 }

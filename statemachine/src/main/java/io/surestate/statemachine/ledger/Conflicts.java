@@ -3,6 +3,7 @@ package io.surestate.statemachine.ledger;
 import io.surestate.api.Names;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.ConflictKind;
+import io.surestate.api.v1.Placement;
 import io.surestate.api.v1.PlanConflict;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.decision.StoredText;
@@ -51,6 +52,12 @@ final class Conflicts {
     /** About the gang, its job or its name. */
     void add(ConflictKind kind, String what, String value, String expected) {
         add(kind, "", what, value, expected);
+    }
+
+    /** Adds a conflict of a placement's claim and returns false. Behind {@code ||}, a valid claim builds no text. */
+    boolean rejectClaim(Placement placement, String what, String value, String expected) {
+        add(ConflictKind.CONFLICT_KIND_CLAIM, placement.getNode(), what, value, expected);
+        return false;
     }
 
     void add(ConflictKind kind, String node, String what, String value, String expected) {
