@@ -1,13 +1,12 @@
 package io.surestate.statemachine.store;
 
 import com.google.protobuf.ByteString;
-import io.surestate.statemachine.state.Invariants;
 import java.nio.file.Path;
 import java.util.Optional;
 
 /**
  * An ordered key-value store, written in batches. One thread writes, any thread reads; {@link #close()} waits for readers,
- * and every call after it throws {@link IllegalStateException}. What was written is durable in a {@link #checkpoint} only.
+ * and every call after it throws {@link IllegalStateException}. What was written is durable in a {@link #beginCheckpoint checkpoint} only.
  */
 public interface StateStore extends AutoCloseable {
     /** Receives the rows of a scan. */
@@ -38,11 +37,6 @@ public interface StateStore extends AutoCloseable {
 
     /** Fixes the rows of a checkpoint, between two writes. The folder must not exist. */
     PendingCheckpoint beginCheckpoint(Path folder);
-
-    /** A whole checkpoint, between two writes. */
-    default void checkpoint(Path folder) {
-        Invariants.check(beginCheckpoint(folder).finish(), "nothing is written during a checkpoint");
-    }
 
     @Override
     void close();

@@ -34,7 +34,7 @@ class SnapshotFolderTest {
             StoreBatch batch = new StoreBatch();
             batch.put(Family.LIVE, ByteString.copyFromUtf8("a"), ByteString.copyFromUtf8("1"));
             store.write(batch);
-            store.checkpoint(snapshot);
+            assertThat(store.beginCheckpoint(snapshot).finish()).isTrue();
         }
     }
 

@@ -109,7 +109,7 @@ abstract class StateStoreContract {
     void aSealedCheckpointOpensAsTheSameStore() throws IOException {
         put("a", "1", "b", "2");
         Path snapshot = folder.resolve("snapshot");
-        store.checkpoint(snapshot);
+        assertThat(store.beginCheckpoint(snapshot).finish()).isTrue();
         SnapshotFolder.seal(snapshot, SnapshotManifest.getDefaultInstance());
         put("a", "3", "c", "4");
         Path live = folder.resolve("live2");
@@ -148,7 +148,7 @@ abstract class StateStoreContract {
     @Test
     void aCheckpointDoesNotReplaceAFolder() throws IOException {
         Path snapshot = Files.createDirectory(folder.resolve("snapshot"));
-        assertThatThrownBy(() -> store.checkpoint(snapshot)).isInstanceOf(RuntimeException.class);
+        assertThatThrownBy(() -> store.beginCheckpoint(snapshot).finish()).isInstanceOf(RuntimeException.class);
     }
 
     @Test
