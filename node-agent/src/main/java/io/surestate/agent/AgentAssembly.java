@@ -438,14 +438,13 @@ final class AgentAssembly {
     }
 
     private AgentIdentity identity(String nodeName, String nodeId, ByteString jobTokenKey) throws IOException {
-        String version = AgentAssembly.class.getPackage().getImplementationVersion();
         return new AgentIdentity(
                 set(config.clusterId()),
                 nodeName,
                 nodeId,
                 Files.readString(proc.resolve("sys/kernel/random/boot_id")).strip(),
                 String.format("%016x", random.nextLong()),
-                version == null ? "development" : version,
+                Version.current(),
                 jobTokenKey);
     }
 

@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "surestate-agent",
         mixinStandardHelpOptions = true,
-        version = "surestate-agent 0.1.0",
+        versionProvider = AgentMain.BuildVersion.class,
         description = "Run the node agent: discover hardware, renew the lease and run tasks.",
         footer = {"", "Example:", "  surestate-agent --config /etc/surestate/surestate-agent.yaml"})
 public final class AgentMain implements Callable<Integer> {
@@ -153,5 +153,13 @@ public final class AgentMain implements Callable<Integer> {
             throw new IllegalArgumentException(problem.get());
         }
         return config.named(hostname);
+    }
+
+    /** For {@code --version}. */
+    static final class BuildVersion implements CommandLine.IVersionProvider {
+        @Override
+        public String[] getVersion() {
+            return new String[] {"surestate-agent " + Version.current()};
+        }
     }
 }

@@ -36,7 +36,7 @@ public final class FeatureLevels {
     public static final int TENANTS = 7;
 
     /** Highest level whose entries this build applies; of new clusters. */
-    public static final int NEWEST = 7;
+    public static final int NEWEST = 8;
 
     private FeatureLevels() {}
 }

@@ -1,0 +1,13 @@
+package io.surestate.agent;
+
+import java.util.Optional;
+
+/** The version of this build. */
+final class Version {
+    private Version() {}
+
+    static String current() {
+        return Optional.ofNullable(Version.class.getPackage().getImplementationVersion())
+                .orElse("development");
+    }
+}
