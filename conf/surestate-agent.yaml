@@ -42,8 +42,9 @@ drivers:
   # Enforce GPU shares with this CUDA MPS daemon (docs/isolation.md).
   # mpsPipeDirectory: /run/nvidia-mps
 
-# Time between the exit of a task's program and the kill of its remaining processes.
+# Time between SIGTERM and SIGKILL (docs/jobs.md): the least for jobs that set none, and the most for any job.
 stopGrace: 5s
+stopGraceMax: 1h
 
 # How long the logs and files of ended tasks stay (docs/jobs.md).
 # retention: {age: 7d, logSize: 4Gi, fileSize: 50Gi}

@@ -34,6 +34,7 @@ import io.surestate.agent.launch.DriverSettings;
 import io.surestate.agent.launch.Isolation;
 import io.surestate.agent.launch.JobCredentials;
 import io.surestate.agent.launch.SandboxPolicy;
+import io.surestate.agent.launch.StopGrace;
 import io.surestate.agent.launch.TaskArchive;
 import io.surestate.agent.launch.TaskExec;
 import io.surestate.agent.net.GrpcAgentLink;
@@ -314,7 +315,9 @@ final class AgentAssembly {
                 identity.bootId(),
                 identity.incarnation(),
                 System.getProperty("user.home"),
-                set(config.stopGrace()).toMillis(),
+                new StopGrace(
+                        set(config.stopGrace()).toMillis(),
+                        set(config.stopGraceMax()).toMillis()),
                 new Tools(found.missing(), found.taskset() && set(drivers.pinCores()), found.privileged()),
                 accounts,
                 sandboxPolicy(drivers, found, identity),

@@ -34,8 +34,9 @@ import org.jspecify.annotations.Nullable;
  * @param domains The node's position in the topology, outermost level first. Default: none.
  * @param resources Allocatable resources.
  * @param drivers How tasks are run.
- * @param stopGrace Time between the exit of a task's program and the kill of its remaining processes; 0s to 1h.
- *     Default: {@code 5s}.
+ * @param stopGrace Time between SIGTERM and SIGKILL for what a task's program leaves running, and the least such time
+ *     for a stopped task whose job has no {@code stopGrace}; 0s to 1h. Default: {@code 5s}.
+ * @param stopGraceMax Longest time between SIGTERM and SIGKILL for any task; 0s to 1h. Default: {@code 1h}.
  * @param fakeNodes Simulate up to 20,000 nodes instead of managing this one, as {@code NODESxDEVICES}, such as
  *     {@code 1000x8}. Default: none.
  * @param sysfsRoot Mount point of sysfs. Default: {@code /sys}.
@@ -58,6 +59,7 @@ public record AgentConfig(
         @Nullable Offered resources,
         @Nullable Drivers drivers,
         @Nullable Duration stopGrace,
+        @Nullable Duration stopGraceMax,
         @Nullable String fakeNodes,
         @Nullable String sysfsRoot,
         @Nullable Discovery discovery,
@@ -66,7 +68,7 @@ public record AgentConfig(
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable TlsFiles tls,
         @Nullable Retention retention) {
     private static final String MASTER_PORTS_DEFAULT = "20000-29999";
-    private static final Duration STOP_GRACE_MAX = Duration.ofHours(1);
+    private static final Duration STOP_GRACE_MAX = Duration.ofMillis(Limits.STOP_GRACE_MILLIS_MAX);
 
     /**
      * One topology domain that contains the node.
@@ -301,10 +303,8 @@ public record AgentConfig(
         domains = domains == null ? List.of() : List.copyOf(domains);
         resources = resources == null ? new Offered("", "") : resources;
         drivers = drivers == null ? Drivers.ordinary() : drivers;
-        stopGrace = stopGrace == null ? Duration.ofMillis(Limits.STOP_GRACE_MILLIS) : stopGrace;
-        if (stopGrace.isNegative() || stopGrace.compareTo(STOP_GRACE_MAX) > 0) {
-            throw new IllegalArgumentException(Names.message("stopGrace", stopGrace.toString(), "0s to 1h"));
-        }
+        stopGrace = grace("stopGrace", stopGrace == null ? Duration.ofMillis(Limits.STOP_GRACE_MILLIS) : stopGrace);
+        stopGraceMax = grace("stopGraceMax", stopGraceMax == null ? STOP_GRACE_MAX : stopGraceMax);
         fakeNodes = orEmpty(fakeNodes);
         if (!fakeNodes.isEmpty()) {
             FakeNodes.Count.parse(fakeNodes);
@@ -321,6 +321,13 @@ public record AgentConfig(
         }
         masterPorts = masterPorts == null ? MASTER_PORTS_DEFAULT : masterPorts;
         PortRange.parse("masterPorts", masterPorts);
+    }
+
+    private static Duration grace(String field, Duration value) {
+        if (value.isNegative() || value.compareTo(STOP_GRACE_MAX) > 0) {
+            throw new IllegalArgumentException(Names.message(field, value.toString(), "0s to 1h"));
+        }
+        return value;
     }
 
     private static List<String> absolute(String field, @Nullable List<String> folders) {
@@ -360,6 +367,7 @@ public record AgentConfig(
                 resources,
                 drivers,
                 stopGrace,
+                stopGraceMax,
                 fakeNodes,
                 sysfs,
                 discovery,

@@ -38,7 +38,7 @@ class AgentConfigTest {
                         + "domains: [{level: rack, name: r7}]\nresources: {cores: \"0-3,8\", memory: 6Gi}\n"
                         + "drivers: {pinCores: false, controlGroups: REQUIRED, controlGroupParent: a/b, processesMax: 9, user: runner,"
                         + " users: [alice, bob], runtime: crun, images: [/i], mounts: [/m],"
-                        + " accounts: {'oidc:a@b.c': al}, tenantAccounts: {ml: bob}, isolateJobs: false}\nstopGrace: 2s\nfakeNodes: 10x8\nsysfsRoot: /s\n"
+                        + " accounts: {'oidc:a@b.c': al}, tenantAccounts: {ml: bob}, isolateJobs: false}\nstopGrace: 2s\nstopGraceMax: 5m\nfakeNodes: 10x8\nsysfsRoot: /s\n"
                         + "discovery: {plugins: [/p/qpus], programLimit: 3s, programPath: /bin}\naddress: 10.0.0.7\nmasterPorts: 100-200\n");
         assertThat(config)
                 .isEqualTo(new AgentConfig(
@@ -65,6 +65,7 @@ class AgentConfigTest {
                                 Map.of("ml", "bob"),
                                 false),
                         Duration.ofSeconds(2),
+                        Duration.ofMinutes(5),
                         "10x8",
                         "/s",
                         new AgentConfig.Discovery(List.of("/p/qpus"), Duration.ofSeconds(3), "/bin"),
@@ -101,6 +102,7 @@ class AgentConfigTest {
                 "fakeNodes: many|fakeNodes: \"many\" (expected: NODESxDEVICES",
                 "fakeNodes: 0x8|fakeNodes: \"0x8\" (expected: NODESxDEVICES",
                 "stopGrace: 2h|stopGrace",
+                "stopGraceMax: 2h|stopGraceMax",
                 "domains: [{level: rack}]|domains.name: missing",
                 "dataDirr: /d|dataDir",
                 "drivers: {controlGroups: MAYBE}|controlGroups",

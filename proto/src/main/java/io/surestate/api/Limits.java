@@ -152,6 +152,11 @@ public final class Limits {
     public static final int HEARTBEATS_MISSED_MAX = 3;
     /** Between the stop signal and the kill. */
     public static final long STOP_GRACE_MILLIS = 5_000;
+    /** The same for jobs of sbatch: the default of Slurm's KillWait. */
+    public static final long STOP_GRACE_MILLIS_SBATCH = 30_000;
+
+    public static final long STOP_GRACE_MILLIS_MIN = 1_000;
+    public static final long STOP_GRACE_MILLIS_MAX = 3_600_000;
 
     public static final int PAGE_SIZE_DEFAULT = 500;
     public static final int PAGE_SIZE_MAX = 5_000;

@@ -1,5 +1,6 @@
 package io.surestate.cli.batch;
 
+import io.surestate.api.Limits;
 import io.surestate.manifest.Quantity;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -59,6 +60,19 @@ public final class Times {
             throw Values.bad(
                     option, text, "a duration such as 1h30m, MINUTES, MM:SS, HH:MM:SS, DAYS-HH[:MM[:SS]] or infinite");
         }
+    }
+
+    /** A bare number means seconds, as for Slurm's KillWait. */
+    public static long graceMillis(String option, String text) {
+        try {
+            long millis = Quantity.durationMillis(option, text.matches("[0-9]+") ? text + "s" : text);
+            if (millis >= Limits.STOP_GRACE_MILLIS_MIN && millis <= Limits.STOP_GRACE_MILLIS_MAX) {
+                return millis;
+            }
+        } catch (IllegalArgumentException malformed) {
+            throw Values.bad(option, text, "a duration such as 90s or 5m");
+        }
+        throw Values.bad(option, text, "1s to 1h");
     }
 
     /** A time of day means its next occurrence. */

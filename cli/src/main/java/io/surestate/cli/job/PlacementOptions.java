@@ -52,7 +52,7 @@ final class PlacementOptions {
                 .filter(earlier -> !keys.contains(key(earlier)))
                 .toList();
         group.clearNodeSelector().addAllNodeSelector(kept).addAllNodeSelector(nodeSelector);
-        exclusive.ifPresent(group::setExclusive);
+        exclusive.ifPresent(whole -> group.setExclusive(whole).setAllDevices(whole && group.getAllDevices()));
     }
 
     private static String key(String condition) {

@@ -25,6 +25,13 @@ final class SchedulingOptions {
     private Optional<String> time = Optional.empty();
 
     @Option(
+            names = "--stop-grace",
+            paramLabel = "DURATION",
+            description =
+                    "Time between SIGTERM and SIGKILL when a task is stopped, 1s to 1h. Default: 5s, or the node's.")
+    private Optional<String> stopGrace = Optional.empty();
+
+    @Option(
             names = "--not-before",
             paramLabel = "TIME",
             description =
@@ -87,6 +94,7 @@ final class SchedulingOptions {
 
     void applyTo(JobSpec.Builder spec, Submitter submitter) {
         time.map(SchedulingOptions::limitMillis).ifPresent(spec::setTimeLimitMillis);
+        stopGrace.ifPresent(text -> spec.setStopGraceMillis(Times.graceMillis("--stop-grace", text)));
         notBefore.ifPresent(text -> spec.setNotBeforeMillis(Times.futureMillis("--not-before", text, submitter.now())));
         deadline.ifPresent(text -> spec.setDeadlineMillis(Times.futureMillis("--deadline", text, submitter.now())));
         array.ifPresent(text -> spec.setArray(Values.array("--array", text)));

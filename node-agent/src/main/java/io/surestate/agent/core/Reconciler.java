@@ -102,7 +102,7 @@ final class Reconciler {
             }
         }
         for (KnownTask peer : new SharedDevices(now.tasks(), resolvedStates.values()).toStop()) {
-            driver.stop(peer.allocationId(), Limits.STOP_GRACE_MILLIS);
+            driver.stop(peer.allocationId(), driver.graceMillis(peer.desired()));
             acted = true;
         }
         return dropUnlisted(listed, known, forgotten) || acted;
@@ -110,9 +110,9 @@ final class Reconciler {
 
     private void end(DesiredTask task) {
         if (task.getCheckpointFirst()) {
-            driver.retire(task.getAllocation().getId(), task.getGraceMillis());
+            driver.retire(task.getAllocation().getId(), driver.graceMillis(task));
         } else {
-            driver.stop(task.getAllocation().getId(), task.getGraceMillis());
+            driver.stop(task.getAllocation().getId(), driver.graceMillis(task));
         }
     }
 
@@ -203,6 +203,7 @@ final class Reconciler {
                 driver.forget(task.allocationId());
                 forgotten.accept(task.allocationId());
             } else {
+                // Not its own grace: its resources may belong to another task already.
                 driver.stop(task.allocationId(), Limits.STOP_GRACE_MILLIS);
             }
         }

@@ -19,6 +19,11 @@ public interface TaskDriver {
         return true;
     }
 
+    /** The time between signal and kill that this node gives the task. */
+    default long graceMillis(DesiredTask task) {
+        return task.getGraceMillis();
+    }
+
     /** Asks it to end: signal, grace, kill of the whole tree. Ends as CANCELLED unless it had ended by itself. */
     void stop(String allocationId, long graceMillis);
 

@@ -23,7 +23,7 @@ import java.util.Optional;
  * @param bootId the machine's
  * @param incarnation this agent process'
  * @param home HOME of the tasks
- * @param leftoverGraceMillis between the end of a task's program and the kill of what it left running
+ * @param stopGrace between SIGTERM and SIGKILL
  * @param accounts that anonymous jobs run as
  * @param sandbox confines authenticated jobs
  * @param isolation keeps them to what they hold
@@ -40,7 +40,7 @@ public record DriverSettings(
         String bootId,
         String incarnation,
         String home,
-        long leftoverGraceMillis,
+        StopGrace stopGrace,
         Tools tools,
         Accounts accounts,
         SandboxPolicy sandbox,

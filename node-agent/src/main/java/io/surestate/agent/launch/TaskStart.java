@@ -250,6 +250,9 @@ public final class TaskStart {
         usual.putAll(defaults);
         Map<String, String> environment =
                 TaskEnvironment.of(task, settings.token(task), home, checkpoints, devices, usual);
+        environment.put(
+                "SURESTATE_STOP_GRACE_MILLIS",
+                Long.toString(settings.stopGrace().millisFor(task)));
         if (task.hasGang()) {
             environment.put("SURESTATE_HOSTFILE", hostFiles(folder).hostFile());
             if (task.getGroup().getImage().isEmpty()) {

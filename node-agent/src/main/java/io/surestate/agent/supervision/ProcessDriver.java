@@ -110,7 +110,7 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
                 settings.token(task),
                 settings.isolation().group(id),
                 checkpoints.map(found -> new CheckpointWatch(found, workers.files())),
-                ProcessTask.Origin.journalled(folder, settings.incarnation(), settings.leftoverGraceMillis()));
+                ProcessTask.Origin.journalled(folder, settings.incarnation(), settings.stopGrace()));
         tasks.put(id, fresh);
         try {
             starts.check(task);
@@ -150,6 +150,11 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
         boolean plain =
                 e instanceof ImageException || e instanceof TaskDeniedException || e.getClass() == IOException.class;
         return plain && e.getMessage() != null ? e.getMessage() : e.toString();
+    }
+
+    @Override
+    public long graceMillis(DesiredTask task) {
+        return settings.stopGrace().millisFor(task);
     }
 
     @Override

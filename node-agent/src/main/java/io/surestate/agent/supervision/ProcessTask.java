@@ -6,6 +6,7 @@ import io.surestate.agent.checkpoint.CheckpointWatch;
 import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.launch.Exit;
 import io.surestate.agent.launch.LaunchRecord;
+import io.surestate.agent.launch.StopGrace;
 import io.surestate.agent.launch.TaskFolder;
 import io.surestate.agent.proc.ProcessId;
 import io.surestate.agent.proc.ProcessScans;
@@ -80,11 +81,11 @@ final class ProcessTask {
      * @param incarnation agent process that started it; names the claim
      * @param claim where its launcher keeps its record; empty where there is none
      * @param journalled false = found in the process table only
-     * @param leftoverGraceMillis between the end of its program and the kill of what that left running
+     * @param grace the node's
      */
-    record Origin(String incarnation, Optional<Path> claim, boolean journalled, long leftoverGraceMillis) {
-        static Origin journalled(TaskFolder folder, String incarnation, long leftoverGraceMillis) {
-            return new Origin(incarnation, Optional.of(folder.claim(incarnation)), true, leftoverGraceMillis);
+    record Origin(String incarnation, Optional<Path> claim, boolean journalled, StopGrace grace) {
+        static Origin journalled(TaskFolder folder, String incarnation, StopGrace grace) {
+            return new Origin(incarnation, Optional.of(folder.claim(incarnation)), true, grace);
         }
     }
 
@@ -164,7 +165,11 @@ final class ProcessTask {
     }
 
     private void endFromOutside(long nowMillis, long graceMillis, Path mark) throws IOException {
-        if (ended() || (killer.begun() && Files.exists(mark))) {
+        if (ended()) {
+            return;
+        }
+        if (killer.begun() && Files.exists(mark)) {
+            killer.begin(nowMillis, graceMillis);
             return;
         }
         refresh();
@@ -342,7 +347,16 @@ final class ProcessTask {
         if (orphan && !members.isEmpty() && !Files.exists(folder.fenceMark())) {
             return;
         }
-        killer.begin(nowMillis, Files.exists(folder.fenceMark()) ? 0 : origin.leftoverGraceMillis());
+        if (Files.exists(folder.fenceMark())) {
+            killer.begin(nowMillis, 0);
+        } else if (!killer.begun()) {
+            // The mark is of a stop that an earlier agent began.
+            killer.begin(
+                    nowMillis,
+                    Files.exists(folder.stopMark())
+                            ? origin.grace().millisFor(desired)
+                            : origin.grace().leftoverMillis());
+        }
         boolean empty = killer.signalRemaining(members, witnesses(), table, nowMillis);
         // After the first kill only: a program that cannot fork any more would end by itself, and seem to have failed.
         if (!empty && killer.kills(nowMillis) && group.isPresent()) {

@@ -83,7 +83,7 @@ final class Recovery {
                 settings.token(desired),
                 settings.isolation().group(folder.id()),
                 settings.checkpoints(desired).map(found -> new CheckpointWatch(found, files)),
-                ProcessTask.Origin.journalled(folder, start.incarnation(), settings.leftoverGraceMillis()));
+                ProcessTask.Origin.journalled(folder, start.incarnation(), settings.stopGrace()));
         if (!start.bootId().equals(settings.bootId())) {
             task.end(TaskState.TASK_STATE_LOST, "the machine was restarted");
         } else if (folder.winClaim(start.incarnation())) {
@@ -124,6 +124,6 @@ final class Recovery {
                 settings.isolation().group(folder.id()),
                 Optional.empty(),
                 new ProcessTask.Origin(
-                        settings.incarnation(), LaunchRecord.find(folder), false, settings.leftoverGraceMillis())));
+                        settings.incarnation(), LaunchRecord.find(folder), false, settings.stopGrace())));
     }
 }

@@ -3,6 +3,7 @@ package io.surestate.agent.supervision;
 import io.surestate.agent.proc.ProcessId;
 import io.surestate.agent.proc.ProcessTable;
 import io.surestate.agent.proc.SignalActions;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -10,6 +11,8 @@ import java.util.Set;
 /**
  * Kills a process tree: one stop signal to each member, then SIGKILL after the grace period until none is left. Agent
  * thread only.
+ *
+ * <p>Processes that appear after a handler may have begun get no stop signal, since they do the handler's work.
  *
  * <p>The launcher and the OCI runtime are spared while they may still record the exit and copy output.
  *
@@ -20,6 +23,8 @@ final class TreeKiller {
     private static final long WITNESS_MILLIS_MAX = 2_000;
     private static final int EMPTY_SCANS = 2;
     private static final int STOP = 15;
+    private static final Comparator<ProcessId> OLDEST_FIRST =
+            Comparator.comparingLong(ProcessId::startTicks).thenComparingLong(ProcessId::pid);
 
     private final Set<ProcessId> signalled = new HashSet<>();
     /** Those of them without a signal handler. */
@@ -64,21 +69,25 @@ final class TreeKiller {
         } else if (witnessesAloneMillis < 0) {
             witnessesAloneMillis = nowMillis;
         }
-        for (ProcessId member : members) {
+        boolean handled = signalled.size() > withoutHandler.size();
+        // Parents first: a shell whose child ends before the shell has the signal would skip its handler.
+        for (ProcessId member : members.stream().sorted(OLDEST_FIRST).toList()) {
             boolean spared = witnesses.contains(member) && !outlasts(nowMillis);
             // The scan may be stale and the PID reused.
             if (!spared && table.isLive(member)) {
-                end(member, witnesses.contains(member) || kills(nowMillis), table);
+                if (witnesses.contains(member) || kills(nowMillis)) {
+                    kill(member);
+                } else if (!handled) {
+                    signal(member, table);
+                }
             }
         }
         endTheShielded(members, witnesses, table);
         return false;
     }
 
-    private void end(ProcessId member, boolean kill, ProcessTable table) {
-        if (kill) {
-            kill(member);
-        } else if (signalled.add(member)) {
+    private void signal(ProcessId member, ProcessTable table) {
+        if (signalled.add(member)) {
             // Asked before: a handler may change it.
             if (table.signals(member.pid())
                     .filter(actions -> actions.takes(STOP))

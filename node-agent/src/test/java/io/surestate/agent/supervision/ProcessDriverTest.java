@@ -161,6 +161,7 @@ class ProcessDriverTest extends TaskDriverContract {
                         "SURESTATE_ATTEMPT=1",
                         "SURESTATE_EPOCH=101",
                         "SURESTATE_COUNT=4",
+                        "SURESTATE_STOP_GRACE_MILLIS=500",
                         "SURESTATE_CHECKPOINT=" + checkpoints + "/5",
                         "SURESTATE_CHECKPOINT_DIR=" + checkpoints,
                         "SURESTATE_CHECKPOINT_INTERVAL_MILLIS=100",

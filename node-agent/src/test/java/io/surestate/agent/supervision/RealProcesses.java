@@ -11,7 +11,9 @@ import io.surestate.agent.launch.DriverSettings;
 import io.surestate.agent.launch.Isolation;
 import io.surestate.agent.launch.RetentionPolicy;
 import io.surestate.agent.launch.SandboxPolicy;
+import io.surestate.agent.launch.StopGrace;
 import io.surestate.agent.proc.ProcessTable;
+import io.surestate.api.Limits;
 import io.surestate.api.PortRange;
 import io.surestate.api.v1.NodeSpec;
 import java.nio.file.Path;
@@ -83,7 +85,7 @@ public final class RealProcesses {
                 "boot",
                 incarnation,
                 "/tmp",
-                300,
+                new StopGrace(300, Limits.STOP_GRACE_MILLIS_MAX),
                 Tools.find(),
                 accounts,
                 sandbox,

@@ -75,6 +75,7 @@ public final class JobFacts {
                     .setResources(group.getResources())
                     .addAllNodeSelector(group.getNodeSelectorList())
                     .setExclusive(group.getExclusive())
+                    .setAllDevices(group.getAllDevices())
                     .setTopology(group.getTopology()));
         }
         return needs.build();

@@ -15,6 +15,7 @@ import java.util.List;
  * @param deviceLinkBits bit/s that join each two of its devices; 0 = none need to
  * @param nodes the nodes that qualify
  * @param exclusive all cores and memory of the node
+ * @param allDevices with {@code exclusive}, also all usable devices of the node
  */
 public record ExtendedRequirements(
         long networkBits,
@@ -24,7 +25,8 @@ public record ExtendedRequirements(
         boolean numaAligned,
         long deviceLinkBits,
         LabelSelector nodes,
-        boolean exclusive) {
+        boolean exclusive,
+        boolean allDevices) {
     /** Nothing. */
     public static final ExtendedRequirements NONE = new ExtendedRequirements(0, 0, List.of(), List.of(), false, 0);
 
@@ -41,7 +43,16 @@ public record ExtendedRequirements(
             List<Countable> ofCluster,
             boolean numaAligned,
             long deviceLinkBits) {
-        this(networkBits, storageBytes, countables, ofCluster, numaAligned, deviceLinkBits, LabelSelector.ANY, false);
+        this(
+                networkBits,
+                storageBytes,
+                countables,
+                ofCluster,
+                numaAligned,
+                deviceLinkBits,
+                LabelSelector.ANY,
+                false,
+                false);
     }
 
     /** Whether no named resource of the node is requested. */

@@ -31,6 +31,7 @@ public final class NodeRow {
     private final Cores cores;
     private final long memoryCapacityBytes;
     private final Devices devices;
+    private final long devicesUsableMilli;
     private final DeviceLinks links;
     private final NamedResources named;
     private final PcieSwitches switches;
@@ -70,6 +71,7 @@ public final class NodeRow {
                 from.devices.stream().mapToInt(NodeRowBuilder.Device::ordinal).toArray(),
                 from.devices.stream().mapToInt(NodeRowBuilder.Device::numaNode).toArray(),
                 from.devices.stream().mapToInt(NodeRowBuilder.Device::freeMilli).toArray());
+        devicesUsableMilli = Math.max(from.devicesUsableMilli, devices.freeMilli());
         links = links(from.links);
         named = new NamedResources(from.named);
         switches = switches(from.switches);
@@ -190,6 +192,7 @@ public final class NodeRow {
                 && cores.fits(shape.cpuMilli())
                 && named.fits(shape.others())
                 && (!shape.others().exclusive() || isIdle())
+                && (!shape.others().allDevices() || devices.freeMilli() >= devicesUsableMilli)
                 && isSelectedBy(shape);
     }
 
@@ -235,7 +238,12 @@ public final class NodeRow {
         if (!fitsBesideDevices(shape)) {
             return Optional.empty();
         }
-        int[] positions = joined(choice, shape.others().networkBits());
+        boolean allDevices = shape.others().allDevices();
+        int[] positions = allDevices
+                ? IntStream.range(0, devices.count())
+                        .filter(position -> devices.free(position) > 0)
+                        .toArray()
+                : joined(choice, shape.others().networkBits());
         boolean all = shape.others().exclusive();
         return Optional.of(new Fit(
                 all
@@ -243,7 +251,7 @@ public final class NodeRow {
                         : cores.choose(shape.cpuMilli(), numaNode(choice, positions)),
                 all ? memoryCapacityBytes : shape.memoryBytes(),
                 positions,
-                choice.milli(),
+                allDevices ? Arrays.stream(positions).map(devices::free).toArray() : choice.milli(),
                 named.choose(shape.others(), resource -> switches.known() && switches.near(resource, positions))));
     }
 
@@ -386,6 +394,7 @@ public final class NodeRow {
                 && cores.capacityMilli() == that.cores.capacityMilli()
                 && cores.state() == that.cores.state()
                 && Arrays.equals(numaNodes, that.numaNodes)
+                && devicesUsableMilli == that.devicesUsableMilli
                 && named.sameState(that.named)
                 && devices.sameState(that.devices);
     }

@@ -32,6 +32,7 @@ public final class NodeRowBuilder {
     long flatFreeMilli;
     long memoryCapacityBytes;
     long memoryFreeBytes;
+    long devicesUsableMilli;
 
     NodeRowBuilder(String name) {
         this.name = name;
@@ -101,6 +102,12 @@ public final class NodeRowBuilder {
     /** The same with all that is known of it, and its NUMA node; -1 = unknown. */
     public NodeRowBuilder device(int ordinal, DeviceClass type, int numaNode, int freeMilli) {
         devices.add(new Device(ordinal, type, numaNode, freeMilli));
+        return this;
+    }
+
+    /** Thousandths of all devices that are free when the node has no allocation. Default: what is free now. */
+    public NodeRowBuilder devicesUsable(long milli) {
+        devicesUsableMilli = milli;
         return this;
     }
 

@@ -92,7 +92,8 @@ public final class Shape {
                 asked.getNumaAligned(),
                 asked.getDeviceLinkBitsPerSecond(),
                 LabelSelector.of(group.getNodeSelectorList()),
-                group.getExclusive());
+                group.getExclusive(),
+                group.getExclusive() && group.getAllDevices());
         return new Shape(
                 asked.getCpuMillicores(),
                 asked.getMemoryBytes(),

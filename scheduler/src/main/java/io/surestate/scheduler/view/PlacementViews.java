@@ -179,6 +179,7 @@ public final class PlacementViews {
     static NodeRowBuilder row(NodeEntry entry, Amounts free) {
         Node node = entry.node();
         return NodeRows.of(node.getName(), node.getSpec(), free)
+                .devicesUsable(entry.usableDevices().totalMilli())
                 .epoch(node.getStatus().getEpoch());
     }
 }

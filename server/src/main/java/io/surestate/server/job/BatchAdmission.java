@@ -35,6 +35,10 @@ final class BatchAdmission {
             Problems.duration(
                     "timeLimit", spec.getTimeLimitMillis(), TIME_LIMIT_MILLIS_MIN, Limits.TIME_LIMIT_MILLIS_MAX);
         }
+        if (spec.getStopGraceMillis() != 0) {
+            Problems.duration(
+                    "stopGrace", spec.getStopGraceMillis(), Limits.STOP_GRACE_MILLIS_MIN, Limits.STOP_GRACE_MILLIS_MAX);
+        }
         instant("notBefore", spec.getNotBeforeMillis());
         instant("deadline", spec.getDeadlineMillis());
         if (spec.hasDependencies()) {
@@ -87,14 +91,19 @@ final class BatchAdmission {
         if (group.getExclusive() && group.getResources().getNumaAligned()) {
             throw Problems.invalid("groups." + group.getName() + ".exclusive: true (expected: not with numaAligned)");
         }
+        if (group.getAllDevices()
+                && (!group.getExclusive() || group.getResources().getDeviceLinkBitsPerSecond() > 0)) {
+            throw Problems.invalid("groups." + group.getName()
+                    + ".allDevices: true (expected: with exclusive, and not with deviceLink)");
+        }
     }
 
     /** The checks that depend on the cluster's state. May read the store. */
     static Optional<Refused> refusal(StateView view, Job job) {
         JobSpec spec = job.getSpec();
         ClusterMeta meta = view.state().meta();
-        if (meta.getFeatureLevel() < FeatureLevels.BATCH_JOBS && needsLevel(spec)) {
-            return Problems.belowLevel(view, FeatureLevels.BATCH_JOBS);
+        if (meta.getFeatureLevel() < levelFor(spec)) {
+            return Problems.belowLevel(view, levelFor(spec));
         }
         long earliestEnd = Math.max(spec.getNotBeforeMillis(), meta.getTimeMillis() + meta.getWallOffsetMillis())
                 + spec.getTimeLimitMillis();
@@ -126,7 +135,18 @@ final class BatchAdmission {
                                         + jobs.tenant())));
     }
 
-    private static boolean needsLevel(JobSpec spec) {
+    /** 0 = any. */
+    private static int levelFor(JobSpec spec) {
+        if (spec.getStopGraceMillis() != 0) {
+            return FeatureLevels.STOP_GRACE;
+        }
+        if (spec.getGroupsList().stream().anyMatch(TaskGroup::getAllDevices)) {
+            return FeatureLevels.ALL_DEVICES;
+        }
+        return hasBatchFields(spec) ? FeatureLevels.BATCH_JOBS : 0;
+    }
+
+    private static boolean hasBatchFields(JobSpec spec) {
         return spec.getTimeLimitMillis() != 0
                 || spec.getNotBeforeMillis() != 0
                 || spec.getDeadlineMillis() != 0

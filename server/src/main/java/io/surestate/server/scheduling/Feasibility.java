@@ -131,6 +131,7 @@ public final class Feasibility {
                     .setResources(group.getResources())
                     .addAllNodeSelector(group.getNodeSelectorList())
                     .setExclusive(group.getExclusive())
+                    .setAllDevices(group.getAllDevices())
                     .setTopology(group.getTopology()));
         }
         return needs.build();

@@ -10,6 +10,7 @@ import io.surestate.api.v1.EnvVar;
 import io.surestate.api.v1.Gang;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.Label;
 import io.surestate.api.v1.Rank;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskGroup;
@@ -98,6 +99,7 @@ final class DesiredTasks {
                 .setOnLeaseEnd(allocation.getOnLeaseEnd())
                 .setStop(true)
                 .setGraceMillis(Limits.STOP_GRACE_MILLIS)
+                .setGraceExplicit(true)
                 .build();
     }
 
@@ -114,7 +116,8 @@ final class DesiredTasks {
                 .setStarted(started(task.getState()))
                 .setStop(allocation.getState() == AllocationState.ALLOCATION_STATE_RELEASING)
                 .setCheckpointFirst(job.getStatus().getPlannedStop())
-                .setGraceMillis(Limits.STOP_GRACE_MILLIS);
+                .setGraceMillis(graceMillis(job.getSpec()))
+                .setGraceExplicit(job.getSpec().getStopGraceMillis() != 0);
         if (!job.getPrincipal().equals(Roles.ANONYMOUS)) {
             desired.setPrincipal(job.getPrincipal());
         }
@@ -135,9 +138,22 @@ final class DesiredTasks {
         if (spec.hasTimeLimitSignal()) {
             desired.setTimeLimitSignal(spec.getTimeLimitSignal()).setTimeLimitMillis(spec.getTimeLimitMillis());
         }
-        spec.getAnnotationsList().stream()
+        slurmName(spec).ifPresent(desired::setDisplayName);
+    }
+
+    private static long graceMillis(JobSpec spec) {
+        if (spec.getStopGraceMillis() != 0) {
+            return spec.getStopGraceMillis();
+        }
+        return slurmName(spec).isPresent() ? Limits.STOP_GRACE_MILLIS_SBATCH : Limits.STOP_GRACE_MILLIS;
+    }
+
+    /** Every job of sbatch has one. */
+    private static Optional<String> slurmName(JobSpec spec) {
+        return spec.getAnnotationsList().stream()
                 .filter(annotation -> annotation.getKey().equals("slurm/job-name"))
-                .forEach(annotation -> desired.setDisplayName(annotation.getValue()));
+                .map(Label::getValue)
+                .findFirst();
     }
 
     /** Whether the ledger recorded a start. A stopping task may never have started; the agent knows. */

@@ -3,6 +3,7 @@ package io.surestate.server.session;
 import io.surestate.api.GroupSize;
 import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.DeviceRequest;
+import io.surestate.api.v1.DeviceShare;
 import io.surestate.api.v1.Gang;
 import io.surestate.api.v1.GangNode;
 import io.surestate.api.v1.NodeSpec;
@@ -13,11 +14,15 @@ import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.TaskState;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
+import io.surestate.statemachine.state.NodeEntry;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Computes and caches the ranks of each gang's tasks for one state. Leader loop only. */
 final class GangRanks {
@@ -87,7 +92,7 @@ final class GangRanks {
             addTask(
                     members.get(node),
                     ranks.size() - 1,
-                    granted(job.group(task.getGroup()).orElseThrow(), task.getNode()));
+                    granted(job.group(task.getGroup()).orElseThrow(), task));
         }
         Gang.Builder gang = Gang.newBuilder()
                 .setJobUid(job.job().getUid())
@@ -103,14 +108,31 @@ final class GangRanks {
         return task.getState() != TaskState.TASK_STATE_PENDING && !task.getLeaving();
     }
 
-    /** An exclusive task has all cores of its node. */
-    private Resources granted(TaskGroup group, String node) {
-        return state.node(node)
-                .filter(entry -> group.getExclusive())
-                .map(entry -> group.getResources().toBuilder()
-                        .setCpuMillicores(entry.usage().capacityCoreMilli())
-                        .build())
-                .orElse(group.getResources());
+    /** An exclusive task has all cores of its node, and may have more GPUs than it asked for. */
+    private Resources granted(TaskGroup group, Task task) {
+        Optional<NodeEntry> node = state.node(task.getNode()).filter(entry -> group.getExclusive());
+        if (node.isEmpty()) {
+            return group.getResources();
+        }
+        Resources.Builder granted = group.getResources().toBuilder()
+                .setCpuMillicores(node.get().usage().capacityCoreMilli());
+        if (group.getAllDevices()) {
+            granted.clearDevices()
+                    .addDevicesBuilder()
+                    .setKind(DeviceKind.DEVICE_KIND_GPU)
+                    .setCount(gpusHeld(node.get(), task));
+        }
+        return granted.build();
+    }
+
+    private static int gpusHeld(NodeEntry node, Task task) {
+        Set<Integer> held = node.allocation(task.getAllocationId()).stream()
+                .flatMap(allocation -> allocation.getClaim().getDevicesList().stream())
+                .map(DeviceShare::getOrdinal)
+                .collect(Collectors.toSet());
+        return (int) node.node().getSpec().getDevicesList().stream()
+                .filter(device -> device.getKind() == DeviceKind.DEVICE_KIND_GPU && held.contains(device.getOrdinal()))
+                .count();
     }
 
     private static void addTask(GangNode.Builder node, int rank, Resources resources) {

@@ -7,9 +7,13 @@ import io.surestate.api.IndexSet;
 import io.surestate.api.LabelSelector;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
+import io.surestate.log.v1.Envelope;
+import io.surestate.log.v1.RaiseFeatureLevel;
 import io.surestate.server.api.Refused;
 import io.surestate.server.fixture.BatchCluster;
 import io.surestate.server.fixture.LoneServer;
+import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -92,5 +96,29 @@ class BatchAdmissionTest {
                         .matches(job(
                                 spec -> spec.addLabelsBuilder().setKey("team").setValue("nlp"))))
                 .isEqualTo(matches);
+    }
+
+    @Test
+    void stopGraceAndAllDevicesNeedLevelEight() {
+        LoneServer seven = LoneServer.leading();
+        var unused = seven.core()
+                .commit()
+                .submit(Envelope.newBuilder()
+                        .setRaiseFeatureLevel(RaiseFeatureLevel.newBuilder().setLevel(FeatureLevels.TENANTS))
+                        .build());
+        seven.settle();
+        StateView view = seven.core().applyLoop().views().newest();
+
+        assertThat(BatchAdmission.refusal(
+                        view, job(spec -> spec.getGroupsBuilder(0).setExclusive(true))))
+                .isEmpty();
+        for (Job job : List.of(
+                job(spec -> spec.setStopGraceMillis(60_000)),
+                job(spec -> spec.getGroupsBuilder(0).setExclusive(true).setAllDevices(true)))) {
+            assertThat(BatchAdmission.refusal(view, job).orElseThrow()).hasMessageContaining("feature level");
+            assertThat(BatchAdmission.refusal(new BatchCluster().view(), job)).isEmpty();
+        }
+        assertThatThrownBy(() -> job(spec -> spec.setStopGraceMillis(3_600_001)))
+                .hasMessageContaining("stopGrace");
     }
 }

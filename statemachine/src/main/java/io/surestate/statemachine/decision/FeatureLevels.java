@@ -35,6 +35,12 @@ public final class FeatureLevels {
     /** Tenants, advance reservations and queue settings are stored, and so are a job's allocation time and predicted run time. */
     public static final int TENANTS = 7;
 
+    /** A job can have a stop grace of its own. */
+    public static final int STOP_GRACE = 8;
+
+    /** An exclusive task can claim all devices of its node. */
+    public static final int ALL_DEVICES = 8;
+
     /** Highest level whose entries this build applies; of new clusters. */
     public static final int NEWEST = 8;
 

@@ -42,7 +42,7 @@ final class AllocationWriter {
         this.state = state;
         this.conflicts = conflicts;
         this.form = new ClaimForm(conflicts);
-        this.claims = new ClaimCheck(conflicts, txn.state().accelerators());
+        this.claims = new ClaimCheck(conflicts, txn);
         this.fit = new FitCheck(conflicts, commitContext.firstOwnId());
     }
 

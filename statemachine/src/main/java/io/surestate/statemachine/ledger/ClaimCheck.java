@@ -12,24 +12,30 @@ import io.surestate.api.v1.Placement;
 import io.surestate.api.v1.Resources;
 import io.surestate.api.v1.StorageShare;
 import io.surestate.api.v1.TaskGroup;
+import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.decision.StoredText;
 import io.surestate.statemachine.state.Accelerators;
 import io.surestate.statemachine.state.Amounts;
 import io.surestate.statemachine.state.ClusterResources;
 import io.surestate.statemachine.state.NodeEntry;
+import io.surestate.statemachine.state.Shares;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
 
 /** Validates that a well-formed claim matches its group's resource request exactly, in one of its alternatives. */
 final class ClaimCheck {
     private final Conflicts conflicts;
     private final Accelerators accelerators;
+    private final boolean grantsAllDevices;
 
-    ClaimCheck(Conflicts conflicts, Accelerators accelerators) {
+    ClaimCheck(Conflicts conflicts, StateTransaction txn) {
         this.conflicts = conflicts;
-        this.accelerators = accelerators;
+        this.accelerators = txn.state().accelerators();
+        this.grantsAllDevices = txn.hasLevel(FeatureLevels.ALL_DEVICES);
     }
 
     /** Also checks the group's node selector and exclusive use. */
@@ -48,15 +54,19 @@ final class ClaimCheck {
         return (selected
                         || conflicts.rejectClaim(
                                 placement, "node", placement.getNode(), "one that matches the group's nodeSelector"))
-                && check(placement, asked, node);
+                && check(placement, asked, node, grantsAllDevices && group.getAllDevices());
     }
 
     /** Adds conflicts; returns true if there are none. */
     boolean check(Placement placement, Resources asked, NodeEntry node) {
+        return check(placement, asked, node, false);
+    }
+
+    private boolean check(Placement placement, Resources asked, NodeEntry node, boolean allDevices) {
         return cores(placement, asked)
                 && memory(placement, asked)
                 && named(placement, asked)
-                && devices(placement, asked, node)
+                && (allDevices ? allDevices(placement, asked, node) : devices(placement, asked, node))
                 && aligned(placement, asked, node)
                 && linked(placement, asked, node);
     }
@@ -128,6 +138,26 @@ final class ClaimCheck {
                         node.node().getSpec()));
         return served
                 || conflicts.rejectClaim(placement, "devices", claim.getDevicesCount() + " claimed", expected(asked));
+    }
+
+    /** The claim has every usable device whole, and the requested ones are among them. */
+    private boolean allDevices(Placement placement, Resources asked, NodeEntry node) {
+        Claim claim = placement.getClaim();
+        Shares claimed = Amounts.of(claim).devices();
+        Shares usable = node.usableDevices();
+        boolean served =
+                IntStream.range(0, usable.size()).allMatch(at -> claimed.milli(usable.idAt(at)) >= usable.milliAt(at))
+                        && accelerators.alternatives(asked).stream()
+                                .anyMatch(variant -> DeviceMatch.among(
+                                        variant.getDevicesList(),
+                                        claim.getDevicesList(),
+                                        node.node().getSpec()));
+        return served
+                || conflicts.rejectClaim(
+                        placement,
+                        "devices",
+                        claim.getDevicesCount() + " claimed",
+                        "all usable devices of the node, at least " + expected(asked));
     }
 
     /** If NUMA alignment is requested, all resources of known locality are on one NUMA node. */

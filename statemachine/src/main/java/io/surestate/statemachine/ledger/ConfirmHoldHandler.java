@@ -10,12 +10,12 @@ import io.surestate.api.v1.HoldState;
 import io.surestate.api.v1.Placement;
 import io.surestate.api.v1.PlanConflict;
 import io.surestate.api.v1.PlanResult;
-import io.surestate.api.v1.Resources;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.TaskRef;
 import io.surestate.log.v1.ConfirmHold;
 import io.surestate.log.v1.Outcome;
 import io.surestate.statemachine.decision.Caller;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.decision.StoredText;
@@ -133,9 +133,10 @@ public final class ConfirmHoldHandler {
                 .setClaim(allocation.getClaim())
                 .build();
         boolean same = new ClaimForm(conflicts).check(placement, node)
-                && asked(txn, allocation)
-                        .map(wanted ->
-                                new ClaimCheck(conflicts, txn.state().accelerators()).check(placement, wanted, node))
+                && group(txn, allocation)
+                        .map(group -> txn.hasLevel(FeatureLevels.ALL_DEVICES)
+                                ? new ClaimCheck(conflicts, txn).check(placement, group, node)
+                                : new ClaimCheck(conflicts, txn).check(placement, group.getResources(), node))
                         .orElse(true);
         if (same) {
             FitCheck fit = new FitCheck(conflicts, allocation.getId());
@@ -155,10 +156,9 @@ public final class ConfirmHoldHandler {
         return GangSlots.isOpen(txn.state(), entry, ref.getGroup(), ref.getIndex(), ref.getAttempt());
     }
 
-    private static Optional<Resources> asked(StateTransaction txn, Allocation allocation) {
+    private static Optional<TaskGroup> group(StateTransaction txn, Allocation allocation) {
         return txn.state()
                 .job(allocation.getTask().getJobUid())
-                .flatMap(entry -> entry.group(allocation.getTask().getGroup()))
-                .map(TaskGroup::getResources);
+                .flatMap(entry -> entry.group(allocation.getTask().getGroup()));
     }
 }

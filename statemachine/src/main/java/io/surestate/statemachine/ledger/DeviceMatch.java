@@ -44,6 +44,14 @@ final class DeviceMatch {
         return match.wanted.size() == claimed.size() && match.all();
     }
 
+    /** Whether each request can have whole devices of its own among the claimed ones. */
+    static boolean among(List<DeviceRequest> requests, List<DeviceShare> claimed, NodeSpec node) {
+        List<DeviceRequest> whole = requests.stream()
+                .map(request -> request.toBuilder().clearShareMilli().build())
+                .toList();
+        return new DeviceMatch(whole, claimed, node).all();
+    }
+
     private boolean all() {
         for (int want = 0; want < wanted.size(); want++) {
             if (!assign(want, new boolean[serves.length])) {

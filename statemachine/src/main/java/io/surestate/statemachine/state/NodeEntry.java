@@ -78,6 +78,11 @@ public final class NodeEntry {
         return capacity.leftAfter(held).withoutDevices(quarantine);
     }
 
+    /** The devices that can be allocated when nothing else is: neither partitioned nor quarantined ones have a share. */
+    public Shares usableDevices() {
+        return capacity.withoutDevices(quarantine).devices();
+    }
+
     /** Sum of what is HELD, BOUND or RELEASING, cores and devices that vanished included. */
     public Amounts occupied() {
         return tally.occupied();
