@@ -27,7 +27,7 @@ class AllDevicesClaimTest {
     private GangPlacement.Builder gang(int level, String model, int devices) {
         cluster.run(Commands.raiseLevel(level));
         cluster.run(Commands.register(Plans.accelerated("n1", 2)));
-        JobSpec.Builder spec = Commands.accelerated(1, 1, model).toBuilder();
+        JobSpec.Builder spec = Commands.accelerated(1, 1, model).toBuilder().setScheduler(Plans.SCHEDULER);
         spec.getGroupsBuilder(0).setExclusive(true).setAllDevices(true);
         uid = cluster.submit("a", spec.build()).getUid();
         Claim.Builder claim = Claim.newBuilder().setMemoryBytes(Commands.NODE_MEMORY);
@@ -46,7 +46,7 @@ class AllDevicesClaimTest {
     @ParameterizedTest
     @CsvSource({"7,H100,1,true", "7,H100,2,false", "8,H100,1,false", "8,H100,2,true", "8,A100,2,false"})
     void aClaimHasAllDevicesFromLevelEightOn(int level, String model, int devices, boolean accepted) {
-        cluster.run(Commands.plan(gang(level, model, devices).build()));
+        cluster.run(Plans.commit(gang(level, model, devices)));
 
         assertThat(runs()).isEqualTo(accepted);
     }
