@@ -29,6 +29,8 @@ final class SlurmConf implements HardwareReader {
     /** SwitchType, a valid key, is three edits from SwitchName. */
     private static final int MISSPELLING_EDITS_MAX = 2;
 
+    private static final int WARNINGS_MAX = 20;
+
     @Override
     public Hardware read(HardwareSource source) {
         SlurmTree tree = new SlurmTree();
@@ -47,6 +49,10 @@ final class SlurmConf implements HardwareReader {
             }
         }
         tree.close();
+        lines.stream()
+                .flatMap(line -> line.warnings(!KEYS.containsKey(line.kind())))
+                .limit(WARNINGS_MAX)
+                .forEach(notes::add);
         List<String> ignored =
                 lines.stream().flatMap(SlurmConf::ignoredKeys).distinct().toList();
         if (!ignored.isEmpty()) {

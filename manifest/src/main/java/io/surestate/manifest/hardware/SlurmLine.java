@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * One logical line of a Slurm configuration: {@code Key=value Key=value}. Immutable.
@@ -16,8 +17,9 @@ import java.util.regex.Pattern;
  * @param source the file that contains it
  * @param number of its first physical line
  * @param values by key in lower case, as written
+ * @param bare the keys whose values have no quotes, and whether a space follows their equals sign
  */
-record SlurmLine(HardwareSource source, int number, Map<String, String> values) {
+record SlurmLine(HardwareSource source, int number, Map<String, String> values, Map<String, Boolean> bare) {
     /** Kind and only key of an {@code Include FILE} line. No {@code Key=value} pair can have this key. */
     static final String INCLUDE = "<include>";
 
@@ -25,6 +27,12 @@ record SlurmLine(HardwareSource source, int number, Map<String, String> values) 
     private static final Pattern COMMENT = Pattern.compile("(?<!\\\\)#");
     private static final Pattern PAIR =
             Pattern.compile("\\G\\s*([A-Za-z][\\w.]*)\\s*[-*+/]?=\\s*(\"[^\"]*\"|(?!\")\\S*)\\s*");
+
+    private static final Pattern LOOKS_LIKE_PAIR = Pattern.compile("[A-Za-z][\\w.]*[-*+/]?=.*");
+
+    SlurmLine(HardwareSource source, int number, Map<String, String> values) {
+        this(source, number, values, Map.of());
+    }
 
     /** A backslash at the end joins lines; {@code #} begins a comment; lines without a pair are refused. */
     static List<SlurmLine> of(HardwareSource source) {
@@ -56,6 +64,7 @@ record SlurmLine(HardwareSource source, int number, Map<String, String> values) 
             return new SlurmLine(source, number, Map.of(INCLUDE, include.group(1)));
         }
         Map<String, String> values = new LinkedHashMap<>();
+        Map<String, Boolean> unquoted = new LinkedHashMap<>();
         Matcher pair = PAIR.matcher(text);
         int end = 0;
         while (pair.find()) {
@@ -64,12 +73,31 @@ record SlurmLine(HardwareSource source, int number, Map<String, String> values) 
             if (values.put(pair.group(1).toLowerCase(Locale.ROOT), bare) != null) {
                 throw source.at(number, pair.group(1), value, "each key once");
             }
+            if (bare.equals(value)) {
+                unquoted.put(pair.group(1).toLowerCase(Locale.ROOT), text.charAt(pair.start(2) - 1) != '=');
+            }
             end = pair.end();
         }
         if (end != text.length()) {
             throw source.at(number, "line", text.substring(end).strip(), "Key=value pairs");
         }
-        return new SlurmLine(source, number, values);
+        return new SlurmLine(source, number, values, unquoted);
+    }
+
+    /**
+     * Warns of values that read {@code Key=value}: a key without a value takes the next pair as its own.
+     *
+     * @param nestingIsUsual as in {@code SchedulerParameters=bf_window=60}; then only a space before the value is suspect
+     */
+    Stream<String> warnings(boolean nestingIsUsual) {
+        return bare.keySet().stream()
+                .filter(key -> LOOKS_LIKE_PAIR.matcher(value(key)).matches()
+                        && (!nestingIsUsual || bare.getOrDefault(key, false)))
+                .map(key -> String.valueOf(problem(
+                                key,
+                                value(key),
+                                "a value; this Key=value pair is read as one, so its own key is not set")
+                        .getMessage()));
     }
 
     HardwareException problem(String field, String value, String expected) {

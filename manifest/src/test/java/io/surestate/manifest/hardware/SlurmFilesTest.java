@@ -48,6 +48,23 @@ class SlurmFilesTest {
                 .containsIgnoringCase("ignored keys: " + line.replaceFirst("\\+?=.*", "") + ", RealMemroy");
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "NodeName=a Features= Gres=gpu:4|file:1: features: \"Gres=gpu:4\"",
+                "NodeName=a Weight=RealMemory=4096|file:1: weight: \"RealMemory=4096\"",
+                "ClusterName= NodeName=b|file:1: clustername: \"NodeName=b\"",
+                "SchedulerParameters=bf_window=60,defer|",
+                "NodeName=a Reason=\"ticket=17\" CPUs = 4|"
+            })
+    void warnsOfAValueThatSwallowedTheNextPair(String line, String warning) {
+        assertThat(Read.all(HardwareFormat.SLURM, line + "\nNodeName=z").notes())
+                .filteredOn(note -> note.contains("Key=value"))
+                .hasSize(warning == null ? 0 : 1)
+                .allMatch(note -> note.startsWith(warning));
+    }
+
     @Test
     void continuesAListOnTheNextLine() {
         assertThat(Read.spec(HardwareFormat.SLURM, "NodeName=a Gres=gpu:l4:1,\\\ngpu:t4:2")
