@@ -68,6 +68,21 @@ public final class Limits {
     public static final int RULES_PER_TYPE_MAX = 32;
     /** Attempts that node losses may cost one job before it fails. */
     public static final int NODE_LOSSES_MAX = 1_000;
+
+    /** Nodes on which a job failed that are remembered. */
+    public static final int FAILED_NODES_MAX = 16;
+
+    /** How long after its backoff a retry waits for nodes other than those that seem to be at fault. */
+    public static final long OTHER_NODES_WAIT_MILLIS_MAX = 15 * 60_000;
+
+    /** Different jobs or users that must fail at start on a node, in a row, for it to get a condition. */
+    public static final int START_FAILURES_MIN = 3;
+
+    /** A task that ends this soon after its start has not started well. */
+    public static final long START_MILLIS = 10_000;
+
+    /** How long a node's failures at start count after the last. */
+    public static final long START_FAILURES_REMEMBERED_MILLIS = 60 * 60_000;
     /** Attempts that failures with ignored exit codes may cost one job before it fails. */
     public static final int IGNORED_FAILURES_MAX = 1_000;
     /** Events of one job; checkpoint events are dropped first. */

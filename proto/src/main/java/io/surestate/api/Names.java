@@ -11,6 +11,9 @@ public final class Names {
     /** The node condition for a full disk; such a node is unschedulable. */
     public static final String DISK_CONDITION = "disk";
 
+    /** The node condition for jobs that keep failing at start; such a node is used last. */
+    public static final String START_FAILURES_CONDITION = "start-failures";
+
     private static final String LABEL = "[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?";
     private static final Pattern DNS_LABEL = Pattern.compile(LABEL);
     private static final Pattern DNS_SUBDOMAIN = Pattern.compile(LABEL + "(\\." + LABEL + ")*");

@@ -102,7 +102,9 @@ record JobTranslator(ImportOptions options, ImportReport report, PodTranslator p
         if (completions > 1) {
             job.getArrayBuilder()
                     .setIndices("0-" + (completions - 1))
-                    .setMaxRunning(parallelism < completions ? parallelism : 0);
+                    .setMaxRunning(parallelism < completions ? parallelism : 0)
+                    // The work queue pattern: a pod succeeds when it finds the queue empty.
+                    .setSucceedOnAny(!spec.get("completions").exists());
             warnOfIndependence(spec, pod);
         }
     }

@@ -93,6 +93,15 @@ class KubernetesImportTest {
     }
 
     @Test
+    void parallelismWithoutCompletionsSucceedsWhenOnePodDoes() {
+        assertThat(read("parallelism: 3", "", "").getArray().getSucceedOnAny()).isTrue();
+        assertThat(read("parallelism: 3, completions: null", "", "").getArray().getSucceedOnAny())
+                .isTrue();
+        assertThat(read("parallelism: 3, completions: 3", "", "").getArray().getSucceedOnAny())
+                .isFalse();
+    }
+
+    @Test
     void namesAllFieldsWithoutCounterpartAtOnce() {
         assertThatThrownBy(
                         () -> read(

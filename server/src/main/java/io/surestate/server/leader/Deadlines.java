@@ -92,7 +92,8 @@ public final class Deadlines implements LeaderDuty {
                 || state.meta().getFrozenUntilMillis() > now
                 || state.activeHolds() > 0
                 || Drains.anyPending(state, now)
-                || !state.nodesOnProbation().isEmpty()
+                || state.nodesOnProbation().stream()
+                        .anyMatch(entry -> entry.node().getStatus().getQuarantinedCount() > 0)
                 || state.nodes().stream()
                         .anyMatch(entry -> entry.node().getStatus().getState() == NodeState.NODE_STATE_SUSPECTED);
     }

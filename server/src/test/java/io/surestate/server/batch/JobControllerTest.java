@@ -75,6 +75,36 @@ class JobControllerTest {
         assertThat(cluster.server.state().counts().allocations()).isZero();
     }
 
+    @ParameterizedTest
+    @CsvSource({"7,true,FAILED", "8,false,FAILED", "8,true,SUCCEEDED"})
+    void oneSuccessMayBeEnoughForAnArrayFromLevelEight(int level, boolean onAny, String result) {
+        BatchCluster at = new BatchCluster(level).node("n1", 4);
+        at.submit("a", spec -> spec.getArrayBuilder().setIndices("0-2").setSucceedOnAny(onAny));
+        at.fail("a_0");
+        at.succeed("a_1");
+        assertThat(at.phase("a")).isEqualTo("RUNNING");
+        at.fail("a_2");
+        assertThat(at.phase("a")).isEqualTo(result);
+    }
+
+    @Test
+    void suchAnArrayRetriesOnlyUntilItsFirstSuccessAndFailsWithoutOne() {
+        cluster.submit("none", spec -> spec.getArrayBuilder().setIndices("0-1").setSucceedOnAny(true));
+        List.of("none_0", "none_1").forEach(cluster::fail);
+        assertThat(cluster.phase("none")).isEqualTo("FAILED");
+
+        cluster.submit("a", spec -> {
+            spec.getRetryBuilder().setMaxAttempts(9);
+            spec.getArrayBuilder().setIndices("0-1").setSucceedOnAny(true);
+        });
+        cluster.fail("a_0");
+        cluster.advanceSeconds(2);
+        assertThat(cluster.phase("a_0")).isEqualTo("RUNNING");
+        cluster.succeed("a_1");
+        cluster.fail("a_0");
+        assertThat(List.of("a_0", "a")).map(cluster::phase).containsExactly("FAILED", "SUCCEEDED");
+    }
+
     @Test
     void eachAttemptHasTheWholeTimeLimit() {
         cluster.submit(

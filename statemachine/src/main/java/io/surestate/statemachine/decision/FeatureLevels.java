@@ -40,6 +40,11 @@ public final class FeatureLevels {
 
     /** An exclusive task can claim all devices of its node. */
     public static final int ALL_DEVICES = 8;
+    /** Jobs record the nodes on which they failed, and nodes the jobs that failed at start. */
+    public static final int FAILED_NODES = 8;
+
+    /** An array may succeed if any of its elements does. */
+    public static final int ARRAY_SUCCEEDS_ON_ANY = 8;
 
     /** Highest level whose entries this build applies; of new clusters. */
     public static final int NEWEST = 8;

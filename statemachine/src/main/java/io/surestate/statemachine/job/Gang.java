@@ -151,7 +151,12 @@ public final class Gang {
             edit.status().setFailures(job.getStatus().getFailures() + 1);
         }
         edit.event(JobEventKind.JOB_EVENT_KIND_TASK_FAILED, task, ending(task));
-        String end = end(failure, retry, edit.status().build());
+        if (txn.hasLevel(FeatureLevels.FAILED_NODES)) {
+            FailedNodes.add(edit.status(), task);
+        }
+        String end = JobArrays.isSuperfluous(txn, job)
+                ? "another element has succeeded"
+                : end(failure, retry, edit.status().build());
         if (end.isEmpty()) {
             edit.status()
                     .setPhase(JobPhase.JOB_PHASE_RESTARTING)

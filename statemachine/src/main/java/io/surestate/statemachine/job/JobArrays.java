@@ -12,6 +12,7 @@ import io.surestate.api.v1.JobEventKind;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.JobStatus;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.Change;
 import java.util.ArrayList;
@@ -182,13 +183,28 @@ public final class JobArrays {
         }
         Job array = edit.commit();
         if (done) {
-            new GangEnd().finish(txn, txn.state().job(array.getUid()).orElseThrow(), result(array.getStatus()));
+            new GangEnd().finish(txn, txn.state().job(array.getUid()).orElseThrow(), result(txn, array));
         }
     }
 
-    private static JobPhase result(JobStatus status) {
+    /** Whether the job is an element of an array that needs no further success. */
+    static boolean isSuperfluous(StateTransaction txn, Job job) {
+        return job.hasElement() && hasDecisiveSuccess(txn, arrayOf(txn, job));
+    }
+
+    private static boolean hasDecisiveSuccess(StateTransaction txn, Job array) {
+        return txn.hasLevel(FeatureLevels.ARRAY_SUCCEEDS_ON_ANY)
+                && array.getSpec().getArray().getSucceedOnAny()
+                && array.getStatus().getArray().getSucceeded() > 0;
+    }
+
+    private static JobPhase result(StateTransaction txn, Job array) {
+        JobStatus status = array.getStatus();
         if (status.getPhase() == JobPhase.JOB_PHASE_CANCELLING) {
             return JobPhase.JOB_PHASE_CANCELLED;
+        }
+        if (status.getPhase() != JobPhase.JOB_PHASE_FAILING && hasDecisiveSuccess(txn, array)) {
+            return JobPhase.JOB_PHASE_SUCCEEDED;
         }
         if (status.getPhase() == JobPhase.JOB_PHASE_FAILING || status.getArray().getFailed() > 0) {
             return JobPhase.JOB_PHASE_FAILED;

@@ -88,7 +88,11 @@ public final class TaskReports {
         }
         if (moves && TaskTransitions.isFinal(report.getState())) {
             boolean denied = report.getDenied() && txn.hasLevel(FeatureLevels.DENIED_TASKS_FAIL_JOB);
-            gang.ended(txn, Tasks.end(txn, after, allocation), denied);
+            Task ended = Tasks.end(txn, after, allocation);
+            if (!denied && txn.hasLevel(FeatureLevels.FAILED_NODES)) {
+                NodeStarts.ended(txn, jobOf(txn, allocation).orElseThrow().job(), ended, allocation);
+            }
+            gang.ended(txn, ended, denied);
         } else if (!after.build().equals(before)) {
             txn.put(after);
             if (after.getState() == TaskState.TASK_STATE_STOPPING) {

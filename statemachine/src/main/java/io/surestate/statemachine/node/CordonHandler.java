@@ -11,10 +11,11 @@ import io.surestate.log.v1.UncordonNode;
 import io.surestate.statemachine.decision.Caller;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
+import io.surestate.statemachine.job.NodeStarts;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.Optional;
 
-/** Cordons, drains, uncordons and undrains a node. A drain implies a cordon and ends only by undrain. Idempotent. */
+/** Cordons, drains, uncordons and undrains a node. A drain implies a cordon and ends only by undrain. Opening a node also forgets its failed starts. Idempotent. */
 public final class CordonHandler {
     public Outcome cordon(StateTransaction txn, Caller caller, CordonNode command) {
         long after = command.getDeadlineAfterMillis();
@@ -65,7 +66,8 @@ public final class CordonHandler {
     private static Outcome put(StateTransaction txn, Node node, Optional<Cordon> cordon) {
         Node.Builder changed = node.toBuilder();
         changed.getStatusBuilder().clearCordon();
-        cordon.ifPresent(changed.getStatusBuilder()::setCordon);
+        cordon.ifPresentOrElse(
+                changed.getStatusBuilder()::setCordon, () -> NodeStarts.clear(changed.getStatusBuilder()));
         return Outcomes.node(changed.getStatus().equals(node.getStatus()) ? node : txn.put(changed));
     }
 

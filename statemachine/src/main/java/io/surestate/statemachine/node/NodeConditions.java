@@ -7,6 +7,7 @@ import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NodeStatus;
 import io.surestate.api.v1.Oversubscription;
 import io.surestate.statemachine.decision.StateTransaction;
+import io.surestate.statemachine.job.NodeStarts;
 import io.surestate.statemachine.state.Amounts;
 import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.Shares;
@@ -41,6 +42,7 @@ public final class NodeConditions {
                     Quarantines quarantines = quarantinesOf(txn, entry.node());
                     quarantines.endDue();
                     quarantines.into(changed.getStatusBuilder());
+                    NodeStarts.expire(changed.getStatusBuilder(), txn.timeMillis());
                     txn.put(changed);
                 });
     }

@@ -127,7 +127,7 @@ public final class RegisterNodeHandler {
         return Outcomes.node(node);
     }
 
-    /** Carries quarantines, the cordon and the start times of conditions over a registration. */
+    /** Carries quarantines, the cordon, the start times of conditions, and failed starts of this boot over a registration. */
     private static NodeStatus status(StateTransaction txn, Hello hello, Optional<NodeStatus> before) {
         NodeStatus.Builder status = NodeStatus.newBuilder()
                 .setState(NodeState.NODE_STATE_READY)
@@ -142,6 +142,9 @@ public final class RegisterNodeHandler {
                     .addAllConditions(last.getConditionsList());
             if (last.hasCordon()) {
                 status.setCordon(last.getCordon());
+            }
+            if (last.hasStartFailures() && last.getBootId().equals(hello.getBootId())) {
+                status.setStartFailures(last.getStartFailures());
             }
         });
         ReportedConditions.replace(status, hello.getConditions(), txn.timestampMillis());

@@ -4,13 +4,14 @@ import io.surestate.api.Limits;
 import io.surestate.api.v1.NodeCondition;
 import io.surestate.api.v1.NodeConditionList;
 import io.surestate.api.v1.NodeStatus;
+import io.surestate.statemachine.job.NodeStarts;
 import java.util.TreeMap;
 
 /** Applies the node conditions reported by an agent. Stateless. */
 final class ReportedConditions {
     private ReportedConditions() {}
 
-    /** Replaces the status's conditions; one that persists keeps its start time. */
+    /** Replaces the conditions that the agent reported before; one that persists keeps its start time. */
     static void replace(NodeStatus.Builder status, NodeConditionList reported, long nowMillis) {
         TreeMap<String, NodeCondition> before = new TreeMap<>();
         status.getConditionsList().forEach(condition -> before.put(condition.getName(), condition));
@@ -23,7 +24,10 @@ final class ReportedConditions {
                             .setSinceMillis(known.getName().isEmpty() ? nowMillis : known.getSinceMillis())
                             .build());
         }
-        status.clearConditions();
-        now.values().stream().limit(Limits.CONDITIONS_PER_NODE_MAX).forEach(status::addConditions);
+        while (now.size() > Limits.CONDITIONS_PER_NODE_MAX) {
+            now.pollLastEntry();
+        }
+        NodeStarts.condition(status).ifPresent(kept -> now.put(kept.getName(), kept));
+        status.clearConditions().addAllConditions(now.values());
     }
 }

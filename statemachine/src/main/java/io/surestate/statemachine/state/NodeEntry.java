@@ -1,10 +1,12 @@
 package io.surestate.statemachine.state;
 
+import io.surestate.api.Limits;
 import io.surestate.api.Names;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeState;
+import io.surestate.api.v1.NodeStatusOrBuilder;
 import io.surestate.api.v1.Quarantine;
 import java.util.Arrays;
 import java.util.Collection;
@@ -126,13 +128,23 @@ public final class NodeEntry {
         return quarantine.has(ordinal);
     }
 
-    /** Cluster time at which the next probation of a device ends; {@link Long#MAX_VALUE} = there is none. */
+    /** Whether it has the condition for jobs that keep failing at start. */
+    public boolean failsStarts() {
+        return failsStarts(node.getStatus());
+    }
+
+    public static boolean failsStarts(NodeStatusOrBuilder status) {
+        return status.getStartFailures().getSourcesCount() >= Limits.START_FAILURES_MIN;
+    }
+
+    /** Cluster time at which the next probation ends, of a device or of a node that {@link #failsStarts()}; {@link Long#MAX_VALUE} = there is none. */
     public long probationEndsMillis() {
         return node.getStatus().getQuarantinedList().stream()
                 .filter(quarantine -> quarantine.getUntilMillis() != 0 && !quarantine.getServed())
                 .mapToLong(Quarantine::getUntilMillis)
-                .min()
-                .orElse(Long.MAX_VALUE);
+                .reduce(
+                        failsStarts() ? node.getStatus().getStartFailures().getUntilMillis() : Long.MAX_VALUE,
+                        Math::min);
     }
 
     /** Whether something new may be placed here. */

@@ -1,0 +1,29 @@
+package io.surestate.statemachine.job;
+
+import io.surestate.api.Limits;
+import io.surestate.api.v1.FailedNode;
+import io.surestate.api.v1.JobStatus;
+import io.surestate.api.v1.Task;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Records on a job where it failed, for the scheduler to avoid. Pure. */
+final class FailedNodes {
+    private FailedNodes() {}
+
+    static void add(JobStatus.Builder status, Task failed) {
+        List<FailedNode> nodes = new ArrayList<>(status.getFailedNodesList());
+        FailedNode before = nodes.stream()
+                .filter(known -> known.getNode().equals(failed.getNode()))
+                .findFirst()
+                .orElse(FailedNode.getDefaultInstance());
+        nodes.remove(before);
+        nodes.add(FailedNode.newBuilder()
+                .setNode(failed.getNode())
+                .setFailures(before.getFailures() + 1)
+                .setLaunchFailed(NodeStarts.launchFailed(failed))
+                .build());
+        status.clearFailedNodes()
+                .addAllFailedNodes(nodes.subList(Math.max(0, nodes.size() - Limits.FAILED_NODES_MAX), nodes.size()));
+    }
+}
