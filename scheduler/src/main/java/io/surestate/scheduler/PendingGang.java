@@ -10,6 +10,7 @@ import java.util.List;
  * @param variants alternative requests; the first that fits is placed
  * @param joined its allocated tasks and spares; empty for a pending gang
  * @param mayUseReservation whether it may use the backfill reservation
+ * @param avoided nodes on which it has failed
  */
 public record PendingGang(
         String jobUid,
@@ -17,10 +18,22 @@ public record PendingGang(
         int attempt,
         List<JobSpec> variants,
         List<Joined> joined,
-        boolean mayUseReservation) {
+        boolean mayUseReservation,
+        AvoidedNodes avoided) {
     public PendingGang {
         variants = List.copyOf(variants);
         joined = List.copyOf(joined);
+    }
+
+    /** A gang that avoids no node. */
+    public PendingGang(
+            String jobUid,
+            long generation,
+            int attempt,
+            List<JobSpec> variants,
+            List<Joined> joined,
+            boolean mayUseReservation) {
+        this(jobUid, generation, attempt, variants, joined, mayUseReservation, AvoidedNodes.NONE);
     }
 
     /** A gang with no allocations yet. */
@@ -30,7 +43,21 @@ public record PendingGang(
 
     /** The same gang with other alternatives. */
     public PendingGang withVariants(List<JobSpec> others) {
-        return new PendingGang(jobUid, generation, attempt, others, joined, mayUseReservation);
+        return new PendingGang(jobUid, generation, attempt, others, joined, mayUseReservation, avoided);
+    }
+
+    /** The same gang, avoiding these nodes instead. */
+    public PendingGang avoiding(AvoidedNodes nodes) {
+        return new PendingGang(jobUid, generation, attempt, variants, joined, mayUseReservation, nodes);
+    }
+
+    /** The tasks and spares that it asks for. */
+    int fullSize() {
+        return variants.stream()
+                .limit(1)
+                .flatMap(variant -> variant.getGroupsList().stream())
+                .mapToInt(group -> GroupSize.target(group) + group.getSpares())
+                .sum();
     }
 
     /** Whether it has one size only. */

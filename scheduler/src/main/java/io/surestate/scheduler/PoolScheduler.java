@@ -80,6 +80,20 @@ public final class PoolScheduler implements Scheduler {
 
     /** Places or grows a gang with the first alternative that fits. Later gangs of the plan cannot have its resources. */
     public Optional<GangPlacement> take(PendingGang gang, NodeScope scope) {
+        if (gang.joined().isEmpty()) {
+            for (NodeScope preferred : gang.avoided().preferred(scope)) {
+                Optional<GangPlacement> placed = takeIn(gang, preferred);
+                // An elastic gang that started smaller would only grow onto the avoided nodes.
+                if (lastTasks.size() >= gang.fullSize()) {
+                    return placed;
+                }
+                undo();
+            }
+        }
+        return takeIn(gang, gang.avoided().allowed(scope));
+    }
+
+    private Optional<GangPlacement> takeIn(PendingGang gang, NodeScope scope) {
         consumablesBeforeLast = rows.consumables();
         lastTasks = List.of();
         for (JobSpec variant : gang.variants()) {
@@ -103,7 +117,7 @@ public final class PoolScheduler implements Scheduler {
             return "no accelerator model satisfies the request";
         }
         List<GangRequest> requests = requests(gang.variants().get(0));
-        return rows.reason(requests.get(requests.size() - 1), scope);
+        return rows.reason(requests.get(requests.size() - 1), gang.avoided().allowed(scope));
     }
 
     private List<GangRequest> requests(JobSpec variant) {

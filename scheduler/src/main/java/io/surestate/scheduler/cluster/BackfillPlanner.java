@@ -3,6 +3,7 @@ package io.surestate.scheduler.cluster;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.Countable;
 import io.surestate.api.v1.Placement;
+import io.surestate.scheduler.AvoidedNodes;
 import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView;
@@ -15,7 +16,6 @@ import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.scheduler.view.FutureViews;
 import io.surestate.scheduler.view.PlacementViews;
 import io.surestate.statemachine.state.ClusterState;
-import io.surestate.statemachine.state.NodeEntry;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +37,10 @@ final class BackfillPlanner {
     private final PoolScheduler byLimits = PoolScheduler.probing();
     private final PoolScheduler openEnded = PoolScheduler.probing();
     private final PoolScheduler empty = PoolScheduler.probing();
+    private final PoolScheduler usable = PoolScheduler.probing();
+    private final PoolScheduler reservedOnly = PoolScheduler.probing();
     private long emptyShownAt = -1;
+    private long usableShownAt = -1;
 
     /** Allocations that end by a timestamp. */
     record End(long time, Supplier<List<Allocation>> allocations) {}
@@ -55,6 +58,39 @@ final class BackfillPlanner {
         boolean fits = empty.take(job.gang(tracker).smallest(), NodeScope.ALL).isPresent();
         empty.undo();
         return fits;
+    }
+
+    /** Whether the job would fit if the schedulable nodes were empty, without their quarantined devices. */
+    boolean fitsUsableHardware(PendingJobs.Entry job) {
+        RequestClass requests = job.requests();
+        if (usableShownAt != tracker.inventory()) {
+            usableShownAt = tracker.inventory();
+            usable.show(PlacementViews.usable(tracker.state()));
+        }
+        if (requests.usableCheckedAt != tracker.inventory()) {
+            requests.usableCheckedAt = tracker.inventory();
+            requests.fitsUsable =
+                    usable.take(job.gang(tracker).smallest(), NodeScope.ALL).isPresent();
+            usable.undo();
+        }
+        return requests.fitsUsable;
+    }
+
+    /** Excludes the job's suspect nodes, unless it would not fit the others even after their jobs have ended. */
+    void excludeSuspects(PendingJobs.Entry job, long now) {
+        RequestClass requests = job.requests();
+        Set<String> suspects = requests.key.suspects();
+        if (suspects.isEmpty() || requests.excludedAt == tracker.inventory()) {
+            return;
+        }
+        ClusterState state = tracker.state();
+        Set<String> others = nodes(
+                openEnded,
+                PlacementViews.emptied(state, state.countables().capacity()),
+                job.gang(tracker).smallest().avoiding(new AvoidedNodes(suspects, List.of())),
+                ReservationCalendar.outside(closedTo(job, now)));
+        requests.excludedAt = tracker.inventory();
+        requests.excluded = others.isEmpty() ? Set.of() : suspects;
     }
 
     /**
@@ -145,17 +181,18 @@ final class BackfillPlanner {
                 : Optional.empty();
     }
 
-    /** An open-ended reservation must keep its nodes, or they would never drain. */
+    /** An open-ended reservation must keep its nodes, or they would never drain; but only while the job can start there. */
     boolean stillHolds(BackfillReservation reservation, PendingJobs.Entry job, long now) {
         Set<String> nodes = reservation.reserved().nodes();
         return reservation.start().isEmpty()
                 && !nodes.isEmpty()
                 && isClear(reservation, closedTo(job, now))
-                && nodes.stream()
-                        .allMatch(name -> tracker.state()
-                                .node(name)
-                                .filter(NodeEntry::schedulable)
-                                .isPresent());
+                && !nodes(
+                                reservedOnly,
+                                PlacementViews.emptied(tracker.state(), nodes),
+                                job.gang(tracker).smallest(),
+                                NodeScope.ALL)
+                        .isEmpty();
     }
 
     /** Whether the job's quota suffices once all jobs have ended that will end. */

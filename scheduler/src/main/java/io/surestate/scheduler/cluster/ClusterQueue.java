@@ -43,6 +43,12 @@ public final class ClusterQueue {
     /** Starts free nothing, but they outdate the reasons of waiting jobs, which are found again this much later. */
     private static final long REASON_REFRESH_MILLIS = 1_000;
 
+    /**
+     * Time alone changes who is behind a reservation and who may use it: shares drift, jobs become overdue, predictions
+     * expire. So while anything is reserved, a pass runs this often.
+     */
+    private static final long REORDER_MILLIS = 5_000;
+
     private final RunHistory history;
     private final boolean learns;
     private final UsageTracker tracker;
@@ -123,8 +129,11 @@ public final class ClusterQueue {
         boolean waits = JobFacts.isOwn(job) && JobGates.isSchedulable(job);
         delayed.clear(uid);
         if (waits && notBefore <= now) {
-            pending.put(job);
+            pending.put(job, now);
             changed = true;
+            if (SuspectNodes.untilMillis(job) > now) {
+                delayed.set(uid, SuspectNodes.untilMillis(job));
+            }
         } else {
             withdraw(uid);
             if (waits) {
@@ -236,6 +245,9 @@ public final class ClusterQueue {
         changed = parts.budget().exceeded();
         passedAt = tracker.releases();
         wakeAt = parts.heads().wakeAt();
+        if (learns && pass.hasReserved() && size() > 1) {
+            wakeAt = Math.min(wakeAt, timestamp() + REORDER_MILLIS);
+        }
         return dequeue(started);
     }
 
@@ -287,7 +299,7 @@ public final class ClusterQueue {
     /** Whether a pass would start this version of a job now, without preemption. For simulations. */
     public boolean wouldStart(Job job) {
         Optional<BackfillReservation> before = head;
-        pending.put(job);
+        pending.put(job, now);
         List<GangPlacement> gangs =
                 start(ReservationCalendar.at(tracker.state().policy().reservations(), timestamp()), NodeSignals.NONE);
         if (!gangs.isEmpty()) {
@@ -301,6 +313,11 @@ public final class ClusterQueue {
     /** The maximum quota that a queued job exceeded when its request was last tried. */
     public Optional<TenantUsage.Violation> violation(String uid) {
         return pending.named(uid).map(entry -> entry.requests().lastFailure).flatMap(RequestClass.Failure::violation);
+    }
+
+    /** The nodes that a queued job waits to avoid, as of when its request was last tried. */
+    public Set<String> excluded(String uid) {
+        return pending.named(uid).map(entry -> entry.requests().excluded).orElse(Set.of());
     }
 
     /** What a running job that moves must leave to others. */
@@ -358,7 +375,7 @@ public final class ClusterQueue {
 
     /** As {@link #snapshot}, with a job that is not submitted as the selected one. */
     public QueueSnapshot snapshotWith(Job draft) {
-        pending.put(draft.toBuilder().setCreatedMillis(timestamp()).build());
+        pending.put(draft.toBuilder().setCreatedMillis(timestamp()).build(), now);
         try {
             return snapshot(job -> job.getUid().equals(draft.getUid()), 1);
         } finally {

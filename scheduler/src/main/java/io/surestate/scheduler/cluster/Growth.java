@@ -6,6 +6,7 @@ import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.TaskState;
+import io.surestate.scheduler.AvoidedNodes;
 import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView.Reserved;
@@ -150,6 +151,7 @@ final class Growth {
                 job.getStatus().getAttempt(),
                 state.accelerators().alternatives(job.getSpec()),
                 joined,
-                true);
+                true,
+                AvoidedNodes.of(job, SuspectNodes.forGrowth(job)));
     }
 }

@@ -99,7 +99,8 @@ final class HeadReservations {
         if (!maySearchOpenEnded(job, now)) {
             return false;
         }
-        boolean possible = planner.quotaWillSuffice(job.job().getTenant(), request);
+        boolean possible = planner.fitsUsableHardware(job)
+                && planner.quotaWillSuffice(job.job().getTenant(), request);
         if (!possible) {
             unreservable(job.requests(), now);
         }

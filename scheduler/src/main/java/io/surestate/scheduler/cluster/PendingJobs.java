@@ -1,6 +1,7 @@
 package io.surestate.scheduler.cluster;
 
 import io.surestate.api.v1.Job;
+import io.surestate.scheduler.AvoidedNodes;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.queue.Backfill;
 import io.surestate.scheduler.queue.JobQueue;
@@ -26,7 +27,8 @@ final class PendingJobs {
                     job.getStatus().getAttempt(),
                     requests.variants(tracker),
                     List.of(),
-                    true);
+                    true,
+                    AvoidedNodes.of(job, requests.excluded));
         }
     }
 
@@ -64,9 +66,10 @@ final class PendingJobs {
     }
 
     /** Adds a job, or replaces an older version of it. */
-    void put(Job job) {
+    void put(Job job, long clusterMillis) {
         RequestClass requests = classes.computeIfAbsent(
-                new RequestClass.Key(job.getTenant(), JobFacts.needs(job.getSpec())),
+                new RequestClass.Key(
+                        job.getTenant(), JobFacts.needs(job.getSpec()), SuspectNodes.at(job, clusterMillis)),
                 key -> new RequestClass(key, classesCreated++));
         requests.add(JobFacts.limit(job));
         long id = named(job.getUid()).map(Entry::id).orElseGet(() -> nextId++);

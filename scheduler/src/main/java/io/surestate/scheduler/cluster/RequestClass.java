@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +19,8 @@ final class RequestClass {
     private static final int FAILURES_KEPT = 16;
     private static final long NEVER = -1;
 
-    record Key(String tenant, JobSpec needs) {}
+    /** @param suspects nodes that its jobs wait to avoid */
+    record Key(String tenant, JobSpec needs, Set<String> suspects) {}
 
     /**
      * Why a search failed.
@@ -43,6 +45,18 @@ final class RequestClass {
     long unreservableWith = NEVER;
     /** With the same inventory, it is not tried again before this time. */
     long unreservableUntil;
+
+    /** The inventory with which {@link #fitsUsable} was found. */
+    long usableCheckedAt = NEVER;
+
+    /** Whether it fits the hardware that is in service. */
+    boolean fitsUsable;
+
+    /** The inventory with which {@link #excluded} was found. */
+    long excludedAt = NEVER;
+
+    /** The suspect nodes, if the other nodes can hold it. */
+    Set<String> excluded = Set.of();
 
     volatile @Nullable Failure lastFailure;
 

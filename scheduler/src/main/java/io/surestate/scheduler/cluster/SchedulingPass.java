@@ -26,6 +26,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The nodes of a cluster as the capacity for one pass of the queue. Single use. */
 final class SchedulingPass implements Capacity, Reservation {
@@ -70,6 +72,7 @@ final class SchedulingPass implements Capacity, Reservation {
     private long quotaKey;
     private Optional<GangPlacement> found = Optional.empty();
     private Optional<String> withheld = Optional.empty();
+    private Optional<String> quarantined = Optional.empty();
     private boolean shown;
     private int placements;
     private boolean full;
@@ -102,6 +105,11 @@ final class SchedulingPass implements Capacity, Reservation {
 
     String headReason() {
         return headReason;
+    }
+
+    /** Whether nodes or quota were kept for a job, so that the order of the queue decided who starts. */
+    boolean hasReserved() {
+        return head.isPresent() || !tenantsWithReservedQuota.isEmpty();
     }
 
     /** Whether the pass ended early, because its plan must be committed first. */
@@ -182,9 +190,10 @@ final class SchedulingPass implements Capacity, Reservation {
                                         ? Reserved.NOTHING
                                         : head.orElseThrow().reserved()));
         QuotaPlacer placer = new QuotaPlacer(parts.scheduler(), tracker);
+        parts.planner().excludeSuspects(entry, now);
         PendingGang gang = entry.gang(tracker);
         QuotaPlacer.Result result = preferred(requests, restrictions, scope)
-                .filter(nodes -> gang.isRigid())
+                .filter(nodes -> gang.isRigid() && gang.avoided().disfavored().isEmpty())
                 .map(nodes -> placer.place(gang, requests.tenant(), quota, nodes))
                 .filter(first -> first.placement().isPresent())
                 .orElseGet(() -> placer.place(gang, requests.tenant(), quota, scope));
@@ -251,11 +260,19 @@ final class SchedulingPass implements Capacity, Reservation {
                 .findFirst()
                 .map(window -> "it cannot use " + window.describe() + "; on the other nodes, ")
                 .orElse("");
+        Set<String> excluded = gang.avoided().excluded();
+        String avoided = excluded.isEmpty()
+                ? ""
+                : "it avoids " + String.join(", ", excluded) + ", where it failed; on the other nodes, ";
+        quarantined = quarantined.or(() -> Optional.of(QuarantineReason.of(tracker.state())));
         return reserved
-                + parts.scheduler().reason(gang, scope)
-                + withheld.filter(text -> !text.isEmpty())
-                        .map(text -> "; " + text)
-                        .orElse("");
+                + avoided
+                + Stream.of(
+                                parts.scheduler().reason(gang, scope),
+                                withheld.orElseThrow(),
+                                QuarantineReason.concerns(entry.job()) ? quarantined.orElseThrow() : "")
+                        .filter(text -> !text.isEmpty())
+                        .collect(Collectors.joining("; "));
     }
 
     @Override

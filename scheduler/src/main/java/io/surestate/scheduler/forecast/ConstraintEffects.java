@@ -17,6 +17,7 @@ import io.surestate.scheduler.PoolScheduler;
 import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.cluster.BackfillReservation;
 import io.surestate.scheduler.cluster.JobFacts;
+import io.surestate.scheduler.cluster.QuarantineReason;
 import io.surestate.scheduler.gang.TaskCapacity;
 import io.surestate.scheduler.pool.ConsumableResources;
 import io.surestate.scheduler.pool.NodeRow;
@@ -24,9 +25,11 @@ import io.surestate.scheduler.pool.Shape;
 import io.surestate.scheduler.view.NodeSignals;
 import io.surestate.scheduler.view.PlacementViews;
 import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.NodeEntry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.ObjLongConsumer;
@@ -37,6 +40,8 @@ final class ConstraintEffects {
     static final String RESERVATION = "reservation";
     static final String BACKFILL = "backfillReservation";
 
+    static final String QUARANTINE = "quarantine";
+    static final String FAILED_NODES = "failedNodes";
     private static final int LISTED_MAX = 4;
 
     private final ClusterState state;
@@ -61,10 +66,23 @@ final class ConstraintEffects {
         return empty.size();
     }
 
-    /** @param head the backfill reservation, if the job may not use it */
-    List<ConstraintEffect> of(Job job, List<Window> closed, Optional<BackfillReservation> head) {
+    /**
+     * @param head the backfill reservation, if the job may not use it
+     * @param failed the nodes that it waits to avoid
+     */
+    List<ConstraintEffect> of(Job job, List<Window> closed, Optional<BackfillReservation> head, Set<String> failed) {
         if (free.size() < empty.size()) {
             add("nodeState", "", "ready and not cordoned", empty.size() - free.size());
+        }
+        if (!failed.isEmpty()) {
+            add(FAILED_NODES, "", "a node on which it has not failed", failed.size());
+        }
+        if (needsQuarantined(job)) {
+            add(
+                    QUARANTINE,
+                    "",
+                    "devices that are not quarantined",
+                    QuarantineReason.nodes(state).size());
         }
         variants(job).stream()
                 .limit(1)
@@ -88,8 +106,25 @@ final class ConstraintEffects {
 
     /** Whether the job fits on what is free in the scope, whatever else waits. */
     boolean fits(Job job, NodeScope scope) {
+        return fits(job, view, scope);
+    }
+
+    /** Whether the job would fit the empty schedulable nodes, but only with their quarantined devices. */
+    boolean needsQuarantined(Job job) {
+        return QuarantineReason.concerns(job)
+                && !QuarantineReason.nodes(state).isEmpty()
+                && !fits(job, PlacementViews.usable(state), NodeScope.ALL)
+                && fits(
+                        job,
+                        PlacementViews.empty(state),
+                        NodeScope.ALL.filter(node ->
+                                state.node(node).filter(NodeEntry::schedulable).isPresent()));
+    }
+
+    /** Whether the job fits a view, in the scope. */
+    boolean fits(Job job, PlacementView nodes, NodeScope scope) {
         PoolScheduler scheduler = PoolScheduler.probing();
-        scheduler.show(view);
+        scheduler.show(nodes);
         return scheduler
                 .take(new PendingGang(job.getUid(), 1, 1, variants(job), List.of(), true), scope)
                 .isPresent();

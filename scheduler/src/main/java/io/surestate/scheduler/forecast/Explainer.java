@@ -9,22 +9,22 @@ import io.surestate.api.v1.ConstraintEffect;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobExplanation;
 import io.surestate.api.v1.JobPhase;
-import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.StartBasis;
 import io.surestate.scheduler.NodeScope;
-import io.surestate.scheduler.PendingGang;
-import io.surestate.scheduler.PoolScheduler;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.cluster.BackfillReservation;
 import io.surestate.scheduler.cluster.GateReason;
 import io.surestate.scheduler.cluster.JobFacts;
+import io.surestate.scheduler.cluster.QuarantineReason;
 import io.surestate.scheduler.cluster.QueueSnapshot;
 import io.surestate.scheduler.tenant.TenantTree;
 import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.scheduler.view.PlacementViews;
 import io.surestate.scheduler.virtual.VirtualCluster;
+import io.surestate.statemachine.ledger.NodeEligibility;
+import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -177,7 +177,8 @@ public final class Explainer {
         List<Window> closed = ReservationCalendar.at(snapshot.state().policy().reservations(), snapshot.now())
                 .closedTo(
                         new TenantTree(snapshot.state().policy().tenants()).path(job.getTenant()), JobFacts.limit(job));
-        explanation.setNodes(effects.nodes()).addAllConstraints(effects.of(job, closed, head));
+        Set<String> failed = trials.queue().excluded(job.getUid());
+        explanation.setNodes(effects.nodes()).addAllConstraints(effects.of(job, closed, head, failed));
         snapshot.selected().stream().findFirst().ifPresent(position -> explanation.setPosition(position.position()));
         if (starts) {
             explanation
@@ -195,14 +196,28 @@ public final class Explainer {
                 .setExcludedNodes(effects.nodes())));
         Optional<Suggestion> suggestion = trials.smallestChange(job);
         suggestion.map(Suggestion::text).ifPresent(explanation::setSuggestion);
-        explanation.setBindingConstraint(
-                violation.isPresent() ? "quota" : binding(effects, closed, head.isPresent(), suggestion));
-        forecast(closed);
+        if (explanation.getConstraintsList().stream()
+                .anyMatch(effect -> effect.getConstraint().equals(ConstraintEffects.QUARANTINE))) {
+            explanation.setBindingConstraint(ConstraintEffects.QUARANTINE);
+        } else if (violation.isPresent()) {
+            explanation.setBindingConstraint("quota");
+        } else {
+            explanation.setBindingConstraint(binding(effects, closed, head.isPresent(), failed, suggestion));
+        }
+        forecast(closed, effects);
     }
 
     private String binding(
-            ConstraintEffects effects, List<Window> closed, boolean behindHead, Optional<Suggestion> suggestion) {
-        if (effects.fits(job, ReservationCalendar.outside(closed))) {
+            ConstraintEffects effects,
+            List<Window> closed,
+            boolean behindHead,
+            Set<String> failed,
+            Optional<Suggestion> suggestion) {
+        NodeScope open = ReservationCalendar.outside(closed);
+        if (effects.fits(job, open)) {
+            if (!failed.isEmpty() && !effects.fits(job, open.filter(node -> !failed.contains(node)))) {
+                return ConstraintEffects.FAILED_NODES;
+            }
             return behindHead ? ConstraintEffects.BACKFILL : "priority";
         }
         if (!closed.isEmpty() && effects.fits(job, NodeScope.ALL)) {
@@ -224,7 +239,7 @@ public final class Explainer {
                 .orElse("count");
     }
 
-    private void forecast(List<Window> closed) {
+    private void forecast(List<Window> closed, ConstraintEffects effects) {
         Forecast forecast = new Forecast(snapshot);
         forecast.run(Set.of(job.getUid()));
         Forecast.Start start = snapshot.selected().stream()
@@ -243,7 +258,7 @@ public final class Explainer {
                 .filter(window -> window.end() == start.time())
                 .map(window -> "the end of " + window.describe());
         Stream<String> jobs = start.after().stream().map(end -> describe(end));
-        Stream.of(windows, jobs, otherwise(start))
+        Stream.of(windows, jobs, otherwise(start, effects))
                 .flatMap(part -> part)
                 .distinct()
                 .limit(AWAITED_MAX)
@@ -257,7 +272,7 @@ public final class Explainer {
                 : "the end of " + name + ", predicted for " + Instant.ofEpochSecond(end.time() / 1_000);
     }
 
-    private Stream<String> otherwise(Forecast.Start start) {
+    private Stream<String> otherwise(Forecast.Start start, ConstraintEffects effects) {
         if (start.basis() == StartBasis.START_BASIS_EXTRAPOLATED) {
             return Stream.of(Words.counted(explanation.getPosition() - 1L, "job") + " ahead of it");
         }
@@ -267,13 +282,16 @@ public final class Explainer {
         if (explanation.getBindingConstraint().equals(ConstraintEffects.RESERVATION)) {
             return Stream.of("a time limit that fits between the reservation's windows, or its deletion");
         }
-        PoolScheduler scheduler = PoolScheduler.probing();
-        scheduler.show(PlacementViews.empty(snapshot.state()));
-        List<JobSpec> variants = snapshot.state().accelerators().alternatives(job.getSpec());
-        if (scheduler
-                .take(new PendingGang(job.getUid(), 1, 1, variants, List.of(), true), NodeScope.ALL)
-                .isEmpty()) {
+        ClusterState state = snapshot.state();
+        if (!effects.fits(job, PlacementViews.empty(state), NodeScope.ALL)) {
             return Stream.of("new hardware: it does not fit the empty cluster");
+        }
+        if (!effects.fits(job, PlacementViews.usable(state), NodeScope.ALL)) {
+            return Stream.of(Stream.of(
+                            QuarantineReason.concerns(job) ? QuarantineReason.of(state) : "",
+                            NodeEligibility.withheld(state))
+                    .filter(text -> !text.isEmpty())
+                    .collect(Collectors.joining("; ", "hardware that is out of service: ", "")));
         }
         List<Job> unknown = snapshot.state().jobs().stream()
                 .map(JobEntry::job)

@@ -1,5 +1,6 @@
 package io.surestate.scheduler.view;
 
+import io.surestate.api.Limits;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.JobType;
@@ -23,10 +24,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Builds the scheduler's view from the cluster state. */
 public final class PlacementViews {
+    /** A penalty above that of all pressure rules together. */
+    private static final int LAST_RESORT = Limits.RULE_WEIGHT_MAX * Rule.values().length;
+
     private PlacementViews() {}
 
     private static ConsumableResources consumables(ClusterState state, Amounts free) {
@@ -73,15 +78,16 @@ public final class PlacementViews {
      * @param countables the free cluster-wide resources
      */
     public static PlacementView emptied(ClusterState state, Amounts countables) {
-        return new PlacementView(
-                state.revision(),
-                state.nodes().stream()
-                        .filter(NodeEntry::schedulable)
-                        .map(entry -> emptied(state, entry))
-                        .toList(),
-                consumables(state, countables),
-                Reserved.NOTHING,
-                rules(state));
+        return ofSchedulable(state, state.nodes().stream(), entry -> emptied(state, entry), countables);
+    }
+
+    /** The same for these nodes only, with all cluster-wide resources. */
+    public static PlacementView emptied(ClusterState state, Set<String> nodes) {
+        return ofSchedulable(
+                state,
+                nodes.stream().flatMap(name -> state.node(name).stream()),
+                entry -> emptied(state, entry),
+                state.countables().capacity());
     }
 
     private static NodeOffer emptied(ClusterState state, NodeEntry entry) {
@@ -95,6 +101,34 @@ public final class PlacementViews {
                 List.of(node.getSpec(), node.getStatus().getQuarantinedList(), quarters, staying),
                 node.getSpec().getDomainsList(),
                 () -> row(entry, entry.usableBeside(staying)).penalty(quarters).build());
+    }
+
+    /** The hardware that is in service: schedulable nodes as if empty, without their quarantined devices. */
+    public static PlacementView usable(ClusterState state) {
+        return ofSchedulable(
+                state,
+                state.nodes().stream(),
+                PlacementViews::usableOffer,
+                state.countables().capacity());
+    }
+
+    private static NodeOffer usableOffer(NodeEntry entry) {
+        Node node = entry.node();
+        return new NodeOffer(
+                node.getName(),
+                List.of(node.getSpec(), node.getStatus().getQuarantinedList()),
+                node.getSpec().getDomainsList(),
+                () -> row(entry, entry.usableBeside(List.of())).build());
+    }
+
+    private static PlacementView ofSchedulable(
+            ClusterState state, Stream<NodeEntry> nodes, Function<NodeEntry, NodeOffer> offer, Amounts countables) {
+        return new PlacementView(
+                state.revision(),
+                nodes.filter(NodeEntry::schedulable).map(offer).toList(),
+                consumables(state, countables),
+                Reserved.NOTHING,
+                rules(state));
     }
 
     /** Services and named allocations may never end. */
@@ -163,7 +197,10 @@ public final class PlacementViews {
                 node.getName(),
                 new Version(entry, pressure, without),
                 node.getSpec().getDomainsList(),
-                () -> row(entry, free).pressure(pressure).build(),
+                () -> row(entry, free)
+                        .pressure(pressure)
+                        .penalty(entry.failsStarts() ? LAST_RESORT : 0)
+                        .build(),
                 telemetry.of(node.getName()));
     }
 

@@ -14,15 +14,20 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobType;
 import io.surestate.api.v1.NodeSpec;
+import io.surestate.api.v1.NodeStatus;
 import io.surestate.api.v1.NumaNode;
 import io.surestate.api.v1.Plan;
 import io.surestate.api.v1.QueueSettings;
 import io.surestate.api.v1.Quota;
 import io.surestate.api.v1.Resources;
+import io.surestate.api.v1.StatusReport;
+import io.surestate.api.v1.Task;
+import io.surestate.api.v1.TaskState;
 import io.surestate.api.v1.TenantUpdate;
 import io.surestate.log.v1.CreateReservation;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.PutTenant;
+import io.surestate.log.v1.ReportTasks;
 import io.surestate.log.v1.SetAccelerator;
 import io.surestate.log.v1.SetQueueSettings;
 import io.surestate.scheduler.tenant.TenantTree;
@@ -112,6 +117,46 @@ public final class TestCluster {
     public void reserve(AdvanceReservation.Builder reservation) {
         cluster.apply(Envelope.newBuilder()
                 .setCreateReservation(CreateReservation.newBuilder().setReservation(reservation)));
+    }
+
+    /** Reports the health of a node's first device. */
+    public void health(String node, DeviceHealth health) {
+        report(node, report -> report.addDevicesBuilder().setHealth(health).setReason("Xid 79"));
+    }
+
+    /** Fails the first task of a running job and stops the others. Returns that task's node. */
+    public String fail(String name, String reason) {
+        String uid = live(name).getUid();
+        Task task = state().job(uid).orElseThrow().tasks().get(0);
+        report(
+                task.getNode(),
+                report -> report.addTasksBuilder()
+                        .setAllocationId(task.getAllocationId())
+                        .setEpoch(state().allocation(task.getNode(), task.getAllocationId())
+                                .orElseThrow()
+                                .getEpoch())
+                        .setState(TaskState.TASK_STATE_FAILED)
+                        .setExitCode(1)
+                        .setReason(reason));
+        cluster.stop(uid);
+        return task.getNode();
+    }
+
+    private void report(String node, Consumer<StatusReport.Builder> content) {
+        NodeStatus status = state().node(node).orElseThrow().node().getStatus();
+        StatusReport.Builder report =
+                StatusReport.newBuilder().setNodeEpoch(status.getEpoch()).setSequence(status.getReportSequence() + 1);
+        content.accept(report);
+        cluster.apply(Envelope.newBuilder()
+                .setReportTasks(ReportTasks.newBuilder().setNode(node).setReport(report)));
+    }
+
+    /** The nodes of a job's placed tasks. */
+    public List<String> nodesOf(String name) {
+        return state().job(live(name).getUid()).orElseThrow().tasks().stream()
+                .map(Task::getNode)
+                .filter(node -> !node.isEmpty())
+                .toList();
     }
 
     public void starvationLimit(long millis) {

@@ -13,6 +13,7 @@ import io.surestate.api.v1.PlanMode;
 import io.surestate.api.v1.Task;
 import io.surestate.log.v1.CommitPlan;
 import io.surestate.log.v1.Envelope;
+import io.surestate.scheduler.AvoidedNodes;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.Schedule;
@@ -198,7 +199,13 @@ public final class MigrationLoop implements LeaderDuty {
         Job job = entry.job();
         List<JobSpec> variants = view.state().accelerators().alternatives(job.getSpec());
         PendingGang pending = new PendingGang(
-                job.getUid(), job.getGeneration(), job.getStatus().getAttempt(), variants, List.of(), false);
+                job.getUid(),
+                job.getGeneration(),
+                job.getStatus().getAttempt(),
+                variants,
+                List.of(),
+                false,
+                AvoidedNodes.of(job, Set.of()));
         PlacementView placementView =
                 PlacementViews.without(view.state(), telemetry, scheduling.reservedAgainst(job), entry);
         Schedule schedule = scheduler.place(

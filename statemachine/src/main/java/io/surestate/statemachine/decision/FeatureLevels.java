@@ -40,6 +40,7 @@ public final class FeatureLevels {
 
     /** An exclusive task can claim all devices of its node. */
     public static final int ALL_DEVICES = 8;
+
     /** Jobs record the nodes on which they failed, and nodes the jobs that failed at start. */
     public static final int FAILED_NODES = 8;
 

@@ -1,0 +1,49 @@
+package io.surestate.scheduler;
+
+import io.surestate.api.v1.FailedNode;
+import io.surestate.api.v1.Job;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The nodes that a gang stays away from. Immutable.
+ *
+ * @param excluded never used
+ * @param disfavored used only if the gang does not fit without them; the worst last
+ */
+public record AvoidedNodes(Set<String> excluded, List<String> disfavored) {
+    public static final AvoidedNodes NONE = new AvoidedNodes(Set.of(), List.of());
+
+    public AvoidedNodes {
+        excluded = Collections.unmodifiableSet(new TreeSet<>(excluded));
+        disfavored = List.copyOf(disfavored);
+    }
+
+    /** Disfavors the nodes on which the job has failed. */
+    public static AvoidedNodes of(Job job, Set<String> excluded) {
+        return job.getStatus().getFailedNodesCount() == 0
+                ? NONE
+                : new AvoidedNodes(
+                        excluded,
+                        job.getStatus().getFailedNodesList().stream()
+                                .map(FailedNode::getNode)
+                                .toList());
+    }
+
+    NodeScope allowed(NodeScope scope) {
+        return excluded.isEmpty() ? scope : scope.filter(node -> !excluded.contains(node));
+    }
+
+    /** The scopes to try first: without all disfavored nodes, then without the worse half, and so on. */
+    List<NodeScope> preferred(NodeScope scope) {
+        List<NodeScope> scopes = new ArrayList<>();
+        for (int count = disfavored.size(); count > 0; count = count == 1 ? 0 : (count + 1) / 2) {
+            List<String> worst = disfavored.subList(disfavored.size() - count, disfavored.size());
+            scopes.add(allowed(scope).filter(node -> !worst.contains(node)));
+        }
+        return scopes;
+    }
+}
