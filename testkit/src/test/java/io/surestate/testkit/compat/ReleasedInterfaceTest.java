@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * Whatever users could call of the release they can call today. With {@code -Dreleased.write} the lists are written, for a release; they
+ * Whatever users could call in a release they can call today. With {@code -Dreleased.write} the lists are written, for a release; they
  * only grow.
  */
 class ReleasedInterfaceTest {
@@ -71,6 +71,15 @@ class ReleasedInterfaceTest {
             LISTS.write(list, Comparison.next(released, offer));
         }
         assertThat(Comparison.problems(list, released, offer.callable(), LISTS.corrections()))
+                .isEmpty();
+    }
+
+    private static void requiresNothingNew(String list, Offer offer) {
+        NavigableSet<String> released = LISTS.read(list);
+        if (WRITE) {
+            LISTS.write(list, Comparison.nextRequirements(released, offer));
+        }
+        assertThat(Comparison.requirementProblems(list, released, offer.callable(), LISTS.corrections()))
                 .isEmpty();
     }
 
@@ -113,18 +122,30 @@ class ReleasedInterfaceTest {
     }
 
     @Test
-    void asksCallersForNothingNew() {
+    void keepsOptionsOfSlurmCommands() throws IOException {
+        keeps("slurm-options", SlurmOffer.all(LISTS.read("slurm-options")));
+    }
+
+    @Test
+    void keepsTheHttpApi() throws IOException {
+        keeps("http-api", new OpenApiOffer().all());
+    }
+
+    @Test
+    void keepsThePythonPackage() throws Exception {
+        keeps("python", PythonOffer.all());
+        requiresNothingNew("python-requirements", PythonOffer.requirements());
+    }
+
+    @Test
+    void asksCallersForNothingNew() throws IOException {
         Offer offer = JavaOffer.requirementsBeside(ClusterClient.class);
         CommandOffer.addRequirements("ssctl", ssctl(), offer);
         CommandOffer.addRequirements("surestated", CommandSpec.forAnnotatedObject(ServerMain.class), offer);
         CommandOffer.addRequirements("surestate-agent", CommandSpec.forAnnotatedObject(AgentMain.class), offer);
         CommandOffer.addRequirements("#SURESTATE", JobSubmit.scriptOptions(), offer);
-        NavigableSet<String> released = LISTS.read("requirements");
-        if (WRITE) {
-            LISTS.write("requirements", Comparison.nextRequirements(released, offer));
-        }
-        assertThat(Comparison.requirementProblems("requirements", released, offer.callable(), LISTS.corrections()))
-                .isEmpty();
+        new OpenApiOffer().addRequirements(offer);
+        requiresNothingNew("requirements", offer);
     }
 
     @Test

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A gang on one released and one current agent. */
+/** A gang on one agent of 0.1.0, which reserves no ports, and one current agent. */
 @Tag("long")
 class MixedGangTest {
     private static final Duration SOON = Duration.ofMinutes(2);
@@ -30,7 +30,7 @@ class MixedGangTest {
 
     @Test
     void releasedAgentUsesThePortReservedOnTheNodeOfRankZero() throws Exception {
-        String released = ReleasedPrograms.classPath();
+        String released = Release.V0_1_0.classPath();
         ClusterLayout layout = ClusterLayout.of(folder, 1);
         try (ProcessCluster cluster = ProcessCluster.start(layout)) {
             cluster.addAgentConfig("current", "masterPorts: 77-77");
@@ -40,7 +40,7 @@ class MixedGangTest {
 
     @Test
     void agentsAndServersAgreeBeforeTheLevelIsRaised() throws Exception {
-        String released = ReleasedPrograms.classPath();
+        String released = Release.V0_1_0.classPath();
         ClusterLayout layout = ClusterLayout.of(folder, 3);
         try (ProcessCluster cluster = ProcessCluster.start(layout, released)) {
             Digests.awaitEqual(layout);

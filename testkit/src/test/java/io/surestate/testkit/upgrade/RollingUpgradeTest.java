@@ -21,10 +21,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.UUID;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** From the programs of the release to those of this version, one after another, while clients submit jobs and a task runs. */
+/** From the programs of each release to those of this version, one after another, while clients submit jobs and a task runs. */
 @Tag("long")
 class RollingUpgradeTest {
     private static final Duration SOON = Duration.ofMinutes(2);
@@ -33,9 +34,10 @@ class RollingUpgradeTest {
     @TempDir
     private Path folder;
 
-    @Test
-    void serversAndAgentsAreReplacedUnderLoad() throws Exception {
-        String released = ReleasedPrograms.classPath();
+    @ParameterizedTest
+    @EnumSource
+    void serversAndAgentsAreReplacedUnderLoad(Release release) throws Exception {
+        String released = release.classPath();
         ClusterLayout layout = ClusterLayout.of(folder, 3).withShortLog(500);
         try (ProcessCluster cluster = ProcessCluster.start(layout, released);
                 Api api = Api.of(layout)) {

@@ -1,0 +1,107 @@
+package io.surestate.testkit.upgrade;
+
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.surestate.server.disk.Folders;
+import io.surestate.testkit.example.Repository;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** The releases whose data and calls every later version supports. Their programs are built from their commits. */
+enum Release {
+    V0_1_0("0.1.0", "210beaf", 1),
+    V0_2_0("0.2.0", "010e0aa4", 7);
+
+    /** Outside {@code target}, the builds survive a fresh clone. */
+    private static final Path BUILDS = Path.of(System.getenv().getOrDefault("SURESTATE_RELEASES", "target/released"))
+            .toAbsolutePath();
+
+    private final String version;
+    private final String commit;
+    private final int featureLevel;
+
+    Release(String version, String commit, int featureLevel) {
+        this.version = version;
+        this.commit = commit;
+        this.featureLevel = featureLevel;
+    }
+
+    boolean hasLevel(int level) {
+        return featureLevel >= level;
+    }
+
+    /** The archive that {@link ReleasedDataWriter} made with its programs. */
+    Path data() {
+        return Repository.file("testkit/src/test/resources/released/data-" + version + ".tar.gz");
+    }
+
+    /** Class path of its programs. Built once and kept; the test is skipped where the commit is not at hand. */
+    synchronized String classPath() throws IOException, InterruptedException {
+        Path folder = Files.createDirectories(BUILDS).resolve(commit);
+        // Test classes run in several processes, of which one builds. Closing the channel releases the lock.
+        try (FileChannel lock = FileChannel.open(BUILDS.resolve(commit + ".lock"), CREATE, WRITE)) {
+            lock.lock();
+            if (!Files.exists(folder.resolve("built"))) {
+                build(folder);
+                Files.createFile(folder.resolve("built"));
+            }
+        }
+        return folder.resolve("dist/target/surestate/lib") + "/*";
+    }
+
+    private void build(Path folder) throws IOException, InterruptedException {
+        Path repository = Repository.file("");
+        assumeTrue(
+                run(repository, "git", "cat-file", "-e", commit + "^{commit}") == 0,
+                "skipped: the repository has no commit " + commit + " (expected: a full clone with git)");
+        Folders.delete(folder);
+        Files.createDirectories(folder);
+        Path archive = folder.resolve("source.tar");
+        require(run(repository, "git", "archive", "--output=" + archive, commit));
+        require(run(folder, "tar", "xf", archive.toString()));
+        // Error Prone takes most of the build's time, and changes no class file.
+        require(run(folder, "sed", "-i", "s/>-Xplugin:ErrorProne[^<]*</>-proc:none</", "pom.xml"));
+        require(run(
+                folder,
+                "mvn",
+                "-q",
+                "-B",
+                "-ntp",
+                "-Dmaven.test.skip=true",
+                "-Dspotless.check.skip=true",
+                "-Djdeb.skip=true",
+                "-pl",
+                "dist",
+                "-am",
+                "package"));
+    }
+
+    private void require(int exitCode) {
+        if (exitCode != 0) {
+            throw new IllegalStateException("building " + commit + " failed; see the output above");
+        }
+    }
+
+    private static int run(Path folder, String... command) throws IOException, InterruptedException {
+        try {
+            return new ProcessBuilder(List.of(command))
+                    .directory(folder.toFile())
+                    .inheritIO()
+                    .start()
+                    .waitFor();
+        } catch (IOException missing) {
+            assumeTrue(false, "skipped: " + missing.getMessage());
+            throw missing;
+        }
+    }
+
+    @Override
+    public String toString() {
+        return version;
+    }
+}

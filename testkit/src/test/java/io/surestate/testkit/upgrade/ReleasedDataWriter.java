@@ -1,0 +1,161 @@
+package io.surestate.testkit.upgrade;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.surestate.api.v1.JobPhase;
+import io.surestate.api.v1.Node;
+import io.surestate.api.v1.StateDigest;
+import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.testkit.cluster.Api;
+import io.surestate.testkit.cluster.ClusterLayout;
+import io.surestate.testkit.cluster.Digests;
+import io.surestate.testkit.cluster.ProcessCluster;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Makes the data of {@link ReleasedDataTest} with the programs of a release:
+ * {@code mvn -pl testkit -am verify -Dtest=ReleasedDataWriter -Dsurefire.failIfNoSpecifiedTests=false -Dreleased.data=V0_2_0}.
+ */
+class ReleasedDataWriter {
+    private static final Duration SOON = Duration.ofMinutes(2);
+    private static final String AGENT = ReleasedData.AGENT;
+
+    @TempDir
+    private Path folder;
+
+    private ClusterLayout layout;
+    private String released;
+
+    @Test
+    @EnabledIfSystemProperty(named = "released.data", matches = ".*")
+    void writesTheData() throws Exception {
+        Release release = Release.valueOf(System.getProperty("released.data"));
+        ReleasedData data = new ReleasedData(release, folder);
+        layout = data.layout();
+        released = release.classPath();
+        Files.createDirectories(folder.resolve("expected"));
+        try (ProcessCluster cluster = ProcessCluster.start(layout, released);
+                Api api = Api.of(layout)) {
+            cluster.useClassPath(AGENT, released);
+            cluster.useClassPath("fake", released);
+            cluster.startAgent(AGENT, "0", "1Gi");
+            await().atMost(SOON).ignoreExceptions().until(() -> api.readyNodes() == 1);
+            ssctl("job", "run", "--name", "prints", "--", "echo", "hello");
+            awaitPhase(api, "prints", JobPhase.JOB_PHASE_SUCCEEDED);
+            ssctl("job", "run", "--name", "runs", "--", "sleep", "3600");
+            awaitPhase(api, "runs", JobPhase.JOB_PHASE_RUNNING);
+            cluster.startFakeNodes("fake", "3x8");
+            await().atMost(SOON).ignoreExceptions().until(() -> api.readyNodes() == 4);
+            fill(api);
+            if (release.hasLevel(FeatureLevels.TENANTS)) {
+                fillQueue(api);
+                ssctl("backup", data.backup().toString());
+            }
+            await().atMost(SOON).until(this::hasSnapshot);
+            run("later", 1, "FAKE_RUN_MILLIS=0");
+            awaitPhase(api, "later", JobPhase.JOB_PHASE_SUCCEEDED);
+            StateDigest digest = Digests.of(layout, 0, 0);
+            for (String command : data.lists()) {
+                Files.writeString(data.expected(command), ssctl((command + " -o json").split(" ", -1)));
+            }
+            Files.writeString(data.digest(), digest.getRevision() + " " + digest.getDigest());
+            cluster.killServer(0);
+            cluster.killNode(AGENT);
+            cluster.killAgent("fake");
+        }
+        data.pack();
+    }
+
+    private boolean hasSnapshot() throws IOException {
+        try (Stream<Path> snapshots = Files.list(folder.resolve("s1/raft/snapshots"))) {
+            return snapshots.findAny().isPresent();
+        }
+    }
+
+    /** One of each kind of thing that is stored. */
+    private void fill(Api api) throws IOException {
+        ssctl("units", "set", "FAKE-GPU", "--fp16", "989", "--class", "training");
+        ssctl("countables", "set", "licenses/ansys", "20");
+        ssctl("rules", "set", "AI_TRAINING", "uplink=2");
+        for (int job = 0; job < 40; job++) {
+            run("done-" + job, 1, "FAKE_RUN_MILLIS=0");
+        }
+        awaitPhase(api, "done-39", JobPhase.JOB_PHASE_SUCCEEDED);
+        run("failed", 1, "FAKE_RUN_MILLIS=0", "-e", "FAKE_EXIT_CODE=3");
+        awaitPhase(api, "failed", JobPhase.JOB_PHASE_FAILED);
+        run("gang", 2, "FAKE_RUN_MILLIS=86400000");
+        awaitPhase(api, "gang", JobPhase.JOB_PHASE_RUNNING);
+        run("waits", 3, "FAKE_RUN_MILLIS=0", "--tenant", "physics");
+        Node node = api.nodes().getNodesList().get(0);
+        ssctl("plan", "commit", "-f", plan("notebook", node));
+        ssctl("plan", "hold", "-f", plan("held", node), "--ttl", "168h");
+        ssctl("node", "cordon", node.getName(), "--reason", "fan noise");
+    }
+
+    /** On simulated nodes: each task takes all devices of one. */
+    private void run(String job, int count, String environment, String... more) throws IOException {
+        List<String> command = new ArrayList<>(List.of("job", "run", "--name", job, "--gpus", "8", "--count"));
+        command.addAll(List.of(Integer.toString(count), "-e", environment));
+        command.addAll(List.of(more));
+        command.addAll(List.of("--", "train"));
+        ssctl(command.toArray(String[]::new));
+    }
+
+    private String plan(String name, Node node) throws IOException {
+        String claim = "{node: %s, nodeEpoch: %d, claim: {memory: 4Gi}}"
+                .formatted(node.getName(), node.getStatus().getEpoch());
+        String gang = "{name: %s, placements: [%s]}".formatted(name, claim);
+        return Files.writeString(folder.resolve(name + ".yaml"), "scheduler: mine\ngangs: [" + gang + "]\n")
+                .toString();
+    }
+
+    /** What a release with tenants stores besides. */
+    private void fillQueue(Api api) throws IOException {
+        ssctl("tenant create research --weight 3 --guaranteed gpu=8".split(" ", -1));
+        ssctl("tenant create vision --parent research --max gpu=48,cpu=512".split(" ", -1));
+        ssctl("cluster queue --half-life 3d".split(" ", -1));
+        String node = api.nodes().getNodesList().get(1).getName();
+        ssctl("reservation", "create", "firmware", "--nodes", node, "--start", "2090-01-31T06:00", "--duration", "2h");
+        run("sweep", 1, "FAKE_RUN_MILLIS=0", "--array", "1-3", "--hold");
+        Path script =
+                Files.writeString(folder.resolve("script.sh"), "#!/bin/sh\n#SBATCH -J script -t 5 --hold\ntrue\n");
+        ssctl("slurm", "sbatch", "--export=NONE", "--chdir=/", script.toString());
+    }
+
+    private String ssctl(String... arguments) throws IOException {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin/java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                released,
+                "io.surestate.cli.SsctlMain"));
+        command.addAll(List.of(arguments));
+        ProcessBuilder builder =
+                new ProcessBuilder(command).directory(folder.toFile()).redirectError(ProcessBuilder.Redirect.INHERIT);
+        builder.environment().clear();
+        builder.environment().put("SSCTL_SERVER", layout.endpoint(0).toString());
+        Process process = builder.start();
+        String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.onExit().join().exitValue())
+                .as(String.join(" ", arguments))
+                .isZero();
+        return out;
+    }
+
+    private static void awaitPhase(Api api, String job, JobPhase phase) {
+        await().atMost(SOON)
+                .ignoreExceptions()
+                .until(() -> api.job(job).getJob().getStatus().getPhase() == phase);
+    }
+}
