@@ -18,12 +18,13 @@ import org.rocksdb.util.Environment;
  * Loads RocksDB's native library from a copy beside the database. RocksDB's own loader unpacks it at each start, under a
  * new name in the temporary directory, where each killed process leaves one behind.
  */
-final class NativeLibrary {
+public final class NativeLibrary {
     private static boolean loaded;
 
     private NativeLibrary() {}
 
-    static synchronized void load(Path folder) {
+    /** Does nothing the second time. Call it before a snapshot is verified. */
+    public static synchronized void load(Path folder) {
         if (loaded) {
             return;
         }

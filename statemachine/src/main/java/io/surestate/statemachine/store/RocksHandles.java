@@ -34,6 +34,9 @@ final class RocksHandles implements AutoCloseable {
     private static final int OPEN_FILES_MAX = 512;
     private static final int LOG_FILES_MAX = 4;
     private static final long LOG_FILE_BYTES = 4L << 20;
+    /** Every snapshot copies the MANIFEST. RocksDB starts a new one at this size, or at six times a new one's if that is more. */
+    private static final long MANIFEST_BYTES = 64L << 10;
+
     private static final int BLOCK_BYTES = 16 << 10;
     private static final double BLOOM_BITS_PER_KEY = 10;
     /** Each snapshot flushes a small file. With the default, every fourth would rewrite the live state and up to 256 MB of history. */
@@ -92,6 +95,7 @@ final class RocksHandles implements AutoCloseable {
                 .setMaxBackgroundJobs(2)
                 .setKeepLogFileNum(LOG_FILES_MAX)
                 .setMaxLogFileSize(LOG_FILE_BYTES)
+                .setMaxManifestFileSize(MANIFEST_BYTES)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setWriteBufferManager(owned(new WriteBufferManager(WRITE_BUFFERS_BYTES, cache)));
         ColumnFamilyOptions familyOptions = owned(withInsertHints());

@@ -12,6 +12,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.MessageDigest;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -41,14 +42,28 @@ public final class SnapshotFolder {
         return FILE_NAME.matcher(name).matches();
     }
 
-    /** Reads the manifest and checks every file's size and SHA-256. Empty = not a whole snapshot. */
+    /** Reads the manifest and checks every file's size, SHA-256 and block checksums. Empty = not a whole snapshot. */
     public static Optional<SnapshotManifest> verify(Path folder) {
-        return checked(folder, file -> sized(folder, file) && sameContent(folder, file, false));
+        return checked(folder, file -> sized(folder, file) && sameContent(folder, file, false))
+                .filter(manifest -> hasIntactBlocks(folder, manifest));
     }
 
     /** As {@link #verify}, by CRC-32C where the manifest has it: enough to find damage on the server's own disk. */
     public static Optional<SnapshotManifest> verifyQuickly(Path folder) {
-        return checked(folder, file -> sized(folder, file) && sameContent(folder, file, file.hasCrc32C()));
+        return checked(folder, file -> sized(folder, file) && sameContent(folder, file, file.hasCrc32C()))
+                .filter(manifest -> hasIntactBlocks(folder, manifest));
+    }
+
+    /** Versions up to 0.2.0 sealed files without checking them. */
+    private static boolean hasIntactBlocks(Path folder, SnapshotManifest manifest) {
+        try {
+            RocksFiles.check(
+                    folder,
+                    manifest.getFilesList().stream().map(SnapshotFile::getName).toList());
+            return true;
+        } catch (DamagedFileException | IOException damaged) {
+            return false;
+        }
     }
 
     /** As {@link #verify} without reading the files' content: manifest whole, every file there with its size. */
@@ -60,6 +75,7 @@ public final class SnapshotFolder {
      * Adds checksums and the manifest to a folder of {@link StateStore#checkpoint}, everything forced to disk.
      *
      * @param head the manifest without files
+     * @throws DamagedFileException if a file differs from what the store wrote
      */
     public static SnapshotManifest seal(Path folder, SnapshotManifest head) {
         return seal(folder, head, Optional.empty());
@@ -77,13 +93,19 @@ public final class SnapshotFolder {
                 manifest(earlier.get())
                         .ifPresent(before -> before.getFilesList().forEach(file -> known.put(file.getName(), file)));
             }
+            List<String> added = new ArrayList<>();
             for (Path file : filesOf(folder)) {
-                SnapshotFile before = known.get(file.getFileName().toString());
-                manifest.addFiles(
-                        before != null && isSame(file, earlier.orElseThrow().resolve(before.getName()))
-                                ? before
-                                : forced(file));
+                String name = file.getFileName().toString();
+                SnapshotFile before = known.get(name);
+                if (before != null && isSame(file, earlier.orElseThrow().resolve(name))) {
+                    manifest.addFiles(before);
+                } else {
+                    manifest.addFiles(forced(file));
+                    added.add(name);
+                }
             }
+            // After hashing, so that any damage fails one of the two checks.
+            RocksFiles.check(folder, added);
             SnapshotManifest done = manifest.build();
             Path temporary = folder.resolve(MANIFEST_NAME + ".tmp");
             ByteString body = done.toByteString();

@@ -3,6 +3,9 @@ package io.surestate.statemachine.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.surestate.log.v1.SnapshotManifest;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
@@ -34,5 +37,25 @@ class RocksStateStoreTest extends StateStoreContract {
         StateStore.PendingCheckpoint checkpoint = store.beginCheckpoint(folder.resolve("late"));
         store.close();
         assertThat(checkpoint.finish()).isFalse();
+    }
+
+    @Test
+    void theManifestOfRocksDbStaysSmall() throws IOException {
+        Path checkpoint = folder;
+        try (StateStore store = open(folder.resolve("flushing"))) {
+            for (int flush = 0; flush < 200; flush++) {
+                StoreBatch batch = new StoreBatch();
+                for (Family family : Family.values()) {
+                    batch.put(family, ByteString.copyFromUtf8("k"), ByteString.copyFromUtf8("v" + flush));
+                }
+                store.write(batch);
+                checkpoint = folder.resolve("checkpoint-" + flush);
+                assertThat(store.beginCheckpoint(checkpoint).finish()).isTrue();
+                SnapshotFolder.seal(checkpoint, SnapshotManifest.getDefaultInstance());
+            }
+        }
+        Path manifest = checkpoint.resolve(
+                Files.readString(checkpoint.resolve("CURRENT")).strip());
+        assertThat(Files.size(manifest)).isLessThan(70 << 10);
     }
 }
