@@ -1,6 +1,8 @@
 package io.surestate.server;
 
+import io.surestate.server.log.DamagedLogException;
 import io.surestate.server.log.LogStoppedException;
+import io.surestate.statemachine.store.DamagedFileException;
 import java.net.BindException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
@@ -24,6 +26,18 @@ final class Diagnosis {
             new Complaint("Permission denied", "a data directory that belongs to the account of this server"));
 
     private Diagnosis() {}
+
+    /** As {@link #explain(Throwable, Path)}, with the command that repairs a damaged file. */
+    static String explain(Throwable failure, Path dataDir, Path configFile) {
+        String user = System.getProperty("user.name");
+        String repair = (user.equals("root") ? "" : "runuser -u " + user + " -- ") + "surestated repair --config "
+                + configFile.toAbsolutePath();
+        Optional<String> damage = failure instanceof DamagedLogException
+                ? Optional.ofNullable(failure.getMessage())
+                : DamagedFileException.causeOf(failure).map(cause -> "dataDir: " + dataDir + " is damaged: " + cause);
+        return damage.map(cause -> cause + ". Check the disk, then repair this server from the others: " + repair)
+                .orElseGet(() -> explain(failure, dataDir));
+    }
 
     /** {@code REASON (expected: …)}; {@code dataDir} is the folder of the server. */
     static String explain(Throwable failure, Path dataDir) {
@@ -54,7 +68,7 @@ final class Diagnosis {
             return String.valueOf(stopped.getMessage());
         }
         return cause + " (expected: a whole data directory. If a file of " + dataDir
-                + " is damaged, replace the server. " + DataDir.wayBack("ID") + ")";
+                + " is damaged, run surestated repair, or else replace the server. " + DataDir.wayBack("ID") + ")";
     }
 
     static Throwable rootCause(Throwable failure) {

@@ -5,7 +5,7 @@ import io.surestate.manifest.config.ConfigException;
 import io.surestate.server.api.Refused;
 import io.surestate.server.apply.Views;
 import io.surestate.server.cluster.ServerRegistry;
-import io.surestate.server.log.DamagedLogException;
+import io.surestate.server.log.MembershipChangedException;
 import io.surestate.server.log.ReplicatedLog;
 import io.surestate.server.log.Voter;
 import java.util.Optional;
@@ -71,8 +71,8 @@ final class JoinState implements ServerRegistry.Part {
         begun = true;
         try {
             start.run();
-        } catch (DamagedLogException damaged) {
-            throw new ConfigException(damaged.getMessage() + ". " + DataDir.wayBack(config.serverId()));
+        } catch (MembershipChangedException changed) {
+            throw new ConfigException(changed.getMessage() + ". " + DataDir.wayBack(config.serverId()));
         }
         dataDir.used();
         requireKnownAddresses();

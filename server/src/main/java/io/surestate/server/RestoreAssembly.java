@@ -94,8 +94,10 @@ public final class RestoreAssembly {
         Path unpacked = scratch.resolve("unpacked");
         Path snapshot = scratch.resolve("snapshot");
         try {
+            StateDirectory directory = new StateDirectory(scratch);
+            directory.loadRocksDb();
             long revision = Restore.firstRevision(backup.unpack(unpacked).getIndex(), System.currentTimeMillis());
-            try (StateEngine state = new StateDirectory(scratch).open(Optional.of(unpacked))) {
+            try (StateEngine state = directory.open(Optional.of(unpacked))) {
                 state.restoreAs(
                         new Restore(config.clusterId(), UUID.randomUUID().toString(), revision));
                 SnapshotManifest first = state.checkpoint(snapshot);

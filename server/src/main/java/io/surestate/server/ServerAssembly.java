@@ -185,7 +185,15 @@ public final class ServerAssembly implements AutoCloseable {
         reads = new Reads(core.applyLoop().views(), core.readIndex());
         access = new AccessAssembly(config, reads, leaderCalls, requests);
         joinState = new JoinState(
-                config, dataDir, core.log(), ratis()::start, core.applyLoop().views(), this::fault);
+                config,
+                dataDir,
+                core.log(),
+                () -> {
+                    stateDirectory.loadRocksDb();
+                    ratis().start();
+                },
+                core.applyLoop().views(),
+                this::fault);
         directory = new ServerRegistry(
                 new ServerRegistry.Identity(
                         config.clusterId(), config.self().voter(), Version.current(), config.exposed()),
@@ -194,7 +202,8 @@ public final class ServerAssembly implements AutoCloseable {
                 channels,
                 joinState);
         vote = new MembershipMonitor(directory, dataDir::voted, this::fault);
-        leaderMonitor = new LeaderMonitor(config.serverId(), core.log(), ratis().elections(), channels);
+        leaderMonitor = new LeaderMonitor(
+                config.serverId(), core.log(), ratis().elections(), channels, config.electionTimeout());
         watch = watchService();
         backups = new BackupWriter(
                 core.applyLoop(),
@@ -320,9 +329,9 @@ public final class ServerAssembly implements AutoCloseable {
                     manager.beat();
                     manager.status(statusLine());
                     vote.poll();
-                    leaderMonitor.poll();
                 },
                 STATUS_MILLIS);
+        repeat(leaderMonitor::poll, LEADERSHIP_POLL_MILLIS);
         http.start();
         health.setStatus("", ServingStatus.SERVING);
         if (!config.backup().dir().isEmpty()) {

@@ -3,6 +3,7 @@ package io.surestate.server;
 import io.surestate.daemon.ServiceManager;
 import io.surestate.manifest.config.ConfigException;
 import io.surestate.manifest.config.ConfigFile;
+import io.surestate.server.log.DamagedLogException;
 import io.surestate.server.log.RemovedException;
 import io.surestate.tls.TlsException;
 import java.nio.file.Path;
@@ -18,7 +19,7 @@ import picocli.CommandLine.Option;
 /** {@code surestated}: runs one server until it receives a stop signal. */
 @Command(
         name = "surestated",
-        subcommands = RestoreCommand.class,
+        subcommands = {RestoreCommand.class, RepairCommand.class},
         mixinStandardHelpOptions = true,
         versionProvider = ServerMain.BuildVersion.class,
         description = "Run one server of a Surestate cluster.",
@@ -105,13 +106,16 @@ public final class ServerMain implements Callable<Integer> {
         } catch (ConfigException | TlsException refused) {
             System.err.println("surestated: " + refused.getMessage());
             return EXIT_USAGE;
+        } catch (DamagedLogException damaged) {
+            System.err.println("surestated: " + Diagnosis.explain(damaged, dataDir, configFile));
+            return EXIT_USAGE;
         } catch (RuntimeException cannotStart) {
             LOG.error(
                     "Server failed to start: {}; exit code {}",
                     Diagnosis.rootCause(cannotStart),
                     EXIT_FAULT,
                     cannotStart);
-            System.err.println("surestated: cannot start: " + Diagnosis.explain(cannotStart, dataDir));
+            System.err.println("surestated: cannot start: " + Diagnosis.explain(cannotStart, dataDir, configFile));
             return EXIT_FAULT;
         }
     }
@@ -168,14 +172,14 @@ public final class ServerMain implements Callable<Integer> {
     }
 
     /** No clean stop: what is in memory may be wrong. The disk holds only what was whole. */
-    private static void die(Throwable fault, Path dataDir) {
+    private void die(Throwable fault, Path dataDir) {
         if (fault instanceof RemovedException || fault instanceof ConfigException) {
             LOG.error("Fatal error, exiting with code {}: {}", EXIT_USAGE, fault.getMessage());
             System.err.println("surestated: " + fault.getMessage());
             Runtime.getRuntime().halt(EXIT_USAGE);
         }
         LOG.error("Fatal error, exiting with code {}: {}", EXIT_FAULT, Diagnosis.rootCause(fault), fault);
-        System.err.println("surestated: fatal error: " + Diagnosis.explain(fault, dataDir));
+        System.err.println("surestated: fatal error: " + Diagnosis.explain(fault, dataDir, configFile));
         Runtime.getRuntime().halt(EXIT_FAULT);
     }
 

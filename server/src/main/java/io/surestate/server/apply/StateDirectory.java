@@ -2,6 +2,7 @@ package io.surestate.server.apply;
 
 import io.surestate.server.disk.Folders;
 import io.surestate.statemachine.StateEngine;
+import io.surestate.statemachine.store.NativeLibrary;
 import io.surestate.statemachine.store.RocksStateStore;
 import io.surestate.statemachine.store.SnapshotFolder;
 import java.io.IOException;
@@ -21,6 +22,15 @@ public final class StateDirectory {
     public StateDirectory(Path folder) {
         this.parent = folder;
         this.live = folder.resolve("live");
+    }
+
+    /** Unpacks RocksDB's native library here. Verifying a snapshot needs it, before any database is open. */
+    public void loadRocksDb() {
+        try {
+            NativeLibrary.load(Files.createDirectories(parent));
+        } catch (IOException cannotCreate) {
+            throw new UncheckedIOException(cannotCreate);
+        }
     }
 
     /** A fresh database with the snapshot's content; empty without one. */

@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 public final class BackupFile implements AutoCloseable {
     static final int FORMAT = 1;
 
+    static final String DAMAGE_ADVICE =
+            " (expected: a backup from another server; stop this one and run surestated repair on it)";
+
     private static final String INFO_NAME = "backup-info.bin";
     private static final int INFO_BYTES_MAX = 64 << 10;
 
@@ -48,8 +51,7 @@ public final class BackupFile implements AutoCloseable {
             info.writeTo(zip);
             for (SnapshotFile file : manifest.getFilesList()) {
                 if (!add(zip, snapshot, file.getName()).equals(file.getChecksum())) {
-                    throw new BackupException(file.getName()
-                            + " is damaged on this server's disk (expected: a backup from another server)");
+                    throw new BackupException(file.getName() + " is damaged on this server's disk" + DAMAGE_ADVICE);
                 }
             }
             add(zip, snapshot, SnapshotFolder.MANIFEST_NAME);

@@ -13,6 +13,7 @@ import io.surestate.server.log.ReplicatedLog;
 import io.surestate.server.log.Voter;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.store.DamagedFileException;
 import io.surestate.statemachine.store.SnapshotFolder;
 import io.surestate.statemachine.store.StoreException;
 import java.io.IOException;
@@ -88,6 +89,9 @@ public final class BackupWriter {
                     .build();
             BackupFile.write(info, folder, SnapshotFolder.seal(folder, head, newestSnapshot.get()), out);
             return info;
+        } catch (DamagedFileException damaged) {
+            throw new BackupException(
+                    "this server's disk is damaged: " + damaged.getMessage() + BackupFile.DAMAGE_ADVICE, damaged);
         } catch (StoreException diskFailure) {
             throw new BackupException(diskFailure.getMessage() + ": " + diskFailure.getCause(), diskFailure);
         } finally {

@@ -1,15 +1,18 @@
 package io.surestate.server.backup;
 
+import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
 import io.surestate.api.v1.BackupInfo;
 import io.surestate.api.v1.BackupsGrpc;
 import io.surestate.api.v1.CreateBackupRequest;
 import io.surestate.api.v1.CreateBackupResponse;
+import io.surestate.api.v1.GetTermRequest;
+import io.surestate.api.v1.PeersGrpc;
 import io.surestate.log.v1.SnapshotManifest;
 import io.surestate.server.api.ServerChannels;
 import io.surestate.server.disk.Folders;
-import io.surestate.server.log.DamagedLogException;
 import io.surestate.server.log.LogConsumer.SnapshotPosition;
+import io.surestate.server.log.MembershipChangedException;
 import io.surestate.server.log.SnapshotSource;
 import io.surestate.server.log.Voter;
 import java.io.IOException;
@@ -19,12 +22,15 @@ import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Fetches a snapshot as a backup from the first other server that a quorum confirms to be up to date. */
 public final class PeerSnapshots implements SnapshotSource {
     private static final Logger LOG = LoggerFactory.getLogger(PeerSnapshots.class);
+    private static final long ANSWER_SECONDS_MAX = 10;
+    private static final long DOWNLOAD_MINUTES_MAX = 30;
 
     private final ServerChannels channels;
     private final String clusterId;
@@ -59,7 +65,13 @@ public final class PeerSnapshots implements SnapshotSource {
     }
 
     private void download(Voter peer, Path file) throws IOException {
-        Iterator<CreateBackupResponse> chunks = BackupsGrpc.newBlockingStub(channels.toAddress(peer.clientAddress()))
+        Channel channel = channels.toAddress(peer.clientAddress());
+        // A frozen server accepts the connection, and would use up the download's deadline.
+        var unused = PeersGrpc.newBlockingStub(channel)
+                .withDeadlineAfter(ANSWER_SECONDS_MAX, TimeUnit.SECONDS)
+                .getTerm(GetTermRequest.newBuilder().setServerId(peer.id()).build());
+        Iterator<CreateBackupResponse> chunks = BackupsGrpc.newBlockingStub(channel)
+                .withDeadlineAfter(DOWNLOAD_MINUTES_MAX, TimeUnit.MINUTES)
                 .createBackup(CreateBackupRequest.getDefaultInstance());
         try (OutputStream out = Files.newOutputStream(file)) {
             while (chunks.hasNext()) {
@@ -73,9 +85,9 @@ public final class PeerSnapshots implements SnapshotSource {
             BackupInfo info = backup.readInfo();
             List<String> known = BackupWriter.describe(voters);
             if (!info.getClusterId().equals(clusterId) || !info.getVotersList().equals(known)) {
-                throw new DamagedLogException("snapshots: damaged, and the cluster is now " + info.getClusterId()
+                throw new MembershipChangedException("dataDir: damaged, and the cluster is now " + info.getClusterId()
                         + " of " + info.getVotersList() + " (expected: " + clusterId + " of " + known
-                        + ", to fetch one)");
+                        + ", to repair it)");
             }
             return backup.unpack(folder);
         }

@@ -52,8 +52,12 @@ public final class PeersService extends PeersGrpc.PeersImplBase {
             if (!meant.isEmpty() && !meant.equals(self)) {
                 throw Problems.invalid(Names.message("serverId", meant, self + ", which listens here"));
             }
-            return CompletableFuture.completedFuture(
-                    GetTermResponse.newBuilder().setTerm(log.currentTerm()).build());
+            long term = log.currentTerm();
+            GetTermResponse response =
+                    GetTermResponse.newBuilder().setTerm(term).build();
+            return request.getConfirm()
+                    ? leaderMonitor.confirm(term).thenApply(confirmed -> response)
+                    : CompletableFuture.completedFuture(response);
         });
     }
 

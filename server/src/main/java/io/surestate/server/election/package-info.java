@@ -1,4 +1,4 @@
-/** Elects a new leader before the election timeout when the leader's process ends. Start at {@link io.surestate.server.election.LeaderMonitor}. */
+/** Elects a new leader when the leader's process ends, or when it sends heartbeats but cannot do its job. Start at {@link io.surestate.server.election.LeaderMonitor}. */
 @NullMarked
 package io.surestate.server.election;
 

@@ -10,11 +10,17 @@ public interface Elections {
                 Comparator.comparingLong(LastEntry::term).thenComparingLong(LastEntry::index);
     }
 
-    /** Zeros if the log is empty. */
+    /** The indexes up to which this server has synced its log, and knows it to be committed. */
+    record Progress(long stored, long committed) {}
+
+    /** That of the snapshot if the log is empty; zeros if there is neither. */
     LastEntry lastEntry();
 
+    /** Never waits for a disk. */
+    Progress progress();
+
     /**
-     * Becomes a candidate without a pre-vote, which would depose a healthy leader.
+     * Becomes a candidate for one round without a pre-vote, which would depose a healthy leader.
      *
      * @return false if this server does not follow that leader any more, or has no entry of its term
      */

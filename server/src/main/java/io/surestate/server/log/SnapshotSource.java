@@ -16,7 +16,7 @@ public interface SnapshotSource {
      *
      * @param voters as this server knew them last, itself included
      * @return empty if no server gave one now
-     * @throws DamagedLogException if the cluster has other voters by now, which a snapshot would not tell this server
+     * @throws MembershipChangedException if the cluster has other voters by now, which a snapshot would not tell this server
      */
     Optional<SnapshotPosition> fetch(List<Voter> voters, Path folder) throws IOException;
 }

@@ -85,8 +85,17 @@ final class LogFiles {
         int position = segments.indexOf(around.get());
         boolean continued =
                 position + 1 < segments.size() && continues(segments.get(position + 1), snapshotTerm, snapshotIndex);
-        int newest = continued ? position : segments.size() - 1;
-        for (int i = newest; i >= 0; i--) {
+        delete(continued ? segments.subList(0, position + 1) : segments);
+    }
+
+    /** Deletes the whole log, without reading it. A snapshot must hold all that it is needed for. */
+    void discard() throws IOException {
+        Files.deleteIfExists(reached);
+        delete(segments());
+    }
+
+    private void delete(List<Segment> segments) throws IOException {
+        for (int i = segments.size() - 1; i >= 0; i--) {
             Files.delete(segments.get(i).path());
             Folders.sync(folder);
         }

@@ -1,7 +1,9 @@
 package io.surestate.server.raft;
 
+import io.surestate.api.Limits;
 import io.surestate.tls.TlsContexts;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcFactory;
@@ -10,6 +12,7 @@ import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
@@ -19,7 +22,7 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.IdentityCipherSuiteFilte
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.JdkSslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 
-/** Ratis' gRPC transport with a {@link SnapshotSendingAppender}. Public because Ratis instantiates it by class name. */
+/** Ratis' gRPC transport with our snapshot transfer and {@link ForcedVoteDeadline}. Public because Ratis instantiates it by class name. */
 public final class PeerTransport implements RpcType {
     private static final String TLS = "surestate.tls";
 
@@ -42,18 +45,20 @@ public final class PeerTransport implements RpcType {
         return new GrpcFactory(parameters) {
             @Override
             public GrpcServices newRaftServerRpc(RaftServer server) {
-                if (tls.isEmpty()) {
-                    return super.newRaftServerRpc(server);
-                }
-                SslContext incoming = http2(tls.get(), false);
-                return GrpcServicesImpl.newBuilder()
+                GrpcServicesImpl.Builder transport = GrpcServicesImpl.newBuilder()
                         .setServer(server)
-                        .setCustomizer(GrpcServices.Customizer.getDefaultInstance())
-                        .setAdminSslContext(incoming)
-                        .setClientSslContext(incoming)
-                        .setServerSslContextForServer(incoming)
-                        .setServerSslContextForClient(outgoing.orElseThrow())
-                        .build();
+                        .setCustomizer((port, services) -> port.intercept(new TransferCleanup(server))
+                                .permitKeepAliveTime(Limits.KEEP_ALIVE_SECONDS / 2, TimeUnit.SECONDS));
+                tls.map(context -> http2(context, false))
+                        .ifPresent(incoming -> transport
+                                .setAdminSslContext(incoming)
+                                .setClientSslContext(incoming)
+                                .setServerSslContextForServer(incoming)
+                                .setServerSslContextForClient(outgoing.orElseThrow()));
+                return ForcedVoteDeadline.around(
+                        transport.build(),
+                        RaftServerConfigKeys.Rpc.timeoutMin(server.getProperties())
+                                .toLong(TimeUnit.MILLISECONDS));
             }
 
             @Override

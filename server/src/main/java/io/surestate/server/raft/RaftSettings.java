@@ -2,13 +2,16 @@ package io.surestate.server.raft;
 
 import io.surestate.api.Limits;
 import io.surestate.server.log.Voter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
@@ -58,6 +61,19 @@ public record RaftSettings(
                 .filter(voter -> voter.id().equals(self))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    RaftGroupId groupId() {
+        return RaftGroupId.valueOf(UUID.nameUUIDFromBytes(clusterId.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /** Where Ratis keeps the segments, the term and the vote. */
+    Path logFolder() {
+        return folder.resolve("log").resolve(groupId().getUuid().toString()).resolve("current");
+    }
+
+    Path reachedFile() {
+        return folder.resolve("reached");
     }
 
     /** The initial configuration; empty for a joining server. */

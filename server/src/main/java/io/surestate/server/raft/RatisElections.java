@@ -9,6 +9,8 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.ProtoUtils;
 
 /** Starts elections by the request with which a Ratis leader transfers leadership. */
@@ -39,9 +41,23 @@ record RatisElections(RaftServer server, RaftGroupId groupId) implements Electio
         }
     }
 
+    @Override
+    public Progress progress() {
+        try {
+            RaftLog log = server.getDivision(groupId).getRaftLog();
+            return new Progress(log.getFlushIndex(), log.getLastCommittedIndex());
+        } catch (IOException | IllegalStateException notOpen) {
+            return new Progress(0, 0);
+        }
+    }
+
+    /** Installing a snapshot empties the log. */
     private Optional<TermIndex> last() {
         try {
-            return Optional.ofNullable(server.getDivision(groupId).getRaftLog().getLastEntryTermIndex());
+            RaftServer.Division division = server.getDivision(groupId);
+            return Optional.ofNullable(division.getRaftLog().getLastEntryTermIndex())
+                    .or(() -> Optional.ofNullable(division.getStateMachine().getLatestSnapshot())
+                            .map(SnapshotInfo::getTermIndex));
         } catch (IOException | IllegalStateException notOpen) {
             return Optional.empty();
         }

@@ -10,6 +10,7 @@ import io.surestate.server.log.Leadership;
 import io.surestate.server.log.LogConsumer;
 import io.surestate.server.log.LogConsumer.SnapshotPosition;
 import io.surestate.server.log.Membership;
+import io.surestate.server.log.MembershipChangedException;
 import io.surestate.server.log.Peers;
 import io.surestate.server.log.ProposalFailedException;
 import io.surestate.server.log.ReplicatedLog;
@@ -19,13 +20,11 @@ import io.surestate.server.raft.PendingProposals.Proposal;
 import io.surestate.statemachine.AppliedEntry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLContext;
 import org.apache.ratis.protocol.ClientId;
@@ -92,8 +91,7 @@ public final class RatisLog implements ReplicatedLog {
         this.peerCalls = peerCalls;
         this.consumer = consumer;
         this.self = RaftPeerId.valueOf(settings.self());
-        this.groupId =
-                RaftGroupId.valueOf(UUID.nameUUIDFromBytes(settings.clusterId().getBytes(StandardCharsets.UTF_8)));
+        this.groupId = settings.groupId();
         List<RaftPeer> peers =
                 settings.firstVoters().stream().map(RatisMembers::toPeer).toList();
         this.stateMachine = new RatisStateMachine(
@@ -101,7 +99,7 @@ public final class RatisLog implements ReplicatedLog {
                 proposals,
                 snapshots,
                 snapshotSource,
-                settings.folder().resolve("reached"),
+                settings.reachedFile(),
                 this::refreshLeadership,
                 settings.snapshotEveryEntries(),
                 this::askToPublishSnapshot,
@@ -123,14 +121,14 @@ public final class RatisLog implements ReplicatedLog {
                 stateMachine, members, settings.electionTimeoutMin().multipliedBy(STALL_ELECTIONS_MAX), this::failed);
     }
 
-    /** Throws {@link DamagedLogException} where the disk does not hold what this server confirmed. */
+    /** Throws {@link DamagedLogException} where the disk does not hold what this server confirmed, or {@link MembershipChangedException}. */
     public void start() {
         try {
             server.start();
         } catch (IOException | RuntimeException cannotStart) {
             for (Throwable cause = cannotStart; cause != null; cause = cause.getCause()) {
-                if (cause instanceof DamagedLogException damaged) {
-                    throw damaged;
+                if (cause instanceof DamagedLogException || cause instanceof MembershipChangedException) {
+                    throw (RuntimeException) cause;
                 }
             }
             throw new IllegalStateException(cannotStart);

@@ -129,13 +129,15 @@ final class RatisStateMachine extends BaseStateMachine {
         stopping = true;
     }
 
-    /** Right after this, Ratis replaces the snapshot directory with the installed snapshot. */
+    /** Right after this, Ratis replaces the snapshot directory with the received snapshot. An exception fails only the transfer. */
     @Override
     public void pause() {
         try {
-            reported(store::forceIncoming);
-        } catch (IOException cannotForce) {
-            throw new UncheckedIOException(cannotForce);
+            if (!reported(store.incoming()::accept)) {
+                throw new IOException("received snapshot refused: it differs from its checksums");
+            }
+        } catch (IOException refused) {
+            throw new UncheckedIOException(refused);
         }
         synchronized (store) {
             getLifeCycle().transition(LifeCycle.State.PAUSING);
@@ -189,12 +191,12 @@ final class RatisStateMachine extends BaseStateMachine {
         applied.accumulateAndGet(index, Math::max);
     }
 
-    private interface DiskWork {
-        long run() throws IOException;
+    private interface DiskWork<T> {
+        T run() throws IOException;
     }
 
     /** Ratis closes the log over what fails here, or tries forever, and tells nobody why. */
-    private long reported(DiskWork work) throws IOException {
+    private <T> T reported(DiskWork<T> work) throws IOException {
         try {
             return work.run();
         } catch (IOException | RuntimeException cause) {

@@ -1,5 +1,6 @@
 package io.surestate.server.raft;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -10,17 +11,27 @@ import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
 final class SendableSnapshot extends FileListSnapshotInfo {
     private static final Duration CHUNK_GAP_MAX = Duration.ofMinutes(1);
 
+    private final Path folder;
     private volatile long askedNanos = System.nanoTime() - CHUNK_GAP_MAX.toNanos();
 
-    SendableSnapshot(List<FileInfo> files, TermIndex position) {
+    SendableSnapshot(Path folder, List<FileInfo> files, TermIndex position) {
         super(files, position);
+        this.folder = folder;
+    }
+
+    Path folder() {
+        return folder;
     }
 
     @Override
     public List<FileInfo> getFiles() {
-        askedNanos = System.nanoTime();
-
+        retain();
         return super.getFiles();
+    }
+
+    /** Keeps its files, and the log behind it, for another while. */
+    void retain() {
+        askedNanos = System.nanoTime();
     }
 
     /** Its files must stay. */

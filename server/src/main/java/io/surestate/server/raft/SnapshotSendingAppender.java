@@ -1,11 +1,19 @@
 package io.surestate.server.raft;
 
+import io.surestate.api.Limits;
+import io.surestate.log.v1.SnapshotManifest;
+import io.surestate.statemachine.store.DamagedFileException;
+import io.surestate.statemachine.store.SnapshotFolder;
 import java.io.IOException;
+import java.util.Iterator;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
@@ -39,13 +47,18 @@ final class SnapshotSendingAppender extends PacedAppender {
         this.tls = tls;
     }
 
+    @Override
+    public GrpcServicesImpl getServerRpc() {
+        return ForcedVoteDeadline.unwrap(getServer().getRaftServer().getServerRpc());
+    }
+
     /** Ratis calls this before each append. Sends the snapshot if one is needed, and leaves none for Ratis to send. */
     @Override
     public @Nullable SnapshotInfo shouldInstallSnapshot() {
         SnapshotInfo snapshot = super.shouldInstallSnapshot();
         followerNeedsSnapshot = snapshot != null;
         try {
-            if (snapshot != null && !(isFollowerReachable() && install(snapshot))) {
+            if (snapshot != null && !(isFollowerReachable() && install((SendableSnapshot) snapshot))) {
                 Thread.sleep(getServer().properties().minRpcTimeoutMs() / 4);
             }
         } catch (InterruptedException stopped) {
@@ -65,7 +78,7 @@ final class SnapshotSendingAppender extends PacedAppender {
                 < getServer().properties().maxRpcTimeoutMs();
     }
 
-    private boolean install(SnapshotInfo snapshot) throws InterruptedException {
+    private boolean install(SendableSnapshot snapshot) throws InterruptedException {
         try {
             InstallSnapshotReplyProto reply = transfer(snapshot);
             switch (reply.getResult()) {
@@ -79,29 +92,49 @@ final class SnapshotSendingAppender extends PacedAppender {
                 case NOT_LEADER -> onFollowerTerm(reply.getTerm());
                 default -> throw new IOException("follower replied " + reply.getResult());
             }
+        } catch (DamagedFileException damaged) {
+            getServer().getStateMachine().event().notifyLogFailed(damaged, LogEntryProto.getDefaultInstance());
         } catch (IOException | RuntimeException failed) {
             TRANSFER_LOG.warn("Snapshot transfer to server {} failed: {}", getFollowerId(), failed.getMessage());
         }
         return false;
     }
 
-    private InstallSnapshotReplyProto transfer(SnapshotInfo snapshot) throws IOException, InterruptedException {
+    private InstallSnapshotReplyProto transfer(SendableSnapshot snapshot) throws IOException, InterruptedException {
+        Iterator<InstallSnapshotRequestProto> chunks = chunks(snapshot);
         NettyChannelBuilder builder = NettyChannelBuilder.forTarget(
                         getFollower().getPeer().getAddress())
                 .proxyDetector(target -> null)
+                .keepAliveTime(Limits.KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
+                .keepAliveTimeout(Limits.KEEP_ALIVE_ANSWER_SECONDS_MAX, TimeUnit.SECONDS)
                 .disableRetry();
         tls.ifPresentOrElse(builder::sslContext, builder::usePlaintext);
         ManagedChannel channel = builder.build();
         try {
-            SnapshotTransfer transfer = new SnapshotTransfer(this::isRunning, getFollower()::updateLastRpcResponseTime);
+            SnapshotTransfer transfer =
+                    new SnapshotTransfer(this::isRunning, getFollower()::updateLastRpcResponseTime, snapshot::retain);
             StreamObserver<InstallSnapshotRequestProto> stream =
                     RaftServerProtocolServiceGrpc.newStub(channel).installSnapshot(transfer);
-            return transfer.send(
-                    newInstallSnapshotRequests(UUID.randomUUID().toString(), snapshot)
-                            .iterator(),
-                    stream::onNext);
+            return transfer.send(chunks, stream::onNext);
         } finally {
             channel.shutdownNow();
         }
+    }
+
+    private Iterator<InstallSnapshotRequestProto> chunks(SendableSnapshot snapshot) throws IOException {
+        snapshot.retain();
+        Optional<SnapshotManifest> manifest = SnapshotFolder.peek(snapshot.folder());
+        if (manifest.isPresent()) {
+            return new VerifiedChunks(
+                    newInstallSnapshotRequests(UUID.randomUUID().toString(), snapshot)
+                            .iterator(),
+                    snapshot.folder(),
+                    manifest.get());
+        }
+        if (snapshot.equals(getServer().getStateMachine().getLatestSnapshot()) && isRunning()) {
+            throw new DamagedFileException(
+                    snapshot.folder() + " has a damaged manifest, or a missing or truncated file");
+        }
+        throw new IOException("a newer snapshot replaced it");
     }
 }

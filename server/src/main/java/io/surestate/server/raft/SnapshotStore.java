@@ -8,8 +8,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +39,6 @@ final class SnapshotStore implements StateMachineStorage {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotStore.class);
     private static final Pattern NAME = Pattern.compile("s_(\\d+)_(\\d+)");
     private static final String MD5_SUFFIX = ".md5";
-    private static final Duration INSTALL_SILENCE_MAX = Duration.ofMinutes(10);
 
     /** The older one serves where the newest is damaged. */
     static final int SNAPSHOTS_KEPT = 2;
@@ -57,13 +54,17 @@ final class SnapshotStore implements StateMachineStorage {
     private volatile Optional<SendableSnapshot> latest = Optional.empty();
 
     SnapshotStore(Path folder) {
-
         this.store = folder.resolve("snapshots");
         this.incoming = folder.resolve("incoming");
     }
 
     @Override
     public void init(RaftStorage storage) throws IOException {
+        open();
+    }
+
+    /** Clears away what a crash left, and verifies the snapshots. */
+    void open() throws IOException {
         recoverInstall();
         Files.createDirectories(store);
         Folders.delete(incoming);
@@ -119,7 +120,7 @@ final class SnapshotStore implements StateMachineStorage {
 
     /** A folder that is not there yet, on the same file system, to write a snapshot into. */
     Path newFolder() throws IOException {
-        deleteAbandonedInstalls();
+        incoming().deleteAbandoned();
         return incoming.resolve("own-" + written.incrementAndGet());
     }
 
@@ -148,31 +149,8 @@ final class SnapshotStore implements StateMachineStorage {
         return snapshot != null && snapshot.isBeingSent();
     }
 
-    /** Ratis receives snapshots into folders of their own, and does not force them to disk. Returns how many there are. */
-    long forceIncoming() throws IOException {
-        List<Path> received = receivedFolders();
-        for (Path folder : received) {
-            Folders.syncAll(folder);
-        }
-        return received.size();
-    }
-
-    /** Those whose leader went away while it sent them. */
-    private void deleteAbandonedInstalls() throws IOException {
-        Instant old = Instant.now().minus(INSTALL_SILENCE_MAX);
-        for (Path received : receivedFolders()) {
-            if (Folders.newestChange(received).isBefore(old)) {
-                LOG.warn("Abandoned snapshot transfer deleted: {}", received);
-                Folders.delete(received);
-            }
-        }
-    }
-
-    private List<Path> receivedFolders() throws IOException {
-        try (Stream<Path> children = Files.list(incoming)) {
-            return children.filter(child -> child.getFileName().toString().startsWith("snapshot-"))
-                    .toList();
-        }
+    IncomingSnapshots incoming() {
+        return new IncomingSnapshots(incoming);
     }
 
     @Override
@@ -237,7 +215,7 @@ final class SnapshotStore implements StateMachineStorage {
      * crash in between, this restores the newest one set aside.
      */
     private void recoverInstall() throws IOException {
-        List<Path> aside = shelvesSetAside();
+        List<Path> aside = directoriesSetAside();
         if (aside.isEmpty()) {
             return;
         }
@@ -252,7 +230,7 @@ final class SnapshotStore implements StateMachineStorage {
         }
     }
 
-    private List<Path> shelvesSetAside() throws IOException {
+    private List<Path> directoriesSetAside() throws IOException {
         Path parent = store.toAbsolutePath().getParent();
         if (parent == null || !Files.isDirectory(parent)) {
             return List.of();
@@ -268,7 +246,7 @@ final class SnapshotStore implements StateMachineStorage {
         boolean intact = SnapshotFolder.verifyQuickly(folder).isPresent();
         if (!intact) {
             damaged.add(folder);
-            LOG.error("Corrupt snapshot ignored: {} is incomplete or differs from its manifest", folder);
+            LOG.error("Corrupt snapshot ignored: {} is incomplete or differs from its checksums", folder);
         }
         return intact;
     }
@@ -289,7 +267,7 @@ final class SnapshotStore implements StateMachineStorage {
                     .map(file -> new FileInfo(file, storedMd5(file)))
                     .toList();
             SendableSnapshot described =
-                    new SendableSnapshot(files, TermIndex.valueOf(position.term(), position.index()));
+                    new SendableSnapshot(folder, files, TermIndex.valueOf(position.term(), position.index()));
             sendable.put(folder, described);
             return described;
         } catch (IOException unreadable) {

@@ -19,14 +19,18 @@ final class SnapshotTransfer implements StreamObserver<InstallSnapshotReplyProto
     static final int WINDOW_CHUNKS = 4;
 
     private static final long POLL_MILLIS = 100;
-    private static final long REPLY_TIMEOUT_MILLIS = 10_000;
+    /** The last reply follows the receiver's fsync of everything. A receiver that is gone fails the stream's keepalive much sooner. */
+    private static final long REPLY_TIMEOUT_MILLIS = 600_000;
 
     private final BlockingQueue<InstallSnapshotReplyProto> replies = new LinkedBlockingQueue<>();
     private final BooleanSupplier leading;
     private final Runnable onReply;
+    private final Runnable onWait;
     private volatile @Nullable Throwable failure;
 
-    SnapshotTransfer(BooleanSupplier leading, Runnable onReply) {
+    /** @param onWait called several times a second while a reply is awaited */
+    SnapshotTransfer(BooleanSupplier leading, Runnable onReply, Runnable onWait) {
+        this.onWait = onWait;
         this.leading = leading;
         this.onReply = onReply;
     }
@@ -53,6 +57,7 @@ final class SnapshotTransfer implements StreamObserver<InstallSnapshotReplyProto
             if (!leading.getAsBoolean()) {
                 throw new IOException("leader stepped down");
             }
+            onWait.run();
             InstallSnapshotReplyProto reply = replies.poll(POLL_MILLIS, TimeUnit.MILLISECONDS);
             if (reply != null) {
                 return reply;

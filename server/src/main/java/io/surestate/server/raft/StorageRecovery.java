@@ -45,18 +45,18 @@ final class StorageRecovery {
     }
 
     /** Snapshots share most files by hard links, so one damaged file often ruins both. Term and vote are intact: the server stays a voter. */
-    private void fetch() throws IOException {
+    void fetch() throws IOException {
         List<Voter> voters = voters();
         if (voters.size() < 2) {
             throw new LogStoppedException(
-                    "snapshots: damaged, and no other server is known to fetch one from"
+                    "dataDir: damaged, and no other server is known to repair it from"
                             + " (expected: surestated restore with a backup; or, if this server was joining, an empty folder and --join)");
         }
         Path folder = snapshots.newFolder();
         SnapshotPosition position = peers.fetch(voters, folder)
                 .orElseThrow(
                         () -> new LogStoppedException(
-                                "snapshots: damaged, and no other server gave one (expected: a quorum of the others; then start again)"));
+                                "dataDir: damaged, and no other server gave a snapshot (expected: a quorum of the other servers; then try again)"));
         Folders.syncAll(folder);
         snapshots.publish(folder, position);
     }

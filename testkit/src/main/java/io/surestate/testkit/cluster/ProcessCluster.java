@@ -47,7 +47,7 @@ public final class ProcessCluster implements AutoCloseable {
         ProcessCluster cluster = new ProcessCluster(layout);
         for (int server = 0; server < layout.size(); server++) {
             cluster.useClassPath("s" + (server + 1), classPath);
-            cluster.startServer(layout.config(server), "--bootstrap");
+            cluster.bootstrapServer(server);
         }
         return cluster;
     }
@@ -67,6 +67,22 @@ public final class ProcessCluster implements AutoCloseable {
         environments.put(name, variables);
     }
 
+    /** From its next start on, a server or agent runs on a host of its own. */
+    public void useHost(String name, Host host) {
+        hosts.put(name, host);
+    }
+
+    /** The first start of one server of a new cluster. */
+    public void bootstrapServer(int server) {
+        startServer(layout.config(server), "--bootstrap");
+    }
+
+    /** Runs a subcommand of surestated with a stopped server's configuration; answers with the exit code. */
+    public int runSubcommand(int server, String subcommand) {
+        startServer(layout.config(server), subcommand);
+        return awaitServerEnd(server);
+    }
+
     /** Of servers that are yet to be started. */
     public static ProcessCluster of(ClusterLayout layout) {
         return new ProcessCluster(layout);
@@ -76,7 +92,7 @@ public final class ProcessCluster implements AutoCloseable {
     public static ProcessCluster start(ClusterLayout layout) {
         ProcessCluster cluster = new ProcessCluster(layout);
         for (int server = 0; server < layout.size(); server++) {
-            cluster.startServer(layout.config(server), "--bootstrap");
+            cluster.bootstrapServer(server);
         }
         return cluster;
     }

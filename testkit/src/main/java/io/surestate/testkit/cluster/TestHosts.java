@@ -52,6 +52,25 @@ public final class TestHosts implements AutoCloseable {
             return "surestate-" + number;
         }
 
+        /**
+         * Drops packets to a TCP port without an answer, as a firewall does. Needs nftables.
+         *
+         * @param hook {@code input} for this host's own port, {@code output} for that of all others
+         */
+        public void block(String hook, int port) {
+            nft("add table inet faults");
+            nft("add chain inet faults drops { type filter hook " + hook + " priority 0 ; }");
+            nft("add rule inet faults drops tcp dport " + port + " drop");
+        }
+
+        public void unblock() {
+            nft("flush ruleset");
+        }
+
+        private void nft(String command) {
+            run("ip netns exec " + namespace() + " nft " + command);
+        }
+
         /** Words before a program that shall run there. */
         List<String> within() {
             String named = "hostname " + namespace() + "; exec \"$@\"";
