@@ -73,13 +73,13 @@
     <slf4j.version>2.0.20</slf4j.version>
     <uplot.version>1.6.30</uplot.version>
 
-    <!-- Tests that repeat what a shorter one checks, with more seeds, kills or tries: -Plong runs them too. -->
-    <excludedGroups>long</excludedGroups>
+    <!-- A JUnit tag expression. Long tests have the tag of their area, whose profile runs them. -->
+    <groups>none()</groups>
 
     <!-- NullAway only looks at @NullMarked packages; generated protobuf code carries no nulls by contract. -->
     <!-- FutureReturnValueIgnored: chains end in whenComplete, which handles success and failure alike. -->
     <lint.sources>-Xplugin:ErrorProne -Xep:FutureReturnValueIgnored:OFF -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</lint.sources>
-    <!-- Error Prone takes more time than the compiler itself: it reads the tests with -Plong, as in CI. -->
+    <!-- Error Prone takes more time than the compiler itself: it reads the tests only with -Plint-tests. -->
     <lint.tests>-Xlint:all,-processing</lint.tests>
 
     <!-- Extra JVM flags for test JVMs; modules add to it. -->
@@ -547,7 +547,79 @@
     <profile>
       <id>long</id>
       <properties>
-        <excludedGroups />
+        <groups />
+      </properties>
+    </profile>
+    <!-- The long tests of one area; CONTRIBUTING.md lists them. -->
+    <profile>
+      <id>safety</id>
+      <properties>
+        <groups>safety</groups>
+      </properties>
+    </profile>
+    <profile>
+      <id>replication</id>
+      <properties>
+        <groups>replication</groups>
+      </properties>
+    </profile>
+    <profile>
+      <id>simulation</id>
+      <properties>
+        <groups>simulation</groups>
+      </properties>
+    </profile>
+    <profile>
+      <id>scheduling</id>
+      <properties>
+        <groups>scheduling</groups>
+      </properties>
+    </profile>
+    <profile>
+      <id>agent</id>
+      <properties>
+        <groups>agent</groups>
+      </properties>
+    </profile>
+    <profile>
+      <id>frameworks</id>
+      <properties>
+        <groups>frameworks</groups>
+      </properties>
+    </profile>
+    <profile>
+      <id>slurm</id>
+      <properties>
+        <groups>slurm</groups>
+      </properties>
+    </profile>
+    <profile>
+      <id>security</id>
+      <properties>
+        <groups>security</groups>
+      </properties>
+    </profile>
+    <profile>
+      <id>http</id>
+      <properties>
+        <groups>http</groups>
+      </properties>
+    </profile>
+    <profile>
+      <id>parsers</id>
+      <properties>
+        <groups>parsers</groups>
+      </properties>
+    </profile>
+    <profile>
+      <id>packaging</id>
+      <properties>
+        <groups>packaging</groups>
+      </properties>
+    </profile>
+    <profile>
+      <id>lint-tests</id>
+      <properties>
         <!-- Tests need no annotations. -->
         <lint.tests>-Xplugin:ErrorProne -Xep:FutureReturnValueIgnored:OFF -Xep:NullAway:OFF</lint.tests>
       </properties>
@@ -561,14 +633,14 @@
         </property>
       </activation>
       <properties>
-        <excludedGroups />
+        <groups />
       </properties>
     </profile>
     <!-- The simulation alone: mvn -pl testkit -am -Psim verify -Dseeds=5000 (or -Dseeds=1001-2000, or -Dseed=17) -->
     <profile>
       <id>sim</id>
       <properties>
-        <excludedGroups />
+        <groups />
         <test>SimulationTest</test>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
       </properties>

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs every step of docs/backup.md on three servers and a node. Each host is a folder of this machine; the test stands in for systemd,
  * the editor and the account {@code surestate}.
  */
-@Tag("long")
+@Tag("packaging")
 class BackupDocumentIT {
     private static final Document BACKUP = Document.of("docs/backup.md");
     private static final Pattern STEP = Pattern.compile("(?m)^(server-\\d|servers|nodes)# (.*)$");

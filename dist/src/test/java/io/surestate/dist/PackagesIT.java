@@ -128,7 +128,7 @@ class PackagesIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("packaging")
     void installedStartedRestartedUpgradedAndRemovedUnderRunningTasks() {
         boot();
         Document.of("docs/install.md", "docs/configure.md").commands('#').forEach(command -> node(meant(command)));

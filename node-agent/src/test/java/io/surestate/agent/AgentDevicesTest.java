@@ -98,7 +98,7 @@ class AgentDevicesTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("agent")
     void sharesAreEnforcedOnlyWhileMpsAnswers() throws IOException {
         Path mps = FakeMps.in(root).pipeDirectory();
         FakeTools.nvidia(mps, Gpu.healthy(0));

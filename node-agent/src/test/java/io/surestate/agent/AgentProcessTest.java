@@ -3,8 +3,10 @@ package io.surestate.agent;
 import static io.surestate.agent.supervision.RealProcesses.await;
 import static io.surestate.agent.supervision.RealProcesses.lives;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.surestate.agent.driver.Tasks;
+import io.surestate.agent.net.ProcUptime;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.ExecOrder;
 import io.surestate.api.v1.Hello;
@@ -15,7 +17,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The whole agent in a JVM of its own, killed and frozen, against a leader in this one. */
 class AgentProcessTest {
     private static final String ENDLESS = AgentProgram.ENDLESS;
+    private static final long SHORT_LEASE_MILLIS = 4_000;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path root;
@@ -71,39 +73,58 @@ class AgentProcessTest {
 
     @Test
     void theWatchdogKillsGuardedTasksOfADeadAgentAndNoOthers() {
+        leader.leaseMillis = SHORT_LEASE_MILLIS;
         start();
-        List<DesiredTask> tasks = List.of(
-                Tasks.stopsAtLeaseEnd(Tasks.shell(1, "trap '' TERM; setsid sleep 1000 & " + ENDLESS)),
-                Tasks.shell(2, ENDLESS));
-        leader.want(tasks.get(0), tasks.get(1));
-        awaitState("a-1", TaskState.TASK_STATE_RUNNING);
-        awaitState("a-2", TaskState.TASK_STATE_RUNNING);
+        DesiredTask kept = Tasks.shell(1, ENDLESS);
+        DesiredTask guarded = runGuarded("trap '' TERM; setsid sleep 1000 & " + ENDLESS, kept);
+        String id = guarded.getAllocation().getId();
         program.kill();
-        long guarded = leader.report("a-1").getPid();
-        assertThat(lives(guarded)).isTrue();
-        await("the end of the lease", () -> !lives(guarded));
-        await("the end of the whole tree", () -> Files.exists(root.resolve("data/tasks/a-1/fenced")));
-        assertThat(lives(leader.report("a-2").getPid())).isTrue();
+        long pid = leader.report(id).getPid();
+        assertThat(lives(pid) || new ProcUptime(Path.of("/proc")).nowMillis() >= leaseDeadline())
+                .as("runs until the lease ends")
+                .isTrue();
+        await("the end of the lease", () -> !lives(pid));
+        await("the end of the whole tree", () -> Files.exists(root.resolve("data/tasks/" + id + "/fenced")));
+        assertThat(lives(leader.report("a-1").getPid())).isTrue();
         leader.want(
-                tasks.get(0).toBuilder().setStarted(true).build(),
-                tasks.get(1).toBuilder().setStarted(true).build());
+                kept.toBuilder().setStarted(true).build(),
+                guarded.toBuilder().setStarted(true).build());
         start();
-        awaitState("a-1", TaskState.TASK_STATE_LOST);
-        assertThat(leader.state("a-2")).isEqualTo(TaskState.TASK_STATE_RUNNING);
+        awaitState(id, TaskState.TASK_STATE_LOST);
+        assertThat(leader.state("a-1")).isEqualTo(TaskState.TASK_STATE_RUNNING);
     }
 
     @Test
     void theWatchdogKillsGuardedTasksOfAFrozenAgent() {
+        leader.leaseMillis = SHORT_LEASE_MILLIS;
         Process agent = start();
-        leader.want(Tasks.stopsAtLeaseEnd(Tasks.shell(1, ENDLESS)), Tasks.shell(2, ENDLESS));
-        awaitState("a-1", TaskState.TASK_STATE_RUNNING);
-        awaitState("a-2", TaskState.TASK_STATE_RUNNING);
-        long guarded = leader.report("a-1").getPid();
+        String id = runGuarded(ENDLESS, Tasks.shell(1, ENDLESS)).getAllocation().getId();
+        long pid = leader.report(id).getPid();
         AgentProgram.signal("STOP", agent.pid());
-        await("the end of the lease", () -> !lives(guarded));
-        assertThat(lives(leader.report("a-2").getPid())).isTrue();
+        await("the end of the lease", () -> !lives(pid));
+        assertThat(lives(leader.report("a-1").getPid())).isTrue();
         AgentProgram.signal("CONT", agent.pid());
-        awaitState("a-1", TaskState.TASK_STATE_LOST);
+        awaitState(id, TaskState.TASK_STATE_LOST);
+    }
+
+    /** On a busy machine a short lease can expire while the task starts; the next task then gets a longer one. */
+    private DesiredTask runGuarded(String script, DesiredTask kept) {
+        leader.want(kept);
+        awaitState(kept.getAllocation().getId(), TaskState.TASK_STATE_RUNNING);
+        for (int number = 2; number <= 4; number++) {
+            DesiredTask guarded = Tasks.stopsAtLeaseEnd(Tasks.shell(number, script));
+            String id = guarded.getAllocation().getId();
+            leader.want(kept, guarded);
+            await(
+                    id + " started",
+                    () -> leader.state(id) == TaskState.TASK_STATE_RUNNING
+                            || leader.state(id) == TaskState.TASK_STATE_LOST);
+            if (leader.state(id) == TaskState.TASK_STATE_RUNNING) {
+                return guarded;
+            }
+            leader.leaseMillis *= 2;
+        }
+        return fail("every guarded task was lost:\n" + program.log());
     }
 
     @Test

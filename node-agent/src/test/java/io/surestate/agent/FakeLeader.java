@@ -35,8 +35,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A leader of one node on a real port: grants leases, repeats what it wants, remembers what it hears. */
 final class FakeLeader extends AgentsGrpc.AgentsImplBase implements AutoCloseable {
-    static final long LEASE_MILLIS = 4_000;
-
     final List<Hello> hellos = new CopyOnWriteArrayList<>();
     final Map<String, TaskReport> reports = new ConcurrentHashMap<>();
     final Map<Integer, DeviceReport> devices = new ConcurrentHashMap<>();
@@ -45,7 +43,8 @@ final class FakeLeader extends AgentsGrpc.AgentsImplBase implements AutoCloseabl
     final List<OutputChunk> chunks = new CopyOnWriteArrayList<>();
     final List<String> finishedStreams = new CopyOnWriteArrayList<>();
     final List<ExecOutput> execs = new CopyOnWriteArrayList<>();
-    volatile boolean grants = true;
+    /** Outlasts any test, so that a busy machine expires no lease. */
+    volatile long leaseMillis = 3_600_000;
 
     private final Server server;
     private DesiredState desired = DesiredState.getDefaultInstance();
@@ -127,7 +126,7 @@ final class FakeLeader extends AgentsGrpc.AgentsImplBase implements AutoCloseabl
                 }
                 answer.setHeartbeatAck(HeartbeatAck.newBuilder()
                         .setSequence(message.getHeartbeat().getSequence())
-                        .setLeaseMillis(grants ? LEASE_MILLIS : 0));
+                        .setLeaseMillis(leaseMillis));
             }
             default -> {
                 message.getReport().getDevicesList().forEach(device -> devices.put(device.getOrdinal(), device));

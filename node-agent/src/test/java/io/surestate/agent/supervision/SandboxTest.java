@@ -46,7 +46,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Authenticated jobs as real processes. Alice and Bob are of different tenants but share an account, so file modes protect nothing. */
-@Tag("long")
+@Tag("safety")
 class SandboxTest {
     private static final String STAY = "; echo ready; exec sleep 600";
     private static final Map<String, String> ACCOUNTS =

@@ -70,7 +70,7 @@ class ModelTest {
         collect(check(numbers, InMemoryStateStore::open, 40));
     }
 
-    @Tag("long")
+    @Tag("simulation")
     @Property(tries = 900, seed = SEED, shrinking = ShrinkingMode.BOUNDED)
     void theCoreIsWhatTheModelIsInManyMoreSequences(@ForAll @Size(200) List<@IntRange(max = NUMBERS) Integer> numbers)
             throws IOException {
@@ -83,7 +83,7 @@ class ModelTest {
         check(numbers, RocksStateStore::open, 90);
     }
 
-    @Tag("long")
+    @Tag("simulation")
     @Property(tries = 100, seed = SEED, shrinking = ShrinkingMode.BOUNDED)
     void theCoreIsWhatTheModelIsOnDiskInManyMoreSequences(
             @ForAll @Size(200) List<@IntRange(max = NUMBERS) Integer> numbers) throws IOException {

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tokens, certificates, limits and audit on three real servers. */
-@Tag("long")
+@Tag("safety")
 class CredentialsTest {
     private static final WatchRequest WATCH =
             WatchRequest.newBuilder().setInitialList(true).build();

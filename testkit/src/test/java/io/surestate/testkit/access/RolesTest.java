@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Calls every RPC that a server offers as every role, and compares the result with the table in the manual. */
-@Tag("long")
+@Tag("safety")
 class RolesTest {
     private static final List<String> ROLES =
             List.of("admin", "operator", "scheduler", "user", "viewer", "agent", "server");

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a user of one tenant learns of a running job of another: nothing. */
-@Tag("long")
+@Tag("safety")
 class TenantsTest {
     private static SecuredCluster cluster;
     private static ProcessCluster agents;

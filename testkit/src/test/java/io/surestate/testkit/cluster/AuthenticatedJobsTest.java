@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Jobs of authenticated users on two hosts of a secured cluster, with isolation on. */
-@Tag("long")
+@Tag("security")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class AuthenticatedJobsTest {
     private static final String RUN = "ssctl job run --follow --gpus 1 --cpu 500m --memory 1Gi -e PATH=\"$PATH\" ";

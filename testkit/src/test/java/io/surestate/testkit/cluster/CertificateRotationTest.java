@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs processes on what {@code ssctl cluster init} wrote, and replaces their certificates under load. */
-@Tag("long")
+@Tag("security")
 class CertificateRotationTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final List<String> SERVERS = List.of("s1", "s2", "s3");

@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("long")
+@Tag("packaging")
 class ClassArchivesTest {
     @Test
     void theServersArchiveCoversReplicationAndRecovery() throws IOException {

@@ -24,7 +24,7 @@ class DeviceRaceTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("safety")
     @Timeout(180)
     void noDeviceIsHeldTwiceInALongerRace() {
         race(25);

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A gang of two on a node with three GPUs. */
-@Tag("long")
+@Tag("agent")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DeviceSharingTest {
     private static final String RUN = "ssctl job run --follow --count 2 --gpus 1 --memory 16Mi ";

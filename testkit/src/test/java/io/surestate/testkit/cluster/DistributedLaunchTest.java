@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real frameworks under {@code ssctl job run}, on two hosts whose node names do not resolve and whose folders contain a space. */
-@Tag("long")
+@Tag("frameworks")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DistributedLaunchTest {
     private static final Duration PATIENCE = Duration.ofMinutes(3);

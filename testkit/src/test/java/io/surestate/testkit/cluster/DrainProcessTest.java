@@ -97,7 +97,7 @@ class DrainProcessTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("scheduling")
     void aDrainedJobWhoseCheckpointIsGoneFailsAndSaysWhy() throws IOException {
         Path shared = Files.createDirectory(folder.resolve("shared"));
         Job.Builder job = asked("unmounted");

@@ -130,7 +130,7 @@ class FencingProcessTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("safety")
     void aLeaderFrozenForTenSecondsLosesNoNodeAndEndsNoHoldEarly() throws IOException {
         ClusterLayout layout = ClusterLayout.of(folder, 3);
         try (ProcessCluster cluster = ProcessCluster.start(layout);

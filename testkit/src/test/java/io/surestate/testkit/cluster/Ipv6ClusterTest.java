@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three servers, an agent and clients that use IPv6 addresses only. */
-@Tag("long")
+@Tag("replication")
 class Ipv6ClusterTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 

@@ -91,7 +91,7 @@ class JvmClusterTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("replication")
     void aServerStopsEachTimeWhateverItsLogStillCommits() throws Exception {
         stopUnderLoad(6);
     }

@@ -23,7 +23,7 @@ class KillTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("safety")
     void tenLeadersAreKilledUnderLoad() {
         ClusterLayout layout = ClusterLayout.of(folder, 3).withShortLog(500);
         try (ProcessCluster cluster = ProcessCluster.start(layout);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Jobs with large environments, more of them than the heap of the servers has room for. */
-@Tag("long")
+@Tag("replication")
 class LargeJobsTest {
     private static final Duration SOON = Duration.ofMinutes(3);
     private static final List<String> SERVERS = List.of("s1", "s2", "s3");

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** As many gangs on a node as it has ports. */
-@Tag("long")
+@Tag("scheduling")
 class MasterPortWireTest {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final int GANGS = 64;

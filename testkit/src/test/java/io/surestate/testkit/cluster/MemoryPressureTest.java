@@ -47,7 +47,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Load that is small as a request and large in memory, against a server and an agent with heaps of 256 MiB. */
-@Tag("long")
+@Tag("replication")
 class MemoryPressureTest {
     private static final Duration SOON = Duration.ofMinutes(3);
     private static final int CALLERS = 32;

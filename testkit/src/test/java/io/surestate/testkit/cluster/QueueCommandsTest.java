@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tenants, preemption, reservations and explanations through ssctl, on real servers with two simulated nodes of 8 GPUs. */
-@Tag("long")
+@Tag("scheduling")
 class QueueCommandsTest {
     private static final Duration SOON = Duration.ofMinutes(2);
 

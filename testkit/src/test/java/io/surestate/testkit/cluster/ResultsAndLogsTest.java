@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a user gets back from jobs, through ssctl, a server and an agent. */
-@Tag("long")
+@Tag("agent")
 class ResultsAndLogsTest {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final AtomicReference<ProcessCluster> PROCESSES = new AtomicReference<>();

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three servers and two agents on network hosts of their own, from the files of {@code ssctl cluster init}. */
-@Tag("long")
+@Tag("security")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SecuredHostsTest {
     /** How long all clocks stay wrong. */

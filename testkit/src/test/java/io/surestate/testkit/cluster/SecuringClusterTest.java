@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Turns on TLS and authentication in a running cluster, in the order of docs/tls.md. */
-@Tag("long")
+@Tag("security")
 class SecuringClusterTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 

@@ -106,7 +106,7 @@ class ServerMembershipTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("safety")
     void aServerThatLostItsDiskIsReplaced() throws IOException {
         ClusterLayout layout = ClusterLayout.of(folder, 3).withShortLog(ENTRIES_BETWEEN_SNAPSHOTS);
         try (ProcessCluster cluster = ProcessCluster.start(layout);

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Slurm's commands, used by an authenticated user whose jobs run sandboxed on two hosts with two cores and GPUs each. */
-@Tag("long")
+@Tag("slurm")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SlurmJobsTest {
     private static final Duration PATIENCE = Duration.ofMinutes(3);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Servers start from what a crash or a bad disk left of their snapshots. */
-@Tag("long")
+@Tag("safety")
 class SnapshotCrashTest {
     private static final Duration SOON = Duration.ofMinutes(3);
     private static final int VICTIM = 2;

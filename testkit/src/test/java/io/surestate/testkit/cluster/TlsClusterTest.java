@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Handshakes with the three ports of real servers. */
-@Tag("long")
+@Tag("security")
 class TlsClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 

@@ -33,7 +33,7 @@ class ParserFuzzTest {
 
     /** A fuzzer seldom finds what only length triggers, such as a regular expression that recurses. */
     @Test
-    @Tag("long")
+    @Tag("parsers")
     void aWordAndItsSeparatorMayRepeatThousandsOfTimes() throws IOException {
         SoftAssertions softly = new SoftAssertions();
         for (Path seed : seeds()) {
@@ -58,7 +58,7 @@ class ParserFuzzTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("parsers")
     void noInputCrashesAParserOrExhaustsMemoryOrTime(@TempDir Path corpus) throws Exception {
         Path findings = Files.createDirectories(Path.of("target/fuzz"));
         Path log = findings.resolve("fuzz.log");

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The console in Chromium on a secured server with an OIDC provider and one node of eight devices. */
-@Tag("long")
+@Tag("http")
 @Timeout(300)
 class ConsoleSignInTest {
     private static final String ADMIN_TOKEN = Tokens.generate();

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The console's views in Chromium, on three servers without authentication, a real agent and simulated nodes. */
-@Tag("long")
+@Tag("http")
 @Timeout(300)
 class ConsoleTest {
     private static final String MARKUP = "<img src=x onerror=alert(1)>";

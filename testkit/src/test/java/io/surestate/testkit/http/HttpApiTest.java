@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The HTTP API of a follower in a secured cluster with a real agent. */
-@Tag("long")
+@Tag("http")
 @Timeout(300)
 class HttpApiTest {
     private static SecuredCluster cluster;

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Bad input for the HTTP API of one server process with a small heap and no authentication. */
-@Tag("long")
+@Tag("http")
 @Timeout(300)
 class HttpLimitsTest {
     private static ProcessCluster cluster;

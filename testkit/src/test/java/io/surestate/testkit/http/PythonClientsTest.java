@@ -26,7 +26,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The Python package, and a client generated from the OpenAPI document, against secured server processes. */
-@Tag("long")
+@Tag("http")
 @TestMethodOrder(MethodOrderer.MethodName.class)
 class PythonClientsTest {
     private static final String TOKEN = Tokens.generate();

@@ -36,7 +36,7 @@ class MutantTest {
         isFoundByItsSeed(Mutants.all().get(0));
     }
 
-    @Tag("long")
+    @Tag("simulation")
     @ParameterizedTest
     @MethodSource("mutants")
     void isFoundByItsSeed(Mutant mutant) {
@@ -44,7 +44,7 @@ class MutantTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("simulation")
     void withoutADefectNothingIsFound() {
         MutantLoader same = new MutantLoader(Map.of(), MutantTest.class.getClassLoader());
         assertThat(trial(same).run(2)).isEmpty();

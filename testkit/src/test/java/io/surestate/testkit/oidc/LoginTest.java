@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code ssctl login} against a secured server and a provider whose refresh tokens work once. */
-@Tag("long")
+@Tag("security")
 class LoginTest {
     private static final String ALICE = "oidc:alice@example.com";
     private static SigningServer issuer;

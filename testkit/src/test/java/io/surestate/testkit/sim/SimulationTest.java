@@ -49,14 +49,14 @@ class SimulationTest {
         assertThat(report.starts()).isPositive();
     }
 
-    @Tag("long")
+    @Tag("simulation")
     @ParameterizedTest(allowZeroInvocations = true)
     @MethodSource("otherSeeds")
     void everythingHoldsWithManyMoreSeeds(long seed) {
         everythingHoldsUnderFaultsAndComesToAnEnd(seed);
     }
 
-    @Tag("long")
+    @Tag("simulation")
     @ParameterizedTest
     @MethodSource("regressionSeeds")
     void seedsThatFailedOnceStayGood(long seed) {
@@ -131,7 +131,7 @@ class SimulationTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("simulation")
     void gangsGrowShrinkAndMoveToSparesWithManyMoreSeeds() {
         assertGangsChange(ELASTIC_SEEDS);
     }
@@ -151,7 +151,7 @@ class SimulationTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("simulation")
     void holdsEndWithinTwoSecondsWithManyMoreSeeds() {
         assertHoldsEndInTime(12);
     }

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** From the programs of each release to those of this version, one after another, while clients submit jobs and a task runs. */
-@Tag("long")
+@Tag("safety")
 class RollingUpgradeTest {
     private static final Duration SOON = Duration.ofMinutes(2);
     private static final String AGENT = "n1";
