@@ -49,6 +49,7 @@ import io.surestate.server.request.Mutations;
 import io.surestate.server.request.RequestsService;
 import io.surestate.server.request.StateMemoryLimit;
 import io.surestate.server.rest.RestApi;
+import io.surestate.server.watch.ReplicaLag;
 import io.surestate.server.watch.WatchOpening;
 import io.surestate.server.watch.WatchService;
 import io.surestate.server.wire.MessageMemoryLimit;
@@ -73,6 +74,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -317,6 +319,8 @@ public final class ServerAssembly implements AutoCloseable {
         }
         repeat(core::poll, POLL_MILLIS);
         repeat(watch::poll, WATCH_POLL_MILLIS);
+        ReplicaLag lag = new ReplicaLag(() -> reads.newest().revision(), this::readIndexesOfOthers);
+        repeat(() -> watch.endIfStalled(lag), WATCH_POLL_MILLIS);
         repeat(ratis()::poll, LEADERSHIP_POLL_MILLIS);
         try {
             grpc.start();
@@ -337,6 +341,12 @@ public final class ServerAssembly implements AutoCloseable {
         if (!config.backup().dir().isEmpty()) {
             scheduleBackups();
         }
+    }
+
+    private Stream<CompletableFuture<Long>> readIndexesOfOthers() {
+        return log().voters().stream()
+                .filter(voter -> !voter.id().equals(config.serverId()))
+                .map(voter -> new GrpcPeers(channels).readIndex(voter.id()));
     }
 
     private void scheduleTlsReload(TlsStore store) {

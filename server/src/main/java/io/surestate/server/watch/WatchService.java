@@ -55,6 +55,16 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
         }
     }
 
+    /** Sends the watchers of a stalled server to another. To be called once a second. */
+    public void endIfStalled(ReplicaLag lag) {
+        if (!running.isEmpty() && lag.poll()) {
+            Refused why = Refused.of(
+                    ErrorCode.ERROR_CODE_UNAVAILABLE,
+                    "watch: this server has stopped following the cluster (expected: to resume on another server)");
+            running.forEach(stream -> stream.endSoon(why));
+        }
+    }
+
     @Override
     public void watchChanges(WatchRequest request, StreamObserver<WatchResponse> caller) {
         if (open.incrementAndGet() > Limits.WATCHERS_MAX) {

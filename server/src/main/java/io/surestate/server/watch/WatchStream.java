@@ -24,6 +24,7 @@ final class WatchStream implements WatchSink {
     private final AtomicInteger wakes = new AtomicInteger();
 
     private volatile @Nullable Watcher watcher;
+    private volatile @Nullable Refused ending;
 
     /** {@code onOver} is called once, however the stream ends. */
     WatchStream(
@@ -54,6 +55,12 @@ final class WatchStream implements WatchSink {
         }
     }
 
+    /** From any thread: the stream ends in its next turn. */
+    void endSoon(Refused why) {
+        ending = why;
+        wake();
+    }
+
     /** Asks for a turn. */
     void wake() {
         if (wakes.getAndIncrement() == 0) {
@@ -82,6 +89,11 @@ final class WatchStream implements WatchSink {
     private boolean turn() {
         Watcher driven = watcher;
         if (driven == null || out.isCancelled()) {
+            return false;
+        }
+        Refused why = ending;
+        if (why != null) {
+            end(why);
             return false;
         }
         try {

@@ -5,12 +5,17 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.surestate.api.v1.JobPhase;
+import io.surestate.api.v1.WatchFilter;
+import io.surestate.client.ClusterView;
+import io.surestate.client.Endpoint;
 import io.surestate.server.ServerConfig.ServerAddress;
 import io.surestate.testkit.cluster.TestHosts.Host;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -101,10 +106,21 @@ class HalfDeadLeaderTest {
 
     @Test
     void aLeaderWhoseDiskHangsIsReplaced() throws IOException {
-        Files.createFile(hungFlag(leader));
+        List<Endpoint> leaderFirst = new ArrayList<>(cluster.layout().endpoints());
+        Collections.rotate(leaderFirst, -leader);
+        try (Api watcher = new Api(leaderFirst);
+                ClusterView view = ClusterView.open(
+                        watcher.client(), WatchFilter.getDefaultInstance(), work -> new Thread(work).start())) {
+            await().atMost(SOON).until(() -> view.staleness().connected());
+            Files.createFile(hungFlag(leader));
 
-        assertClusterServes();
+            assertClusterServes();
 
+            long revision = api.status().getRevision();
+            await("a watch leaves the old leader")
+                    .atMost(SOON)
+                    .until(() -> view.staleness().revision() >= revision);
+        }
         assertThat(cluster.logs()).contains("leader s" + (leader + 1) + " commits nothing");
     }
 
