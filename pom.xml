@@ -79,7 +79,7 @@
     <!-- NullAway only looks at @NullMarked packages; generated protobuf code carries no nulls by contract. -->
     <!-- FutureReturnValueIgnored: chains end in whenComplete, which handles success and failure alike. -->
     <lint.sources>-Xplugin:ErrorProne -Xep:FutureReturnValueIgnored:OFF -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</lint.sources>
-    <!-- Error Prone takes more time than the compiler itself: it reads the tests only with -Plint-tests. -->
+    <!-- Error Prone takes more time than the compiler itself: it reads the tests only in CI, or with -Plint-tests. -->
     <lint.tests>-Xlint:all,-processing</lint.tests>
 
     <!-- Extra JVM flags for test JVMs; modules add to it. -->
@@ -619,6 +619,11 @@
     </profile>
     <profile>
       <id>lint-tests</id>
+      <activation>
+        <property>
+          <name>env.CI</name>
+        </property>
+      </activation>
       <properties>
         <!-- Tests need no annotations. -->
         <lint.tests>-Xplugin:ErrorProne -Xep:FutureReturnValueIgnored:OFF -Xep:NullAway:OFF</lint.tests>

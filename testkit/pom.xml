@@ -80,7 +80,7 @@
 
   <profiles>
     <profile>
-      <id>long</id>
+      <id>http</id>
       <build>
         <plugins>
           <plugin>
@@ -88,6 +88,31 @@
             <artifactId>maven-dependency-plugin</artifactId>
             <executions>
               <!-- Run as a program: it bundles other versions of our libraries. -->
+              <execution>
+                <id>openapi-generator</id>
+                <goals>
+                  <goal>copy</goal>
+                </goals>
+                <phase>generate-test-resources</phase>
+                <configuration>
+                  <artifact>org.openapitools:openapi-generator-cli:7.27.0</artifact>
+                  <outputDirectory>${project.build.directory}/tools</outputDirectory>
+                  <stripVersion>true</stripVersion>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>long</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
               <execution>
                 <id>openapi-generator</id>
                 <goals>

@@ -32,7 +32,7 @@ class PythonClientsTest {
     private static final String TOKEN = Tokens.generate();
     private static final Path PACKAGE =
             Repository.file("client/src/main/python").toAbsolutePath();
-    private static final Path TOOLS = Path.of(System.getenv().getOrDefault("SURESTATE_FRAMEWORKS", ""), "clients/bin");
+    private static final Path TOOLS = PythonLintTest.TOOLS;
 
     @TempDir
     static Path folder;
@@ -97,7 +97,7 @@ class PythonClientsTest {
     @Test
     void aGeneratedClientAgreesWithTheServer() throws Exception {
         Path generator = Path.of("target/tools/openapi-generator-cli.jar");
-        assumeTrue(Files.exists(generator), "skipped: no OpenAPI generator (expected: -Plong)");
+        assumeTrue(Files.exists(generator), "skipped: no OpenAPI generator (expected: -Phttp)");
         Path document = Files.writeString(
                 folder.resolve("openapi.json"),
                 new Http(cluster.layout(), 1, "").get("/v1/openapi.json").body());
@@ -116,13 +116,6 @@ class PythonClientsTest {
                 "-p",
                 "disallowAdditionalPropertiesIfNotPresent=true");
         run(TOOLS.resolve("python"), "src/test/python/generated_client.py");
-    }
-
-    @Test
-    void thePackageIsTypedAndFormatted() throws Exception {
-        run(TOOLS.resolve("mypy"), "--strict", "--cache-dir=/dev/null", PACKAGE.resolve("surestate"));
-        run(TOOLS.resolve("ruff"), "check", "--no-cache", PACKAGE);
-        run(TOOLS.resolve("ruff"), "format", "--no-cache", "--diff", PACKAGE);
     }
 
     /** Last, since it kills a server. */

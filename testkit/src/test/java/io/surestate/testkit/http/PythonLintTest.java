@@ -1,0 +1,42 @@
+package io.surestate.testkit.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.surestate.testkit.example.Repository;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class PythonLintTest {
+    static final Path TOOLS = Path.of(System.getenv().getOrDefault("SURESTATE_FRAMEWORKS", ""), "clients/bin");
+
+    private static final String PACKAGE =
+            Repository.file("client/src/main/python").toString();
+
+    @Test
+    void thePackageIsTypedAndFormatted() throws Exception {
+        run("mypy", "--strict", "--cache-dir=/dev/null", PACKAGE + "/surestate");
+        run("ruff", "check", "--no-cache", PACKAGE);
+        run("ruff", "format", "--no-cache", "--diff", PACKAGE);
+    }
+
+    @Test
+    void theTestProgramsAreLinted() throws Exception {
+        run("ruff", "check", "--no-cache", "--isolated", "--select=E4,E7,E9,F", "src/test/python");
+    }
+
+    private static void run(String tool, String... arguments) throws Exception {
+        assumeTrue(
+                Files.isDirectory(TOOLS),
+                "skipped: no Python tools (expected: .ci/frameworks, and SURESTATE_FRAMEWORKS)");
+        List<String> command = new ArrayList<>(List.of(TOOLS.resolve(tool).toString()));
+        command.addAll(List.of(arguments));
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
+    }
+}
