@@ -3,14 +3,19 @@ package io.surestate.api;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
-/** Converts between job uids and the numeric job ids that Slurm's commands and variables use. */
+/**
+ * Converts between job uids and the numeric job ids that Slurm's commands and variables use. A number has one uid only
+ * while log indexes are below the factor of its ordinal. A restore raises them beyond that, so servers try {@link #uids}.
+ */
 public final class JobNumbers {
-    /** Above every log index; ends in 1 because scripts derive ports from the last digits of a job id. */
+    /** Ends in 1 because scripts derive ports from the last digits of a job id. */
     private static final long ORDINAL_FACTOR = 100_000_000_001L;
 
     private static final int HEXADECIMAL = 16;
-    private static final Pattern UID = Pattern.compile("([0-9a-f]{1,16})-([0-9a-f]{1,6})(_[0-9]+|)");
+    private static final Pattern UID = Pattern.compile("([0-7]?[0-9a-f]{1,15})-([0-9a-f]{1,6})(_[0-9]+|)");
     private static final Pattern NUMBER = Pattern.compile("([0-9]{1,18})(_[0-9]+|)");
 
     private JobNumbers() {}
@@ -26,14 +31,30 @@ public final class JobNumbers {
         return number + matcher.group(3);
     }
 
-    /** The inverse of {@link #of}; other text, such as a job's name, is returned unchanged. */
+    /** Whether the text is a number, without an index. */
+    public static boolean isNumber(String id) {
+        return NUMBER.matcher(id).matches() && id.indexOf('_') < 0;
+    }
+
+    /** All uids up to a revision that have this number, newest first. The text must be {@link #isNumber a number}. */
+    public static Stream<String> uids(String id, long revision) {
+        long number = Long.parseLong(id);
+        long leastOrdinal = Math.max(0, -Math.floorDiv(revision - number, ORDINAL_FACTOR));
+        return LongStream.rangeClosed(leastOrdinal, number / ORDINAL_FACTOR)
+                .mapToObj(ordinal -> uid(number - ordinal * ORDINAL_FACTOR, ordinal));
+    }
+
+    /** The oldest uid with this number, which servers take for any other; other text, such as a job's name, is returned unchanged. */
     public static String toUid(String id) {
         Matcher matcher = NUMBER.matcher(id);
         if (!matcher.matches()) {
             return id;
         }
         long number = Long.parseLong(matcher.group(1));
-        return String.format(
-                Locale.ROOT, "%016x-%06x%s", number % ORDINAL_FACTOR, number / ORDINAL_FACTOR, matcher.group(2));
+        return uid(number % ORDINAL_FACTOR, number / ORDINAL_FACTOR) + matcher.group(2);
+    }
+
+    private static String uid(long index, long ordinal) {
+        return String.format(Locale.ROOT, "%016x-%06x", index, ordinal);
     }
 }

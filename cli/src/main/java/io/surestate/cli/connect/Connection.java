@@ -36,7 +36,8 @@ public final class Connection {
             paramLabel = "TENANT",
             scope = ScopeType.INHERIT,
             order = 1_001,
-            description = "Tenant to act on. Default: your own; without one, default, and all tenants in lists.")
+            description =
+                    "Tenant to act on. Default: your own; without one, default, and all tenants in lists and for ids.")
     private String tenant = "";
 
     @Option(

@@ -1,9 +1,13 @@
 package io.surestate.cli.job;
 
+import io.surestate.api.ElementName;
+import io.surestate.api.ElementRange;
+import io.surestate.api.IndexSet;
 import io.surestate.api.v1.CancelJobRequest;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobsGrpc;
 import io.surestate.cli.CliContext;
+import io.surestate.cli.CliException;
 import io.surestate.cli.ExitCode;
 import io.surestate.cli.connect.ClusterCommand;
 import io.surestate.cli.connect.Connection;
@@ -26,7 +30,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class JobCancel extends ClusterCommand {
 
-    @Parameters(paramLabel = "JOB", description = "Job name or uid.")
+    @Parameters(paramLabel = "JOB", description = "Job name, uid or number.")
     private String job = "";
 
     @Option(names = "--reason", paramLabel = "TEXT", description = "Reason to record in the job's history.")
@@ -65,9 +69,33 @@ public final class JobCancel extends ClusterCommand {
                             "yes",
                             "--yes");
         }
+        ElementRange.parse(job)
+                .ifPresentOrElse(range -> cancel(session, range), () -> cancel(session, job, mutation.requestId()));
+        return ExitCode.DONE;
+    }
+
+    /** Elements that have finished meanwhile are skipped. */
+    private void cancel(Session session, ElementRange range) {
+        IndexSet indices;
+        try {
+            indices = IndexSet.parse(range.indices());
+        } catch (IllegalArgumentException malformed) {
+            throw CliException.usage(job + " (expected: indices such as [1-3,7])");
+        }
+        JobReader reader = new JobReader(context, session);
+        String array = reader.get(range.array()).getJob().getUid();
+        indices.stream().forEach(index -> {
+            String element = new ElementName(array, index).toString();
+            if (!JobPhases.isFinished(reader.get(element).getJob())) {
+                cancel(session, element, mutation.requestId().isEmpty() ? "" : mutation.requestId() + "." + index);
+            }
+        });
+    }
+
+    private void cancel(Session session, String id, String requestId) {
         CancelJobRequest request = CancelJobRequest.newBuilder()
-                .setHeader(session.header(mutation.requestId()))
-                .setJob(job)
+                .setHeader(session.header(requestId))
+                .setJob(id)
                 .setReason(reason)
                 .setExpectedGeneration(generation)
                 .setForce(force)
@@ -75,6 +103,5 @@ public final class JobCancel extends ClusterCommand {
         Job answered = session.call(JobsGrpc.getCancelJobMethod(), request).getJob();
         context.out()
                 .println(answered.getName() + (JobPhases.isFinished(answered) ? " cancelled" : " is being cancelled"));
-        return ExitCode.DONE;
     }
 }

@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
         footer = {"", "Example:", "  ssctl job events count-up"})
 public final class JobEvents extends ClusterCommand {
 
-    @Parameters(paramLabel = "JOB", description = "Job name or uid.")
+    @Parameters(paramLabel = "JOB", description = "Job name, uid or number.")
     private String job = "";
 
     @Mixin

@@ -39,7 +39,7 @@ public final class JobExec extends ClusterCommand {
     @Parameters(
             index = "0",
             paramLabel = "JOB[/GROUP/INDEX]",
-            description = "Job name or uid, optionally with a task. Default: the first running task.")
+            description = "Job name, uid or number, optionally with a task. Default: the first running task.")
     private String job = "";
 
     @Parameters(

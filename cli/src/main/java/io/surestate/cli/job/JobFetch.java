@@ -40,7 +40,10 @@ import picocli.CommandLine.Parameters;
             "  ssctl job fetch train/main/0 out/model.pt    one file, as ./model.pt"
         })
 public final class JobFetch extends ClusterCommand {
-    @Parameters(index = "0", paramLabel = "JOB[/GROUP/INDEX]", description = "Job name or uid, optionally with a task.")
+    @Parameters(
+            index = "0",
+            paramLabel = "JOB[/GROUP/INDEX]",
+            description = "Job name, uid or number, optionally with a task.")
     private String job = "";
 
     @Parameters(

@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class JobGet extends ClusterCommand {
 
-    @Parameters(paramLabel = "JOB", description = "Job name or uid.")
+    @Parameters(paramLabel = "JOB", description = "Job name, uid or number.")
     private String job = "";
 
     @Mixin

@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 
 /** Holds or releases jobs ({@code ssctl job hold}, {@code ssctl job release}). */
 public abstract class JobHold extends ClusterCommand {
-    @Parameters(paramLabel = "JOB", description = "Job name or uid.")
+    @Parameters(paramLabel = "JOB", description = "Job name, uid or number.")
     private String job = "";
 
     @Mixin

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class JobLogs extends ClusterCommand {
 
-    @Parameters(paramLabel = "JOB[/GROUP/INDEX]", description = "Job name or uid, optionally with a task.")
+    @Parameters(paramLabel = "JOB[/GROUP/INDEX]", description = "Job name, uid or number, optionally with a task.")
     private String job = "";
 
     @Option(

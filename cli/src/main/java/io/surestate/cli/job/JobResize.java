@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class JobResize extends ClusterCommand {
 
-    @Parameters(paramLabel = "JOB", description = "Job name or uid.")
+    @Parameters(paramLabel = "JOB", description = "Job name, uid or number.")
     private String job = "";
 
     @Option(names = "--count", required = true, paramLabel = "N", description = "Desired number of tasks.")

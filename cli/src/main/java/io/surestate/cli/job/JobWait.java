@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
         footer = {"", "Example:", "  ssctl job wait count-up --at-most 10m"})
 public final class JobWait extends ClusterCommand {
 
-    @Parameters(paramLabel = "JOB", description = "Job name or uid.")
+    @Parameters(paramLabel = "JOB", description = "Job name, uid or number.")
     private String job = "";
 
     @Option(names = "--at-most", paramLabel = "DURATION", description = "Maximum time to wait. Default: no limit.")

@@ -44,7 +44,7 @@ import picocli.CommandLine.Option;
         })
 public final class AllocList extends ClusterCommand {
 
-    @Option(names = "--job", paramLabel = "JOB", description = "Only allocations of this job; name or uid.")
+    @Option(names = "--job", paramLabel = "JOB", description = "Only allocations of this job; name, uid or number.")
     private String job = "";
 
     @Option(names = "--node", paramLabel = "NODE", description = "Only on this node.")

@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
                 "Explain why a job waits: what each constraint excludes, the smallest change that would start it now, and its expected start.",
         footer = {"", "Example:", "  ssctl job explain train --tenant vision"})
 public final class JobExplain extends ClusterCommand {
-    @Parameters(paramLabel = "JOB", description = "Job name or uid.")
+    @Parameters(paramLabel = "JOB", description = "Job name, uid or number.")
     private String job = "";
 
     @Mixin

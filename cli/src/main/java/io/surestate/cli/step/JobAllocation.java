@@ -72,7 +72,7 @@ public record JobAllocation(Map<String, String> environment, Path state, List<Ho
     }
 
     public boolean hasId(String id) {
-        return JobNumbers.toUid(id).equals(variable("SURESTATE_JOB_UID"));
+        return JobNumbers.of(id).equals(JobNumbers.of(variable("SURESTATE_JOB_UID")));
     }
 
     boolean isLocal(Host host) {

@@ -49,7 +49,7 @@ public final class WatchChanges extends ClusterCommand {
     @Option(names = "--holds", description = "Watch holds.")
     private boolean holds;
 
-    @Option(names = "--job", paramLabel = "JOB", description = "Only this job; name or uid.")
+    @Option(names = "--job", paramLabel = "JOB", description = "Only this job; name, uid or number.")
     private String job = "";
 
     @Option(names = "--node", paramLabel = "NODE", description = "Only this node and what is on it.")

@@ -36,6 +36,11 @@ public final class Authorizer {
         return tenantName(within(Callers.current().getTenant(), requested));
     }
 
+    /** Whether an id may mean something of any tenant: the caller is confined to none, and has named none. */
+    public static boolean spansTenants(String requested) {
+        return requested.isEmpty() && Callers.current().getTenant().isEmpty();
+    }
+
     /** As {@link #tenant}, for a read. */
     public static String tenantToRead(String requested) {
         return requested.isEmpty() ? tenant("") : tenantName(tenantFilter(requested));

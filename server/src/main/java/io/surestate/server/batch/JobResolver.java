@@ -6,15 +6,18 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.job.JobArrays;
+import io.surestate.statemachine.state.Ids;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.Optional;
 import java.util.function.Function;
 
 /** Finds a tenant's live or finished job by name, uid or {@link ElementName}. May read the store. */
 public record JobResolver(StateView view, String tenant) {
-    /** A name means the live job, or else the one that finished last. */
+    /** A uid goes before a name. A name means the live job, or else the one that finished last. */
     public Optional<Job> find(String job) {
-        return view.state().liveJob(tenant, job).map(JobEntry::job).or(() -> resolve(job, this::find));
+        return ownByUid(job)
+                .or(() -> view.state().liveJob(tenant, job).map(JobEntry::job))
+                .or(() -> resolve(job, this::find));
     }
 
     /** For a stored dependency, in which live jobs appear by uid: a name never means a job that was submitted later. */
@@ -28,16 +31,21 @@ public record JobResolver(StateView view, String tenant) {
         if (array.isPresent()) {
             return element(array.get(), element.orElseThrow().index());
         }
-        return view.state()
-                .job(job)
-                .map(JobEntry::job)
-                .filter(this::isOwn)
-                .or(() -> view.history().latest(tenant, job))
-                .or(() -> view.history().job(job).filter(this::isOwn));
+        return ownByUid(job).or(() -> view.history().latest(tenant, job));
     }
 
-    private boolean isOwn(Job job) {
-        return job.getTenant().equals(tenant);
+    private Optional<Job> ownByUid(String uid) {
+        return byUid(view, uid).filter(job -> job.getTenant().equals(tenant));
+    }
+
+    /** Of any tenant. */
+    static Optional<Job> byUid(StateView view, String uid) {
+        return Ids.madeUpTo(uid, Long.MAX_VALUE)
+                ? view.state()
+                        .job(uid)
+                        .map(JobEntry::job)
+                        .or(() -> view.history().job(uid))
+                : Optional.empty();
     }
 
     private Optional<Job> element(Job array, int index) {

@@ -11,6 +11,7 @@ import io.surestate.api.v1.PageInfo;
 import io.surestate.server.api.PageFill;
 import io.surestate.server.api.Pages;
 import io.surestate.server.api.Problems;
+import io.surestate.server.batch.JobScope;
 import io.surestate.statemachine.state.HeapSize;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.List;
@@ -98,7 +99,7 @@ final class JobLists {
         reply.setPage(PageInfo.newBuilder().setNextPageToken(pages.next(start, FINISHED + before)));
     }
 
-    ListJobEventsResponse events(String tenant, String nameOrUid, Pages.Start start) {
+    ListJobEventsResponse events(JobScope scope, String nameOrUid, Pages.Start start) {
         // The first page turns a name into a uid; later pages stay with that job even if the name was given away.
         boolean first = start.afterKey().isEmpty();
         String[] key = start.afterKey().split(":", 2);
@@ -106,9 +107,7 @@ final class JobLists {
             throw Problems.invalid("page.token: of another list (expected: one of this list of events)");
         }
         // The caller can edit a page token, so its uid is looked up within the tenant too.
-        String uid = JobLookup.find(start.view(), tenant, first ? nameOrUid : key[0])
-                .job()
-                .getUid();
+        String uid = scope.require(start.view(), first ? nameOrUid : key[0]).getUid();
         int from = first ? 0 : Integer.parseInt(key[1]);
         List<JobEvent> events = start.view().history().events(uid, from, start.size() + 1);
         ListJobEventsResponse.Builder reply =

@@ -1,14 +1,13 @@
 package io.surestate.server.job;
 
 import io.surestate.api.GroupSize;
-import io.surestate.api.Names;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.TaskRef;
 import io.surestate.server.api.Refused;
-import io.surestate.server.batch.JobResolver;
+import io.surestate.server.batch.JobScope;
 import io.surestate.statemachine.StateView;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-/** Finds a job by name or uid, live or finished. */
+/** Finds a job by any of its ids, live or finished. */
 final class JobLookup {
     private static final int ARCHIVED_MAX = 100_000;
 
@@ -29,16 +28,12 @@ final class JobLookup {
      */
     record Found(Job job, List<Task> tasks, boolean live) {}
 
-    static Found find(StateView view, String tenant, String nameOrUid) {
-        return new JobResolver(view, tenant)
-                .find(nameOrUid)
-                .map(job -> view.state()
-                        .job(job.getUid())
-                        .map(entry -> new Found(job, List.copyOf(entry.tasks()), true))
-                        .orElseGet(() -> new Found(job, lastTasks(view, job), false)))
-                .orElseThrow(() -> Refused.of(
-                        ErrorCode.ERROR_CODE_NOT_FOUND,
-                        Names.message("job", nameOrUid, "name or uid of a job of tenant " + tenant)));
+    static Found find(StateView view, JobScope scope, String id) {
+        Job job = scope.require(view, id);
+        return view.state()
+                .job(job.getUid())
+                .map(entry -> new Found(job, List.copyOf(entry.tasks()), true))
+                .orElseGet(() -> new Found(job, lastTasks(view, job), false));
     }
 
     /** The last attempt of each task, in the order of the spec; an elastic gang's members may have joined at different ones. */

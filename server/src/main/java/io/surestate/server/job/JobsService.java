@@ -55,6 +55,8 @@ import io.surestate.server.api.Problems;
 import io.surestate.server.api.Reads;
 import io.surestate.server.api.Refused;
 import io.surestate.server.api.Replies;
+import io.surestate.server.batch.JobScope;
+import io.surestate.server.commit.CommandOutcome;
 import io.surestate.server.relay.ExecRelay;
 import io.surestate.server.relay.OutputRelay;
 import io.surestate.server.request.Mutations;
@@ -66,6 +68,7 @@ import io.surestate.statemachine.state.JobEntry;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 
 /** The Jobs gRPC service. Mutations and task output go to the leader; any server answers reads. */
 public final class JobsService extends JobsGrpc.JobsImplBase {
@@ -107,70 +110,100 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                             : request.getHeader().getTenant());
             Job admitted = JobAdmission.admit(
                     request.getJob(), tenant, Callers.current().getPrincipal());
-            return mutations.submit(new Mutations.Mutation<>(
+            return mutations.submit(
                     JobsGrpc.getSubmitJobMethod(),
                     request,
-                    tenant,
-                    Envelope.newBuilder().setSubmitJob(SubmitJob.newBuilder().setJob(admitted)),
-                    view -> BatchAdmission.refusal(view, admitted)
-                            .or(() ->
-                                    request.getAllowFuture() ? Optional.empty() : feasibility.refusal(view, admitted)),
-                    done -> SubmitJobResponse.newBuilder()
-                            // A job that is only validated has no uid.
-                            .setJob(
-                                    done.revision() == 0
-                                            ? admitted
-                                            : done.outcome().getJob())
-                            .setRevision(done.revision())
-                            .build()));
+                    view -> JobTarget.dependenciesAreLive(view, admitted),
+                    view -> submission(request, JobTarget.withDependencyUids(view, admitted)));
+        });
+    }
+
+    private Mutations.Mutation<SubmitJobRequest, SubmitJobResponse> submission(SubmitJobRequest request, Job admitted) {
+        return new Mutations.Mutation<>(
+                JobsGrpc.getSubmitJobMethod(),
+                request,
+                admitted.getTenant(),
+                Envelope.newBuilder().setSubmitJob(SubmitJob.newBuilder().setJob(admitted)),
+                view -> BatchAdmission.refusal(view, admitted)
+                        .or(() -> request.getAllowFuture() ? Optional.empty() : feasibility.refusal(view, admitted)),
+                done -> SubmitJobResponse.newBuilder()
+                        // A job that is only validated has no uid.
+                        .setJob(done.revision() == 0 ? admitted : done.outcome().getJob())
+                        .setRevision(done.revision())
+                        .build());
+    }
+
+    /** Changes the job that an id names. The request id stays with the caller's tenant, where it will be asked for. */
+    private <Q extends Message, R> CompletableFuture<R> change(
+            MethodDescriptor<Q, R> method,
+            Q request,
+            JobScope scope,
+            String id,
+            Function<JobTarget, Envelope.Builder> command,
+            Function<CommandOutcome, R> reply) {
+        return mutations.submit(method, request, view -> scope.isLive(view, id), found -> {
+            JobTarget target = JobTarget.of(found, scope, id);
+            Envelope.Builder envelope = command.apply(target).setTenant(target.tenant());
+            return new Mutations.Mutation<>(
+                    method,
+                    request,
+                    scope.tenant(),
+                    envelope,
+                    view -> target.refusal()
+                            .or(() -> envelope.hasUpdateJob()
+                                    ? Problems.belowLevel(view, FeatureLevels.BATCH_JOBS)
+                                    : Optional.empty()),
+                    reply);
         });
     }
 
     @Override
     public void cancelJob(CancelJobRequest request, StreamObserver<CancelJobResponse> caller) {
         Replies.mutation(caller, () -> {
-            String tenant = Authorizer.tenant(request.getHeader().getTenant());
+            JobScope scope = JobScope.of(request.getHeader().getTenant());
             Problems.length("reason", request.getReason(), Limits.REASON_CHARS_MAX);
             Problems.range("expectedGeneration", request.getExpectedGeneration(), 0, Long.MAX_VALUE);
-            return mutations.submit(new Mutations.Mutation<>(
+            return change(
                     JobsGrpc.getCancelJobMethod(),
                     request,
-                    tenant,
-                    Envelope.newBuilder()
+                    scope,
+                    request.getJob(),
+                    target -> Envelope.newBuilder()
                             .setCancelJob(CancelJob.newBuilder()
-                                    .setTenant(tenant)
-                                    .setJob(request.getJob())
+                                    .setTenant(target.tenant())
+                                    .setJob(target.job())
                                     .setExpectedGeneration(request.getExpectedGeneration())
                                     .setReason(request.getReason())
                                     .setForce(request.getForce())),
                     done -> CancelJobResponse.newBuilder()
                             .setJob(done.outcome().getJob())
                             .setRevision(done.revision())
-                            .build()));
+                            .build());
         });
     }
 
     @Override
     public void resizeJob(ResizeJobRequest request, StreamObserver<ResizeJobResponse> caller) {
         Replies.mutation(caller, () -> {
-            String tenant = Authorizer.tenant(request.getHeader().getTenant());
+            JobScope scope = JobScope.of(request.getHeader().getTenant());
             Problems.range("count", request.getCount(), 1, Limits.TASKS_PER_GROUP_MAX);
             Problems.range("expectedGeneration", request.getExpectedGeneration(), 0, Long.MAX_VALUE);
-            return mutations.submit(new Mutations.Mutation<>(
+            return change(
                     JobsGrpc.getResizeJobMethod(),
                     request,
-                    tenant,
-                    Envelope.newBuilder()
+                    scope,
+                    request.getJob(),
+                    target -> Envelope.newBuilder()
                             .setResizeJob(ResizeJob.newBuilder()
-                                    .setTenant(tenant)
-                                    .setJob(request.getJob())
+                                    .setTenant(target.tenant())
+                                    .setJob(target.job())
                                     .setGroup(request.getGroup())
                                     .setCount(request.getCount())
                                     .setExpectedGeneration(request.getExpectedGeneration())),
                     done -> ResizeJobResponse.newBuilder()
                             .setJob(done.outcome().getJob())
                             .setRevision(done.revision())
-                            .build()));
+                            .build());
         });
     }
 
@@ -204,26 +237,27 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
 
     private <Q extends Message> CompletableFuture<UpdateJobResponse> update(
             MethodDescriptor<Q, UpdateJobResponse> method, Q request, RequestHeader header, UpdateJob.Builder command) {
-        String tenant = Authorizer.tenant(header.getTenant());
+        JobScope scope = JobScope.of(header.getTenant());
         Problems.length("job", command.getJob(), Limits.NAME_CHARS_MAX);
-        return mutations.submit(new Mutations.Mutation<>(
+        return change(
                 method,
                 request,
-                tenant,
-                Envelope.newBuilder().setUpdateJob(command.setTenant(tenant)),
-                view -> Problems.belowLevel(view, FeatureLevels.BATCH_JOBS),
+                scope,
+                command.getJob(),
+                target -> Envelope.newBuilder()
+                        .setUpdateJob(command.setTenant(target.tenant()).setJob(target.job())),
                 done -> UpdateJobResponse.newBuilder()
                         .setJob(done.outcome().getJob())
                         .setRevision(done.revision())
-                        .build()));
+                        .build());
     }
 
     @Override
     public void getJob(GetJobRequest request, StreamObserver<GetJobResponse> caller) {
         Replies.read(caller, () -> {
-            String tenant = Authorizer.tenantToRead(request.getTenant());
+            JobScope scope = JobScope.toRead(request.getTenant());
             return reads.view(request.getRead()).thenCompose(Callers.bound(view -> {
-                JobLookup.Found found = JobLookup.find(view, tenant, request.getJob());
+                JobLookup.Found found = JobLookup.find(view, scope, request.getJob());
                 GetJobResponse.Builder reply = GetJobResponse.newBuilder()
                         .setJob(found.job())
                         .addAllTasks(found.tasks())
@@ -292,16 +326,16 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
     @Override
     public void listJobEvents(ListJobEventsRequest request, StreamObserver<ListJobEventsResponse> caller) {
         Replies.read(caller, () -> {
-            String tenant = Authorizer.tenantToRead(request.getTenant());
+            JobScope scope = JobScope.toRead(request.getTenant());
             return pages.start(request.getRead(), request.getPage())
-                    .thenApply(start -> lists.events(tenant, request.getJob(), start));
+                    .thenApply(start -> lists.events(scope, request.getJob(), start));
         });
     }
 
     @Override
     public void readOutput(ReadOutputRequest request, StreamObserver<ReadOutputResponse> caller) {
-        onLeader(JobsGrpc.getReadOutputMethod(), request, request.getTenant(), caller, (view, tenant) -> {
-            JobLookup.Found found = JobLookup.find(view, tenant, request.getJob());
+        onLeader(JobsGrpc.getReadOutputMethod(), request, request.getTenant(), caller, (view, scope) -> {
+            JobLookup.Found found = JobLookup.find(view, scope, request.getJob());
             Task task =
                     placed(JobLookup.task(view, found, request.getGroup(), request.getIndex(), request.getAttempt()));
             outputs.read(task.getNode(), outputRequest(request, task), caller);
@@ -310,9 +344,9 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
 
     @Override
     public void fetchFiles(FetchFilesRequest request, StreamObserver<FetchFilesResponse> caller) {
-        onLeader(JobsGrpc.getFetchFilesMethod(), request, request.getTenant(), caller, (view, tenant) -> {
+        onLeader(JobsGrpc.getFetchFilesMethod(), request, request.getTenant(), caller, (view, scope) -> {
             String path = RuntimeEnvironmentAdmission.taskPath(request.getPath());
-            JobLookup.Found found = JobLookup.find(view, tenant, request.getJob());
+            JobLookup.Found found = JobLookup.find(view, scope, request.getJob());
             Authorizer.requireOwner(found.job());
             Task task =
                     placed(JobLookup.task(view, found, request.getGroup(), request.getIndex(), request.getAttempt()));
@@ -326,20 +360,20 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
         });
     }
 
-    /** Opens a stream from an agent, given the state and the authorized tenant, or forwards the call to the leader. */
+    /** Opens a stream from an agent, given the state and the authorized scope, or forwards the call to the leader. */
     private <Q, R> void onLeader(
             MethodDescriptor<Q, R> method,
             Q request,
             String requestedTenant,
             StreamObserver<R> caller,
-            BiConsumer<StateView, String> open) {
+            BiConsumer<StateView, JobScope> open) {
         try {
-            String tenant = Authorizer.tenant(requestedTenant);
+            JobScope scope = JobScope.of(requestedTenant);
             if (leader.leading()) {
                 open.accept(
                         reads.view(ReadOptions.newBuilder().setStale(true).build())
                                 .join(),
-                        tenant);
+                        scope);
             } else {
                 ClientCalls.asyncServerStreamingCall(
                         leader.leaderChannel().newCall(method, CallOptions.DEFAULT),
@@ -364,14 +398,14 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
     @Override
     public StreamObserver<ExecRequest> exec(StreamObserver<ExecResponse> caller) {
         return execs.open(caller, start -> {
-            String tenant = Authorizer.tenant(start.getTenant());
+            JobScope scope = JobScope.of(start.getTenant());
             ExecAdmission.check(start);
             if (!leader.leading()) {
                 return new ExecRelay.Destination.Elsewhere(leader.leaderChannel());
             }
             StateView view =
                     reads.view(ReadOptions.newBuilder().setStale(true).build()).join();
-            JobLookup.Found found = JobLookup.find(view, tenant, start.getJob());
+            JobLookup.Found found = JobLookup.find(view, scope, start.getJob());
             Authorizer.requireOwner(found.job());
             Task task = ExecAdmission.task(found, start);
             return new ExecRelay.Destination.OnNode(task.getNode(), task.getAllocationId());

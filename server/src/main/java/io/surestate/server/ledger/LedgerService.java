@@ -1,13 +1,16 @@
 package io.surestate.server.ledger;
 
+import com.google.protobuf.Message;
 import io.grpc.stub.StreamObserver;
 import io.surestate.api.Limits;
 import io.surestate.api.Names;
+import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationFilter;
 import io.surestate.api.v1.CommitPlanRequest;
 import io.surestate.api.v1.CommitPlanResponse;
 import io.surestate.api.v1.ConfirmHoldRequest;
 import io.surestate.api.v1.ConfirmHoldResponse;
+import io.surestate.api.v1.Hold;
 import io.surestate.api.v1.HoldPlanRequest;
 import io.surestate.api.v1.HoldPlanResponse;
 import io.surestate.api.v1.LedgerGrpc;
@@ -22,6 +25,7 @@ import io.surestate.api.v1.ReleaseAllocationsRequest;
 import io.surestate.api.v1.ReleaseAllocationsResponse;
 import io.surestate.api.v1.ReleaseHoldRequest;
 import io.surestate.api.v1.ReleaseHoldResponse;
+import io.surestate.api.v1.RequestHeader;
 import io.surestate.log.v1.CommitPlan;
 import io.surestate.log.v1.ConfirmHold;
 import io.surestate.log.v1.Envelope;
@@ -33,7 +37,12 @@ import io.surestate.server.api.Authorizer;
 import io.surestate.server.api.Pages;
 import io.surestate.server.api.Problems;
 import io.surestate.server.api.Replies;
+import io.surestate.server.batch.JobScope;
 import io.surestate.server.request.Mutations;
+import io.surestate.statemachine.state.ClusterState;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** The Ledger gRPC service: plans, holds, releases and allocation history. */
 public final class LedgerService extends LedgerGrpc.LedgerImplBase {
@@ -81,13 +90,16 @@ public final class LedgerService extends LedgerGrpc.LedgerImplBase {
     public void confirmHold(ConfirmHoldRequest request, StreamObserver<ConfirmHoldResponse> caller) {
         Replies.mutation(caller, () -> {
             String tenant = Authorizer.tenant(request.getHeader().getTenant());
-            return mutations.submit(new Mutations.Mutation<>(
-                    LedgerGrpc.getConfirmHoldMethod(),
-                    request,
-                    tenant,
-                    Envelope.newBuilder()
-                            .setConfirmHold(ConfirmHold.newBuilder().setHold(id("hold", request.getHold()))),
-                    PlanReplies::confirmed));
+            return submitForOwner(
+                    request.getHeader(),
+                    state -> state.hold(request.getHold()).map(Hold::getTenant),
+                    new Mutations.Mutation<>(
+                            LedgerGrpc.getConfirmHoldMethod(),
+                            request,
+                            tenant,
+                            Envelope.newBuilder()
+                                    .setConfirmHold(ConfirmHold.newBuilder().setHold(id("hold", request.getHold()))),
+                            PlanReplies::confirmed));
         });
     }
 
@@ -95,16 +107,19 @@ public final class LedgerService extends LedgerGrpc.LedgerImplBase {
     public void releaseHold(ReleaseHoldRequest request, StreamObserver<ReleaseHoldResponse> caller) {
         Replies.mutation(caller, () -> {
             String tenant = Authorizer.tenant(request.getHeader().getTenant());
-            return mutations.submit(new Mutations.Mutation<>(
-                    LedgerGrpc.getReleaseHoldMethod(),
-                    request,
-                    tenant,
-                    Envelope.newBuilder()
-                            .setReleaseHold(ReleaseHold.newBuilder().setHold(id("hold", request.getHold()))),
-                    done -> ReleaseHoldResponse.newBuilder()
-                            .setRevision(done.revision())
-                            .setHold(done.outcome().getHold())
-                            .build()));
+            return submitForOwner(
+                    request.getHeader(),
+                    state -> state.hold(request.getHold()).map(Hold::getTenant),
+                    new Mutations.Mutation<>(
+                            LedgerGrpc.getReleaseHoldMethod(),
+                            request,
+                            tenant,
+                            Envelope.newBuilder()
+                                    .setReleaseHold(ReleaseHold.newBuilder().setHold(id("hold", request.getHold()))),
+                            done -> ReleaseHoldResponse.newBuilder()
+                                    .setRevision(done.revision())
+                                    .setHold(done.outcome().getHold())
+                                    .build()));
         });
     }
 
@@ -114,19 +129,43 @@ public final class LedgerService extends LedgerGrpc.LedgerImplBase {
         Replies.mutation(caller, () -> {
             String tenant = Authorizer.tenant(request.getHeader().getTenant());
             checkRelease(request);
-            return mutations.submit(new Mutations.Mutation<>(
-                    LedgerGrpc.getReleaseAllocationsMethod(),
-                    request,
-                    tenant,
-                    Envelope.newBuilder()
-                            .setReleaseAllocations(ReleaseAllocations.newBuilder()
-                                    .setName(request.getName())
-                                    .addAllAllocations(request.getAllocationsList())),
-                    done -> ReleaseAllocationsResponse.newBuilder()
-                            .setRevision(done.revision())
-                            .setReleased(done.outcome().getReleased().getCount())
-                            .build()));
+            return submitForOwner(
+                    request.getHeader(),
+                    state -> request.getName().isEmpty() ? owner(state, request) : Optional.of(tenant),
+                    new Mutations.Mutation<>(
+                            LedgerGrpc.getReleaseAllocationsMethod(),
+                            request,
+                            tenant,
+                            Envelope.newBuilder()
+                                    .setReleaseAllocations(ReleaseAllocations.newBuilder()
+                                            .setName(request.getName())
+                                            .addAllAllocations(request.getAllocationsList())),
+                            done -> ReleaseAllocationsResponse.newBuilder()
+                                    .setRevision(done.revision())
+                                    .setReleased(done.outcome().getReleased().getCount())
+                                    .build()));
         });
+    }
+
+    /** Acts for the tenant that owns what the request names by id, if the caller may act on any and has named none. */
+    private <Q extends Message, R> CompletableFuture<R> submitForOwner(
+            RequestHeader header, Function<ClusterState, Optional<String>> owner, Mutations.Mutation<Q, R> ask) {
+        if (!Authorizer.spansTenants(header.getTenant())) {
+            return mutations.submit(ask);
+        }
+        return mutations.submit(
+                ask.method(), ask.request(), view -> owner.apply(view.state()).isPresent(), view -> {
+                    owner.apply(view.state()).ifPresent(ask.command()::setTenant);
+                    return ask;
+                });
+    }
+
+    /** That of the first listed allocation. */
+    private static Optional<String> owner(ClusterState state, ReleaseAllocationsRequest request) {
+        return request.getAllocationsList().stream()
+                .flatMap(ref -> state.allocation(ref.getNode(), ref.getId()).stream())
+                .map(Allocation::getTenant)
+                .findFirst();
     }
 
     private static void checkRelease(ReleaseAllocationsRequest request) {
@@ -149,7 +188,11 @@ public final class LedgerService extends LedgerGrpc.LedgerImplBase {
                     .setTenant(Authorizer.tenantFilter(request.getFilter().getTenant()))
                     .build();
             return pages.start(request.getRead(), request.getPage())
-                    .thenApply(start -> lists.allocations(filter, start));
+                    .thenApply(start -> lists.allocations(
+                            filter.toBuilder()
+                                    .setJobUid(JobScope.uid(start.view(), filter.getJobUid()))
+                                    .build(),
+                            start));
         });
     }
 
@@ -170,7 +213,14 @@ public final class LedgerService extends LedgerGrpc.LedgerImplBase {
                 throw Problems.invalid("subject: empty (expected: allocation, device, node, jobUid or withoutJob)");
             }
             return pages.start(request.getRead(), request.getPage())
-                    .thenApply(start -> lists.history(request, tenant, start));
+                    .thenApply(start -> lists.history(
+                            request.hasJobUid()
+                                    ? request.toBuilder()
+                                            .setJobUid(JobScope.uid(start.view(), request.getJobUid()))
+                                            .build()
+                                    : request,
+                            tenant,
+                            start));
         });
     }
 

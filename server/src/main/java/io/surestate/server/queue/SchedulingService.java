@@ -12,7 +12,6 @@ import io.surestate.api.v1.DeleteReservationRequest;
 import io.surestate.api.v1.DeleteReservationResponse;
 import io.surestate.api.v1.DeleteTenantRequest;
 import io.surestate.api.v1.DeleteTenantResponse;
-import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ExplainJobRequest;
 import io.surestate.api.v1.ExplainJobResponse;
 import io.surestate.api.v1.GetQueueRequest;
@@ -43,9 +42,8 @@ import io.surestate.server.api.Callers;
 import io.surestate.server.api.LeaderCalls;
 import io.surestate.server.api.Problems;
 import io.surestate.server.api.Reads;
-import io.surestate.server.api.Refused;
 import io.surestate.server.api.Replies;
-import io.surestate.server.batch.JobResolver;
+import io.surestate.server.batch.JobScope;
 import io.surestate.server.commit.CommandOutcome;
 import io.surestate.server.job.JobAdmission;
 import io.surestate.server.request.Mutations;
@@ -233,7 +231,7 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
     @Override
     public void explainJob(ExplainJobRequest request, StreamObserver<ExplainJobResponse> caller) {
         Replies.read(caller, () -> {
-            String tenant = Authorizer.tenantToRead(
+            JobScope scope = JobScope.toRead(
                     request.getTenant().isEmpty() ? request.getDraft().getTenant() : request.getTenant());
             if (request.hasDraft() && !request.getJob().isEmpty()) {
                 throw Problems.invalid("job: given with draft (expected: one of them)");
@@ -241,13 +239,10 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
             return onLeader(SchedulingGrpc.getExplainJobMethod(), request, view -> {
                 Job job = request.hasDraft()
                         ? JobAdmission.admit(
-                                request.getDraft(), tenant, Callers.current().getPrincipal())
-                        : new JobResolver(view, tenant)
-                                .find(request.getJob())
-                                .orElseThrow(() -> Refused.of(
-                                        ErrorCode.ERROR_CODE_NOT_FOUND,
-                                        Names.message(
-                                                "job", request.getJob(), "name or uid of a job of tenant " + tenant)));
+                                request.getDraft(),
+                                scope.tenant(),
+                                Callers.current().getPrincipal())
+                        : scope.require(view, request.getJob());
                 return (request.hasDraft() ? queries.explainDraft(view, job) : queries.explain(view, job))
                         .thenApply(explanation -> ExplainJobResponse.newBuilder()
                                 .setName(job.getName())

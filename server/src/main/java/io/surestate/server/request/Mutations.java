@@ -32,6 +32,7 @@ import java.security.MessageDigest;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * The path of every client mutation: forward to the leader, propose under its request id with a fingerprint of its
@@ -60,6 +61,7 @@ public final class Mutations {
     /**
      * The command for a validated request.
      *
+     * @param tenant under which the request id is kept; the command acts on it unless it names another
      * @param refusal why a request that was not decided yet is not even proposed, given a state; empty = it is
      */
     public record Mutation<Q extends Message, R>(
@@ -87,9 +89,10 @@ public final class Mutations {
         if (!leader.leading()) {
             return leader.unary(ask.method(), ask.request());
         }
-        Envelope.Builder command = ask.command()
-                .setTenant(ask.tenant())
-                .setPrincipal(Callers.current().getPrincipal());
+        Envelope.Builder command = ask.command().setPrincipal(Callers.current().getPrincipal());
+        if (command.getTenant().isEmpty()) {
+            command.setTenant(ask.tenant());
+        }
         Envelope asked = command.build();
         refuseTokens(asked);
         Plan plan = asked.hasHoldPlan()
@@ -100,8 +103,30 @@ public final class Mutations {
                 memory.refusal(view.state(), asked).or(() -> ask.refusal().apply(view));
         return (header.getValidateOnly()
                         ? reads.view(ReadOptions.getDefaultInstance()).thenApply(view -> validate(view, refusal, asked))
-                        : decide(withIdentity(command, header, ask.request()), refusal))
+                        : decide(withIdentity(command, header, ask), refusal))
                 .thenApply(done -> ask.reply().apply(accepted(done)));
+    }
+
+    /**
+     * Carries out a request whose ids the leader must look up first.
+     *
+     * @param isKnown whether a state that may be stale tells all that is needed; otherwise a current one is read
+     */
+    public <Q extends Message, R> CompletableFuture<R> submit(
+            MethodDescriptor<Q, R> method,
+            Q request,
+            Predicate<StateView> isKnown,
+            Function<StateView, Mutation<Q, R>> ask) {
+        Problems.require(
+                Names.requestIdProblem("header.requestId", header(request).getRequestId()));
+        if (!leader.leading()) {
+            return leader.unary(method, request);
+        }
+        StateView newest = reads.newest();
+        return isKnown.test(newest)
+                ? submit(ask.apply(newest))
+                : reads.view(ReadOptions.getDefaultInstance())
+                        .thenCompose(Callers.bound(view -> submit(ask.apply(view))));
     }
 
     /** A token that was pasted as a name or reason must not reach the log. Jobs and plans are too large to search. */
@@ -158,13 +183,13 @@ public final class Mutations {
         return new CommandOutcome(0, dryRun.decide(view.state(), command, next).outcome());
     }
 
-    private Envelope withIdentity(Envelope.Builder command, RequestHeader header, Message request) {
+    private Envelope withIdentity(Envelope.Builder command, RequestHeader header, Mutation<?, ?> ask) {
         long now = clock.millis();
         long expires =
                 header.getExpiresMillis() == 0 ? now + Limits.REQUEST_TTL_MILLIS_DEFAULT : header.getExpiresMillis();
         Problems.range("header.expiresMillis (cluster time)", expires, 1, now + Limits.REQUEST_TTL_MILLIS_MAX);
-        return command.setRequest(key(command.getTenant(), header.getRequestId()))
-                .setFingerprint(fingerprint(request))
+        return command.setRequest(key(ask.tenant(), header.getRequestId()))
+                .setFingerprint(fingerprint(ask.request()))
                 .setExpiresMillis(expires)
                 .build();
     }

@@ -1,5 +1,6 @@
 package io.surestate.server.watch;
 
+import io.surestate.api.JobNumbers;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ReadOptions;
 import io.surestate.api.v1.WatchRequest;
@@ -8,6 +9,7 @@ import io.surestate.server.api.Reads;
 import io.surestate.server.api.Refused;
 import io.surestate.server.api.RestoreGuard;
 import io.surestate.server.apply.Views;
+import io.surestate.server.batch.JobScope;
 import io.surestate.statemachine.StateView;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -35,6 +37,14 @@ public final class WatchOpening {
     /** Limits jobs, allocations and holds to a tenant; empty = all. */
     CompletableFuture<Watcher> watcher(WatchRequest request, String tenant) {
         checkStart(request);
+        String job = request.getFilter().getJobUid();
+        if (JobNumbers.isNumber(job)) {
+            return reads.view(ReadOptions.getDefaultInstance()).thenCompose(view -> {
+                WatchRequest.Builder byUid = request.toBuilder();
+                byUid.getFilterBuilder().setJobUid(JobScope.uid(view, job));
+                return watcher(byUid.build(), tenant);
+            });
+        }
         WatchScope scope =
                 WatchScope.of(request.getFilter(), new JobsByUid(views::newest)).within(tenant);
         if (request.getInitialList()) {

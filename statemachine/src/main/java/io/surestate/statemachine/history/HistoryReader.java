@@ -19,6 +19,9 @@ public interface HistoryReader {
     /** The newest finished job that had this name. */
     Optional<Job> latest(String tenant, String name);
 
+    /** The first tenants that have finished jobs, by name; it may also list some whose jobs finished later. */
+    List<String> tenants(int limit);
+
     /** A finished element of a live or finished array. */
     Optional<Job> element(Job array, int index);
 

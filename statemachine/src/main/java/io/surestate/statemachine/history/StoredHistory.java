@@ -47,6 +47,20 @@ public record StoredHistory(StateStore store, long revision) implements HistoryR
     }
 
     @Override
+    public List<String> tenants(int limit) {
+        List<String> tenants = new ArrayList<>();
+        for (int seeks = 0; seeks < limit && seeks == tenants.size(); seeks++) {
+            ByteString from =
+                    seeks == 0 ? HistoryRows.names() : StateStore.prefixEnd(HistoryRows.names(tenants.get(seeks - 1)));
+            store.scan(Family.HISTORY, HistoryRows.names(), from, (key, value) -> {
+                tenants.add(HistoryRows.tenantOfName(key));
+                return false;
+            });
+        }
+        return tenants;
+    }
+
+    @Override
     public Optional<Job> element(Job array, int index) {
         String name = new ElementName(array.getName(), index).toString();
         List<String> uids = new ArrayList<>();

@@ -31,6 +31,22 @@ public final class HistoryRows {
         return new KeyWriter(JOB).text(uid).done();
     }
 
+    /** Rows that list finished jobs, by tenant and name. */
+    public static ByteString names() {
+        return new KeyWriter(NAME).done();
+    }
+
+    /** Those of one tenant. */
+    public static ByteString names(String tenant) {
+        return new KeyWriter(NAME).text(tenant).done();
+    }
+
+    /** The tenant in the key of such a row. Names of tenants have no zero byte. */
+    public static String tenantOfName(ByteString key) {
+        String text = key.substring(names().size()).toStringUtf8();
+        return text.substring(0, text.indexOf('\0'));
+    }
+
     /** Rows that list the finished jobs of one name, the older before the newer. */
     public static ByteString named(String tenant, String name) {
         return new KeyWriter(NAME).text(tenant).text(name).done();

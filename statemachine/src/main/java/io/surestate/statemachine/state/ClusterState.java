@@ -110,6 +110,11 @@ public final class ClusterState {
         return jobs.named(tenant, name);
     }
 
+    /** The first tenants that have live jobs. */
+    public List<String> tenantsWithJobs(int limit) {
+        return jobs.tenants(limit);
+    }
+
     /** Live jobs by uid, which is by age. */
     public Collection<JobEntry> jobs() {
         return jobs.byUid().values();

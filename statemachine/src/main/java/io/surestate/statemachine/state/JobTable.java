@@ -4,6 +4,7 @@ import io.surestate.api.JobGates;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.Task;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.pcollections.TreePMap;
@@ -29,6 +30,17 @@ record JobTable(
 
     Optional<JobEntry> job(String uid) {
         return Optional.ofNullable(byUid.get(uid));
+    }
+
+    List<String> tenants(int limit) {
+        List<String> tenants = new ArrayList<>();
+        String key = uidByName.ceilingKey("");
+        while (key != null && tenants.size() < limit) {
+            String tenant = key.substring(0, key.indexOf('/'));
+            tenants.add(tenant);
+            key = uidByName.higherKey(nameKey(tenant, String.valueOf(Character.MAX_VALUE)));
+        }
+        return tenants;
     }
 
     Optional<JobEntry> named(String tenant, String name) {

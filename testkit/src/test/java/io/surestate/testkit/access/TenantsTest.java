@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.surestate.api.JobNumbers;
+import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.ListJobEventsRequest;
 import io.surestate.api.v1.PageRequest;
@@ -67,19 +69,61 @@ class TenantsTest {
                 "node get n1",
                 "ledger history n1",
                 "job get UID",
+                "job get NUMBER",
                 "job logs UID",
+                "job logs NUMBER",
                 "job exec UID -- echo classified",
                 "request get same-id"
             })
     void onlyTheOwnTenantSeesTheJob(String template) {
-        String line = template.replace("UID", uid);
+        String line = template.replace("UID", uid).replace("NUMBER", JobNumbers.of(uid));
         assertThat(cluster.ssctl(alice, line).toString()).contains("exitCode=0", "classified");
         assertThat(cluster.ssctl(bob, line).toString()).doesNotContain("classified", "robotics", "INTERNAL");
         assertThat(cluster.ssctl(bob, "--tenant robotics " + line).toString()).doesNotContain("classified");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "job get ID",
+                "job logs ID",
+                "job events ID",
+                "job explain ID",
+                "job exec ID -- true",
+                "alloc list --job ID",
+                "ledger history ID"
+            })
+    void anAdminNeedsNoTenant(String template) {
+        for (String id : List.of(uid, JobNumbers.of(uid), "classified")) {
+            assertThat(cluster.ssctl(cluster.bootstrapToken, template.replace("ID", id))
+                            .toString())
+                    .contains("exitCode=0");
+        }
+    }
+
+    @Test
+    void anAdminCancelsTheElementsThatSqueueLists() {
+        Job.Builder array = Api.shellJob("sweep", 1, "true").toBuilder();
+        array.getSpecBuilder().setHeld(true).getArrayBuilder().setIndices("0-5");
+        String number =
+                JobNumbers.of(cluster.api(alice).submit(array.build()).getJob().getUid());
+        assertThat(cluster.ssctl(cluster.bootstrapToken, "job cancel " + number + "_[1-2,4%2]")
+                        .out()
+                        .lines())
+                .containsExactly("sweep_1 cancelled", "sweep_2 cancelled", "sweep_4 cancelled");
+        assertThat(cluster.api(alice)
+                        .job(number)
+                        .getJob()
+                        .getStatus()
+                        .getArray()
+                        .getQueued())
+                .isEqualTo("0,3,5");
+    }
+
     @Test
     void anotherTenantCannotChangeIt() {
+        assertThat(cluster.ssctl(bob, "job cancel " + JobNumbers.of(uid)).err()).contains("NOT_FOUND");
+        assertThat(cluster.ssctl(bob, "job cancel classified").err()).contains("NOT_FOUND");
         assertThat(cluster.ssctl(bob, "job cancel --yes " + uid).err()).contains("NOT_FOUND");
         assertThatThrownBy(() -> cluster.api(bob).cancel(uid)).hasMessageContaining("NOT_FOUND");
         assertThat(cluster.ssctl(bob, "--tenant robotics job cancel --yes classified")

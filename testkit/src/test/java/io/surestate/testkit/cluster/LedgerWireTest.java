@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.grpc.MethodDescriptor;
 import io.surestate.api.v1.AcknowledgeOutcomesRequest;
 import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.AllocationRef;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.Claim;
 import io.surestate.api.v1.ClusterGrpc;
@@ -145,6 +146,42 @@ class LedgerWireTest {
                     .isEqualTo(first.getGangs(0).getAllocations(0).getId());
             assertThat(allocation.getEpoch()).isEqualTo(first.getRevision());
         });
+    }
+
+    @Test
+    void anAdminNeedsNoTenantForTheIdOfAHoldOrAnAllocation() {
+        String hold = call(
+                        LedgerGrpc.getHoldPlanMethod(),
+                        HoldPlanRequest.newBuilder()
+                                .setHeader(header("foreign").toBuilder().setTenant("vision"))
+                                .setTtlMillis(HOUR_MILLIS)
+                                .setPlan(plan("foreign", 0))
+                                .build())
+                .getHold()
+                .getId();
+        ConfirmHoldRequest.Builder confirm = ConfirmHoldRequest.newBuilder().setHold(hold);
+        refused(
+                LedgerGrpc.getConfirmHoldMethod(),
+                confirm.setHeader(header("wrong").toBuilder().setTenant("speech"))
+                        .build(),
+                ErrorCode.ERROR_CODE_NOT_FOUND,
+                hold);
+        call(
+                LedgerGrpc.getConfirmHoldMethod(),
+                confirm.setHeader(header("confirm-foreign")).build());
+        assertThat(outcome("confirm-foreign", false).getState()).isEqualTo(RequestState.REQUEST_STATE_DONE);
+        Allocation bound = allocations().get(0);
+        assertThat(bound.getTenant()).isEqualTo("vision");
+        call(
+                LedgerGrpc.getReleaseAllocationsMethod(),
+                ReleaseAllocationsRequest.newBuilder()
+                        .setHeader(header("release-foreign"))
+                        .addAllocations(AllocationRef.newBuilder()
+                                .setNode(bound.getNode())
+                                .setId(bound.getId())
+                                .setEpoch(bound.getEpoch()))
+                        .build());
+        assertThat(allocations()).isEmpty();
     }
 
     @Test

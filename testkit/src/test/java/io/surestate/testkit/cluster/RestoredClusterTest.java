@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.surestate.api.JobNumbers;
 import io.surestate.api.v1.BackupsGrpc;
 import io.surestate.api.v1.CommitPlanRequest;
 import io.surestate.api.v1.CreateBackupRequest;
 import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.LedgerGrpc;
 import io.surestate.api.v1.ListJobsRequest;
@@ -69,6 +71,8 @@ class RestoredClusterTest {
                 assertThat(api.submit(Api.shellJob("kept", 1, "true"), "first")).isEqualTo(kept);
                 assertThat(api.submit(Api.shellJob("lost", 1, "true")).getRevision())
                         .isGreaterThan(lost + 1_000_000);
+                assertNumbersWork(api, kept.getJob());
+                assertNumbersWork(api, api.job("lost").getJob());
                 assertHistoryChanged(() -> watch(api, WatchRequest.newBuilder().setResumeToken(token)));
                 assertHistoryChanged(() -> watch(api, WatchRequest.newBuilder().setFromRevision(lost)));
                 assertHistoryChanged(() -> api.client()
@@ -82,6 +86,15 @@ class RestoredClusterTest {
             }
         }
         assertThat(faults).isEmpty();
+    }
+
+    /** A restore raises the log index beyond the range in which a number has only one uid. */
+    private static void assertNumbersWork(Api api, Job job) {
+        String number = JobNumbers.of(job.getUid());
+        String asSlurmCommandsSendIt = JobNumbers.toUid(number);
+        assertThat(api.job(number).getJob().getUid()).isEqualTo(job.getUid());
+        assertThat(api.cancel(asSlurmCommandsSendIt).getJob().getUid()).isEqualTo(job.getUid());
+        assertThat(api.job(asSlurmCommandsSendIt).getJob().getUid()).isEqualTo(job.getUid());
     }
 
     private static CommitPlanRequest planSeenAt(long revision) {
