@@ -20,6 +20,8 @@ _BODY_BYTES_MAX = 1 << 20
 _CONNECT_SECONDS = 5.0
 # Servers answer within 5 s, and a watch has an event every 5 s.
 _SILENCE_SECONDS = 15.0
+# Refusals that say nothing about an earlier attempt.
+_NO_VERDICT = ("INTERNAL", "UNAVAILABLE", "UNAUTHENTICATED", "PERMISSION_DENIED", "HISTORY_CHANGED", "REQUEST_EXPIRED")
 
 
 class Transport:
@@ -72,7 +74,7 @@ class Transport:
                 connection.request(method, target, payload, headers)
                 with connection.getresponse() as response:
                     if response.status >= 300:
-                        raise _refusal(response)
+                        raise _refusal(response, bool(request_id))
                     socket.settimeout(silence)
                     yield response
         except (OSError, HTTPException) as failure:
@@ -107,7 +109,7 @@ class Transport:
                     return reply
             except SurestateError as error:
                 unknown = unknown or error.problem.get("outcomeUnknown", False)
-                if unknown and error.retryable:
+                if unknown and (error.retryable or error.code in _NO_VERDICT):
                     error.problem.update(outcomeUnknown=True, requestId=request_id)
                 retries.after(error)
 
@@ -137,8 +139,15 @@ class Retries:
         self._pause = min(1.0, 2 * self._pause)
 
 
-def _refusal(response: HTTPResponse) -> SurestateError:
+def _refusal(response: HTTPResponse, is_change: bool) -> SurestateError:
     if response.getheader("Content-Type") == "application/problem+json":
-        return SurestateError(json.load(response))
+        problem: Json = json.load(response)
+        # Servers of 0.2.0 pass on the bare gRPC status of a call to the leader that broke off.
+        if is_change and problem["code"] == "INTERNAL" and problem.get("detail") in ("UNKNOWN", "INTERNAL"):
+            problem.update(retryable=True, outcomeUnknown=True)
+        return SurestateError(problem)
     detail = f"HTTP {response.status} {response.reason} (expected: the HTTP API of a Surestate server)"
-    return SurestateError({"code": "UNAVAILABLE", "detail": detail, "retryable": response.status >= 500})
+    # A proxy may have lost the server after passing the request on.
+    lost = response.status >= 500
+    problem = {"code": "UNAVAILABLE", "detail": detail, "retryable": lost, "outcomeUnknown": lost and is_change}
+    return SurestateError(problem)

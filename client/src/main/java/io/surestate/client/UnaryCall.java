@@ -63,7 +63,7 @@ final class UnaryCall<Q, R> {
             try {
                 return attempt(endpoint, headers, sent);
             } catch (StatusRuntimeException e) {
-                ErrorDetail detail = ErrorDetails.of(e, endpoint);
+                ErrorDetail detail = detail(e, endpoint, sent.get());
                 heard(endpoint, ErrorDetails.attached(e), detail);
                 boolean undecided = kind.mutation() && undecided(e, detail, sent.get());
                 mayHaveTakenEffect |= undecided;
@@ -97,13 +97,24 @@ final class UnaryCall<Q, R> {
                 .withStreamTracerFactory(new SentTracer(sent));
     }
 
+    /** A bare UNKNOWN or INTERNAL is no verdict on a mutation: a connection broke, here or at a proxy or follower. */
+    private ErrorDetail detail(Throwable failure, Endpoint asked, boolean sent) {
+        ErrorDetail detail = ErrorDetails.of(failure, asked);
+        return kind.mutation()
+                        && sent
+                        && detail.getCode() == ErrorCode.ERROR_CODE_INTERNAL
+                        && ErrorDetails.attached(failure).isEmpty()
+                ? ErrorDetails.local(ErrorCode.ERROR_CODE_UNAVAILABLE, detail.getMessage())
+                : detail;
+    }
+
     private static boolean undecided(Throwable failure, ErrorDetail detail, boolean sent) {
         if (ErrorDetails.attached(failure).isPresent()) {
             return detail.getOutcomeUnknown();
         }
         return sent
                 && switch (detail.getCode()) {
-                    case ERROR_CODE_DEADLINE_EXCEEDED, ERROR_CODE_UNAVAILABLE, ERROR_CODE_INTERNAL -> true;
+                    case ERROR_CODE_DEADLINE_EXCEEDED, ERROR_CODE_UNAVAILABLE -> true;
                     default -> false;
                 };
     }

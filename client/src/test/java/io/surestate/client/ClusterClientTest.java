@@ -136,6 +136,15 @@ class ClusterClientTest {
     }
 
     @Test
+    void repeatsAMutationThatEndedWithoutAVerdict() {
+        first.bareStatuses.add(io.grpc.Status.UNKNOWN);
+        second.bareStatuses.add(io.grpc.Status.INTERNAL.withDescription("RST_STREAM closed stream"));
+        submit("r1", LONG);
+        assertThat(first.submitted).containsExactly("r1", "r1");
+        assertThat(second.submitted).containsExactly("r1");
+    }
+
+    @Test
     void givesAMutationOneIdForAllAttempts() {
         ErrorDetail doubtful = FakeServer.refusal(ErrorCode.ERROR_CODE_UNAVAILABLE).toBuilder()
                 .setOutcomeUnknown(true)

@@ -44,6 +44,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** A server on a real port that plays a script: one refusal per call while it has some, then answers. */
 final class FakeServer extends JobsGrpc.JobsImplBase implements AutoCloseable {
     final Queue<ErrorDetail> refusals = new ConcurrentLinkedQueue<>();
+    /** Played before the refusals, without details. */
+    final Queue<io.grpc.Status> bareStatuses = new ConcurrentLinkedQueue<>();
+
     final List<String> submitted = new CopyOnWriteArrayList<>();
     final List<String> read = new CopyOnWriteArrayList<>();
     final List<RequestHeader> headers = new CopyOnWriteArrayList<>();
@@ -109,6 +112,11 @@ final class FakeServer extends JobsGrpc.JobsImplBase implements AutoCloseable {
     }
 
     private <R> void answer(StreamObserver<R> observer, R response) {
+        io.grpc.Status bare = bareStatuses.poll();
+        if (bare != null) {
+            observer.onError(bare.asRuntimeException());
+            return;
+        }
         ErrorDetail refusal = refusals.poll();
         if (refusal != null) {
             observer.onError(status(refusal));

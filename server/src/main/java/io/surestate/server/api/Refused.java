@@ -11,6 +11,7 @@ import io.surestate.api.ErrorCodes;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ErrorDetail;
 import java.util.Objects;
+import java.util.Optional;
 
 /** A refused request, with the error detail for the caller. Has no stack trace: it is a response, not a bug. */
 public final class Refused extends RuntimeException {
@@ -53,15 +54,30 @@ public final class Refused extends RuntimeException {
                 .setMessage(message);
     }
 
-    /** The detail that a failed call was closed with, or else one that fits its status. */
-    public static ErrorDetail detailOf(io.grpc.Status status, Metadata trailers) {
+    static Optional<ErrorDetail> attached(Throwable failedCall) {
+        return attached(
+                io.grpc.Status.fromThrowable(failedCall),
+                Objects.requireNonNullElseGet(io.grpc.Status.trailersFromThrowable(failedCall), Metadata::new));
+    }
+
+    /** The detail that a failed call was closed with. Without one, no service has decided it. */
+    public static Optional<ErrorDetail> attached(io.grpc.Status status, Metadata trailers) {
         for (Any attached : StatusProto.fromStatusAndTrailers(status, trailers).getDetailsList()) {
             try {
-                return attached.unpack(ErrorDetail.class);
+                return Optional.of(attached.unpack(ErrorDetail.class));
             } catch (InvalidProtocolBufferException otherType) {
                 // The next one may be ours.
             }
         }
+        return Optional.empty();
+    }
+
+    /** The detail that a failed call was closed with, or else one that fits its status. */
+    public static ErrorDetail detailOf(io.grpc.Status status, Metadata trailers) {
+        return attached(status, trailers).orElseGet(() -> fitting(status));
+    }
+
+    private static ErrorDetail fitting(io.grpc.Status status) {
         return switch (status.getCode()) {
             case UNAVAILABLE, CANCELLED ->
                 outcomeUnknown("server: stopping or overloaded (expected: try again)")

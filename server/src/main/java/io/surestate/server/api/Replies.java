@@ -1,18 +1,21 @@
 package io.surestate.server.api;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
-import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.StreamObserver;
 import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.ErrorDetail;
+import io.surestate.api.v1.RequestHeader;
 import io.surestate.server.log.ProposalFailedException;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,29 +23,41 @@ import org.slf4j.LoggerFactory;
 public final class Replies {
     private static final Logger LOG = LoggerFactory.getLogger(Replies.class);
 
+    private static final Refused READ_LATE = Refused.of(
+            ErrorCode.ERROR_CODE_UNAVAILABLE,
+            "read: not confirmed in time (expected: a quorum, and no minRevision beyond the newest)");
+    private static final Refused COMMIT_LATE =
+            Refused.outcomeUnknown("commit: not confirmed in time (expected: a quorum)");
+
     private Replies() {}
 
     /** Answers a read: when time runs out nothing was changed. */
     public static <R> void read(StreamObserver<R> caller, Supplier<CompletableFuture<R>> work) {
-        send(
-                caller,
-                work,
-                Refused.of(
-                        ErrorCode.ERROR_CODE_UNAVAILABLE,
-                        "read: not confirmed in time (expected: a quorum, and no minRevision beyond the newest)"));
+        send(caller, work, READ_LATE, failure -> toGrpc(failure, READ_LATE));
     }
 
-    /** Answers a mutation: when time runs out it may still take effect. */
-    public static <R> void mutation(StreamObserver<R> caller, Supplier<CompletableFuture<R>> work) {
-        send(caller, work, Refused.outcomeUnknown("commit: not confirmed in time (expected: a quorum)"));
+    /** Answers a mutation. Once it is under way, anything but a verdict means that it may have taken effect. */
+    public static <R> void mutation(Message request, StreamObserver<R> caller, Supplier<CompletableFuture<R>> work) {
+        send(caller, work, COMMIT_LATE, failure -> {
+            ErrorDetail.Builder detail = ofMutation(cause(failure)).toBuilder();
+            if (detail.getOutcomeUnknown()) {
+                detail.setRequestId(requestId(request));
+            }
+            return new Refused(detail.build()).toGrpc();
+        });
     }
 
-    private static <R> void send(StreamObserver<R> caller, Supplier<CompletableFuture<R>> work, Refused late) {
+    private static <R> void send(
+            StreamObserver<R> caller,
+            Supplier<CompletableFuture<R>> work,
+            Refused late,
+            UnaryOperator<Throwable> underWay) {
         CompletableFuture<R> answer;
         try {
             answer = work.get();
         } catch (RuntimeException refused) {
-            answer = CompletableFuture.failedFuture(refused);
+            caller.onError(toGrpc(refused, late));
+            return;
         }
         // A copy, so that running out of time does not complete what others may share.
         answer.copy()
@@ -52,19 +67,39 @@ public final class Replies {
                         caller.onNext(reply);
                         caller.onCompleted();
                     } else {
-                        caller.onError(toGrpc(failure, late));
+                        caller.onError(underWay.apply(failure));
                     }
                 });
     }
 
-    /** Whether a forwarded request failed without a response from the leader. */
+    private static ErrorDetail ofMutation(Throwable cause) {
+        if (cause instanceof Refused refused) {
+            return refused.detail();
+        }
+        if (cause instanceof StatusRuntimeException || cause instanceof StatusException) {
+            return Refused.attached(cause).orElse(leaderGone(COMMIT_LATE).detail());
+        }
+        if (cause instanceof ProposalFailedException failed) {
+            return noQuorum(failed).detail().toBuilder()
+                    .setOutcomeUnknown(failed.outcomeUnknown())
+                    .build();
+        }
+        return cause instanceof TimeoutException
+                ? COMMIT_LATE.detail()
+                : Refused.outcomeUnknown(logged(cause)).detail();
+    }
+
+    /** Empty for a request without a header. */
+    private static String requestId(Message request) {
+        FieldDescriptor field = request.getDescriptorForType().findFieldByName("header");
+        return field != null && request.getField(field) instanceof RequestHeader header ? header.getRequestId() : "";
+    }
+
+    /** Whether a forwarded request failed without a response from the leader. gRPC reports a closed connection as any of these. */
     private static boolean isSilence(Throwable passedOn) {
-        boolean verdict = Optional.ofNullable(StatusProto.fromThrowable(passedOn))
-                .filter(status -> status.getDetailsCount() > 0)
-                .isPresent();
-        return !verdict
+        return Refused.attached(passedOn).isEmpty()
                 && switch (Status.fromThrowable(passedOn).getCode()) {
-                    case UNAVAILABLE, CANCELLED, DEADLINE_EXCEEDED -> true;
+                    case UNAVAILABLE, CANCELLED, DEADLINE_EXCEEDED, UNKNOWN, INTERNAL -> true;
                     default -> false;
                 };
     }
@@ -77,8 +112,7 @@ public final class Replies {
 
     /** The gRPC form of any failure; bugs are logged here, once, and returned as INTERNAL. */
     public static Throwable toGrpc(Throwable failure, Refused late) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        Throwable cause = cause(failure);
         if (cause instanceof Refused refused) {
             return refused.toGrpc();
         }
@@ -86,16 +120,25 @@ public final class Replies {
             return isSilence(cause) ? leaderGone(late).toGrpc() : cause;
         }
         if (cause instanceof ProposalFailedException failed) {
-            return Refused.of(ErrorCode.ERROR_CODE_UNAVAILABLE, "quorum: " + failed.getMessage())
-                    .toGrpc();
+            return noQuorum(failed).toGrpc();
         }
         if (cause instanceof TimeoutException) {
             return late.toGrpc();
         }
-        LOG.error("Internal error while handling a request", cause);
-        return Refused.of(
-                        ErrorCode.ERROR_CODE_INTERNAL,
-                        "internal error: " + cause.getClass().getSimpleName())
-                .toGrpc();
+        return Refused.of(ErrorCode.ERROR_CODE_INTERNAL, logged(cause)).toGrpc();
+    }
+
+    private static Throwable cause(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+    }
+
+    private static Refused noQuorum(ProposalFailedException failed) {
+        return Refused.of(ErrorCode.ERROR_CODE_UNAVAILABLE, "quorum: " + failed.getMessage());
+    }
+
+    /** Logs a bug and returns what the caller is told of it. */
+    private static String logged(Throwable bug) {
+        LOG.error("Internal error while handling a request", bug);
+        return "internal error: " + bug.getClass().getSimpleName();
     }
 }

@@ -64,7 +64,7 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
 
     @Override
     public void createToken(CreateTokenRequest request, StreamObserver<CreateTokenResponse> caller) {
-        Replies.mutation(caller, () -> {
+        Replies.mutation(request, caller, () -> {
             requireAuthentication();
             return mutations.submit(new Mutations.Mutation<>(
                     AccessGrpc.getCreateTokenMethod(),
@@ -117,7 +117,7 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
 
     @Override
     public void revokeToken(RevokeTokenRequest request, StreamObserver<RevokeTokenResponse> caller) {
-        Replies.mutation(caller, () -> {
+        Replies.mutation(request, caller, () -> {
             requireAuthentication();
             return mutations.submit(new Mutations.Mutation<>(
                     AccessGrpc.getRevokeTokenMethod(),

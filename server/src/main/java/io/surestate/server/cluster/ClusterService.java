@@ -123,7 +123,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void freeze(FreezeRequest request, StreamObserver<FreezeResponse> caller) {
-        Replies.mutation(caller, () -> {
+        Replies.mutation(request, caller, () -> {
             String tenant = Authorizer.tenant(request.getHeader().getTenant());
             Problems.duration("for", request.getForMillis(), Limits.FREEZE_MILLIS_MIN, Limits.FREEZE_MILLIS_MAX);
             return mutations.submit(new Mutations.Mutation<>(
@@ -141,7 +141,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void unfreeze(UnfreezeRequest request, StreamObserver<UnfreezeResponse> caller) {
-        Replies.mutation(caller, () -> {
+        Replies.mutation(request, caller, () -> {
             String tenant = Authorizer.tenant(request.getHeader().getTenant());
             return mutations.submit(new Mutations.Mutation<>(
                     ClusterGrpc.getUnfreezeMethod(),
@@ -157,7 +157,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void setAccelerator(SetAcceleratorRequest request, StreamObserver<SetAcceleratorResponse> caller) {
-        Replies.mutation(caller, () -> {
+        Replies.mutation(request, caller, () -> {
             String tenant = Authorizer.tenant(request.getHeader().getTenant());
             return mutations.submit(new Mutations.Mutation<>(
                     ClusterGrpc.getSetAcceleratorMethod(),
@@ -174,7 +174,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void setCountable(SetCountableRequest request, StreamObserver<SetCountableResponse> caller) {
-        Replies.mutation(caller, () -> {
+        Replies.mutation(request, caller, () -> {
             String tenant = Authorizer.tenant(request.getHeader().getTenant());
             return mutations.submit(new Mutations.Mutation<>(
                     ClusterGrpc.getSetCountableMethod(),
@@ -193,7 +193,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void setRules(SetRulesRequest request, StreamObserver<SetRulesResponse> caller) {
-        Replies.mutation(caller, () -> {
+        Replies.mutation(request, caller, () -> {
             String tenant = Authorizer.tenant(request.getHeader().getTenant());
             request.getRules().getWeightsList().forEach(ClusterService::requireRule);
             return mutations.submit(new Mutations.Mutation<>(
@@ -213,7 +213,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void raiseFeatureLevel(RaiseFeatureLevelRequest request, StreamObserver<RaiseFeatureLevelResponse> caller) {
-        Replies.mutation(caller, () -> {
+        Replies.mutation(request, caller, () -> {
             String tenant = Authorizer.tenant(request.getHeader().getTenant());
             Problems.range("level", request.getLevel(), 0, FeatureLevels.NEWEST);
             return leader.leading()
@@ -225,7 +225,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void setHistoryLimits(SetHistoryLimitsRequest request, StreamObserver<SetHistoryLimitsResponse> caller) {
-        Replies.mutation(caller, () -> {
+        Replies.mutation(request, caller, () -> {
             String tenant = Authorizer.tenant(request.getHeader().getTenant());
             return mutations.submit(new Mutations.Mutation<>(
                     ClusterGrpc.getSetHistoryLimitsMethod(),

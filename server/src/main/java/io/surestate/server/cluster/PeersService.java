@@ -68,7 +68,7 @@ public final class PeersService extends PeersGrpc.PeersImplBase {
 
     @Override
     public void welcome(WelcomeRequest request, StreamObserver<WelcomeResponse> caller) {
-        Replies.mutation(caller, () -> {
+        Replies.mutation(request, caller, () -> {
             takePart.accept(request.getHistoryId());
             return CompletableFuture.completedFuture(WelcomeResponse.getDefaultInstance());
         });

@@ -103,7 +103,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
 
     @Override
     public void submitJob(SubmitJobRequest request, StreamObserver<SubmitJobResponse> caller) {
-        Replies.mutation(caller, () -> {
+        Replies.mutation(request, caller, () -> {
             String tenant = Authorizer.tenant(
                     request.getHeader().getTenant().isEmpty()
                             ? request.getJob().getTenant()
@@ -159,7 +159,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
 
     @Override
     public void cancelJob(CancelJobRequest request, StreamObserver<CancelJobResponse> caller) {
-        Replies.mutation(caller, () -> {
+        Replies.mutation(request, caller, () -> {
             JobScope scope = JobScope.of(request.getHeader().getTenant());
             Problems.length("reason", request.getReason(), Limits.REASON_CHARS_MAX);
             Problems.range("expectedGeneration", request.getExpectedGeneration(), 0, Long.MAX_VALUE);
@@ -184,7 +184,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
 
     @Override
     public void resizeJob(ResizeJobRequest request, StreamObserver<ResizeJobResponse> caller) {
-        Replies.mutation(caller, () -> {
+        Replies.mutation(request, caller, () -> {
             JobScope scope = JobScope.of(request.getHeader().getTenant());
             Problems.range("count", request.getCount(), 1, Limits.TASKS_PER_GROUP_MAX);
             Problems.range("expectedGeneration", request.getExpectedGeneration(), 0, Long.MAX_VALUE);
@@ -209,7 +209,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
 
     @Override
     public void updateJob(UpdateJobRequest request, StreamObserver<UpdateJobResponse> caller) {
-        Replies.mutation(caller, () -> {
+        Replies.mutation(request, caller, () -> {
             UpdateJob.Builder command = UpdateJob.newBuilder().setJob(request.getJob());
             return update(
                     JobsGrpc.getUpdateJobMethod(),
@@ -221,7 +221,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
 
     @Override
     public void setPendingReason(SetPendingReasonRequest request, StreamObserver<UpdateJobResponse> caller) {
-        Replies.mutation(caller, () -> {
+        Replies.mutation(request, caller, () -> {
             Problems.length("reason", request.getReason(), Limits.REASON_CHARS_MAX);
             if (request.getReason().chars().anyMatch(Character::isISOControl)) {
                 throw Problems.invalid(

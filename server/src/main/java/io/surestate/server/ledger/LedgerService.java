@@ -58,7 +58,7 @@ public final class LedgerService extends LedgerGrpc.LedgerImplBase {
 
     @Override
     public void commitPlan(CommitPlanRequest request, StreamObserver<CommitPlanResponse> caller) {
-        Replies.mutation(caller, () -> {
+        Replies.mutation(request, caller, () -> {
             String tenant = Authorizer.tenant(request.getHeader().getTenant());
             Plan plan = PlanAdmission.admit(request.getPlan());
             return mutations.submit(new Mutations.Mutation<>(
@@ -72,7 +72,7 @@ public final class LedgerService extends LedgerGrpc.LedgerImplBase {
 
     @Override
     public void holdPlan(HoldPlanRequest request, StreamObserver<HoldPlanResponse> caller) {
-        Replies.mutation(caller, () -> {
+        Replies.mutation(request, caller, () -> {
             String tenant = Authorizer.tenant(request.getHeader().getTenant());
             Problems.duration("ttl", request.getTtlMillis(), Limits.HOLD_TTL_MILLIS_MIN, Limits.HOLD_TTL_MILLIS_MAX);
             Plan plan = PlanAdmission.admit(request.getPlan());
@@ -88,7 +88,7 @@ public final class LedgerService extends LedgerGrpc.LedgerImplBase {
 
     @Override
     public void confirmHold(ConfirmHoldRequest request, StreamObserver<ConfirmHoldResponse> caller) {
-        Replies.mutation(caller, () -> {
+        Replies.mutation(request, caller, () -> {
             String tenant = Authorizer.tenant(request.getHeader().getTenant());
             return submitForOwner(
                     request.getHeader(),
@@ -105,7 +105,7 @@ public final class LedgerService extends LedgerGrpc.LedgerImplBase {
 
     @Override
     public void releaseHold(ReleaseHoldRequest request, StreamObserver<ReleaseHoldResponse> caller) {
-        Replies.mutation(caller, () -> {
+        Replies.mutation(request, caller, () -> {
             String tenant = Authorizer.tenant(request.getHeader().getTenant());
             return submitForOwner(
                     request.getHeader(),
@@ -126,7 +126,7 @@ public final class LedgerService extends LedgerGrpc.LedgerImplBase {
     @Override
     public void releaseAllocations(
             ReleaseAllocationsRequest request, StreamObserver<ReleaseAllocationsResponse> caller) {
-        Replies.mutation(caller, () -> {
+        Replies.mutation(request, caller, () -> {
             String tenant = Authorizer.tenant(request.getHeader().getTenant());
             checkRelease(request);
             return submitForOwner(

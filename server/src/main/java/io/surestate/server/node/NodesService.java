@@ -118,7 +118,7 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
 
     @Override
     public void cordonNode(CordonNodeRequest request, StreamObserver<CordonNodeResponse> caller) {
-        Replies.mutation(caller, () -> {
+        Replies.mutation(request, caller, () -> {
             String tenant = Authorizer.tenant(request.getHeader().getTenant());
             Problems.require(Names.subdomainProblem("name", request.getName()));
             Problems.length("reason", request.getReason(), Limits.REASON_CHARS_MAX / 2);
@@ -151,7 +151,7 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
 
     @Override
     public void uncordonNode(UncordonNodeRequest request, StreamObserver<UncordonNodeResponse> caller) {
-        Replies.mutation(caller, () -> {
+        Replies.mutation(request, caller, () -> {
             String tenant = Authorizer.tenant(request.getHeader().getTenant());
             Problems.require(Names.subdomainProblem("name", request.getName()));
             Problems.range("expectedEpoch", request.getExpectedEpoch(), 0, Long.MAX_VALUE);
@@ -181,7 +181,7 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
 
     @Override
     public void fenceNode(FenceNodeRequest request, StreamObserver<FenceNodeResponse> caller) {
-        Replies.mutation(caller, () -> {
+        Replies.mutation(request, caller, () -> {
             String tenant = Authorizer.tenant(request.getHeader().getTenant());
             Problems.require(Names.subdomainProblem("name", request.getName()));
             Problems.length("reason", request.getReason(), Limits.REASON_CHARS_MAX / 2);
@@ -207,7 +207,7 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
 
     @Override
     public void planNode(PlanNodeRequest request, StreamObserver<PlanNodeResponse> caller) {
-        Replies.mutation(caller, () -> {
+        Replies.mutation(request, caller, () -> {
             String tenant = Authorizer.tenant(request.getHeader().getTenant());
             Problems.require(Names.subdomainProblem("name", request.getName()));
             Problems.require(NodeRules.problem(request.getSpec()).map(problem -> "spec." + problem));
@@ -228,7 +228,7 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
 
     @Override
     public void removeNode(RemoveNodeRequest request, StreamObserver<RemoveNodeResponse> caller) {
-        Replies.mutation(caller, () -> {
+        Replies.mutation(request, caller, () -> {
             String tenant = Authorizer.tenant(request.getHeader().getTenant());
             Problems.require(Names.subdomainProblem("name", request.getName()));
             return mutations.submit(new Mutations.Mutation<>(

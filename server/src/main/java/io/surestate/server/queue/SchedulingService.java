@@ -68,12 +68,12 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
 
     @Override
     public void createTenant(PutTenantRequest request, StreamObserver<PutTenantResponse> caller) {
-        Replies.mutation(caller, () -> putTenant(SchedulingGrpc.getCreateTenantMethod(), request, true));
+        Replies.mutation(request, caller, () -> putTenant(SchedulingGrpc.getCreateTenantMethod(), request, true));
     }
 
     @Override
     public void updateTenant(PutTenantRequest request, StreamObserver<PutTenantResponse> caller) {
-        Replies.mutation(caller, () -> putTenant(SchedulingGrpc.getUpdateTenantMethod(), request, false));
+        Replies.mutation(request, caller, () -> putTenant(SchedulingGrpc.getUpdateTenantMethod(), request, false));
     }
 
     private CompletableFuture<PutTenantResponse> putTenant(
@@ -94,7 +94,7 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
 
     @Override
     public void deleteTenant(DeleteTenantRequest request, StreamObserver<DeleteTenantResponse> caller) {
-        Replies.mutation(caller, () -> {
+        Replies.mutation(request, caller, () -> {
             Problems.require(Names.subdomainProblem("name", request.getName()));
             return mutate(
                     SchedulingGrpc.getDeleteTenantMethod(),
@@ -126,6 +126,7 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
     @Override
     public void createReservation(CreateReservationRequest request, StreamObserver<CreateReservationResponse> caller) {
         Replies.mutation(
+                request,
                 caller,
                 () -> mutate(
                         SchedulingGrpc.getCreateReservationMethod(),
@@ -141,7 +142,7 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
 
     @Override
     public void deleteReservation(DeleteReservationRequest request, StreamObserver<DeleteReservationResponse> caller) {
-        Replies.mutation(caller, () -> {
+        Replies.mutation(request, caller, () -> {
             Problems.require(Names.labelProblem("name", request.getName()));
             return mutate(
                     SchedulingGrpc.getDeleteReservationMethod(),
@@ -190,6 +191,7 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
     @Override
     public void setQueueSettings(SetQueueSettingsRequest request, StreamObserver<SetQueueSettingsResponse> caller) {
         Replies.mutation(
+                request,
                 caller,
                 () -> mutate(
                         SchedulingGrpc.getSetQueueSettingsMethod(),

@@ -48,7 +48,7 @@ public final class RequestsService extends RequestsGrpc.RequestsImplBase {
 
     @Override
     public void getOutcome(GetOutcomeRequest request, StreamObserver<GetOutcomeResponse> caller) {
-        Replies.mutation(caller, () -> {
+        Replies.mutation(request, caller, () -> {
             String tenant = Authorizer.tenant(request.getTenant());
             Problems.require(Names.requestIdProblem("requestId", request.getRequestId()));
             if (!leader.leading()) {
@@ -98,7 +98,7 @@ public final class RequestsService extends RequestsGrpc.RequestsImplBase {
     @Override
     public void acknowledgeOutcomes(
             AcknowledgeOutcomesRequest request, StreamObserver<AcknowledgeOutcomesResponse> caller) {
-        Replies.mutation(caller, () -> {
+        Replies.mutation(request, caller, () -> {
             String tenant = Authorizer.tenant(request.getTenant());
             Problems.range("requestIds", request.getRequestIdsCount(), 1, Limits.ACKNOWLEDGED_PER_MESSAGE_MAX);
             for (String id : request.getRequestIdsList()) {

@@ -202,6 +202,8 @@ final class Exchange<Q extends Message, R extends Message> extends ClientCall.Li
     private CompletableFuture<Void> stream(String type, ByteBuffer chunk, boolean last) {
         if (!out.started()) {
             JsonReplies.head(response, HttpStatus.OK_200, type);
+            // By default nginx holds a response back until its buffer is full.
+            response.getHeaders().put("X-Accel-Buffering", "no");
             // Also with "Connection: close", so that clients can detect a truncated body.
             if (!last) {
                 response.getHeaders().put(HttpHeader.TRANSFER_ENCODING, "chunked");
@@ -218,6 +220,12 @@ final class Exchange<Q extends Message, R extends Message> extends ClientCall.Li
         }
         if (status.isOk()) {
             stream(TEXT, BufferUtil.EMPTY_BUFFER, true);
+        } else if (admitted
+                && !requestId.isEmpty()
+                && Refused.attached(status, trailers).isEmpty()) {
+            fail(JsonReplies.problem(
+                    Refused.outcomeUnknown("commit: not confirmed: the call ended with " + status.getCode())
+                            .detail()));
         } else {
             fail(JsonReplies.problem(Refused.detailOf(status, trailers)));
         }

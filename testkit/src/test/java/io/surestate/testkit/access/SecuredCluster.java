@@ -55,6 +55,8 @@ public final class SecuredCluster implements AutoCloseable {
     public SecuredCluster(Path folder) {
         layout = ClusterLayout.of(folder, 3)
                 .secured(new AuthConfig(Tokens.sha256Hex(bootstrapToken), null, null, STREAMS, null, false));
+        // As from ssctl cluster init, the certificates also cover localhost.
+        layout.servers().forEach(server -> layout.pki().server(String.valueOf(server.id()), "localhost"));
         servers = JvmCluster.start(layout);
     }
 

@@ -53,9 +53,14 @@ final class Http {
 
     /** @param token empty = none */
     Http(ClusterLayout layout, int server, String token) {
+        this(layout, layout.config(server).http(), token);
+    }
+
+    /** @param address of a server, or of a proxy with a certificate of the cluster's authority */
+    Http(ClusterLayout layout, String address, String token) {
         this.token = token;
         tls = layout.security().map(secured -> trusting(layout.pki().ca()));
-        url = (tls.isPresent() ? "https://" : "http://") + layout.config(server).http();
+        url = (tls.isPresent() ? "https://" : "http://") + address;
         HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
         tls.ifPresent(builder::sslContext);
         client = builder.build();

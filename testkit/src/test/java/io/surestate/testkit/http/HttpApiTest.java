@@ -11,7 +11,9 @@ import io.surestate.testkit.cluster.ProcessCluster;
 import io.surestate.testkit.cluster.TestPki;
 import io.surestate.testkit.example.Repository;
 import io.surestate.tls.TlsFiles;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +21,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -111,6 +115,44 @@ class HttpApiTest {
                     .hasSize(4);
         } finally {
             admin.post("/v1/nodes/fake-00000:cordon", "").json(200);
+        }
+    }
+
+    /** The task prints one line and never ends, so a proxy that buffers would pass nothing on. */
+    @Test
+    void streamsPassTheProxyOfTheManualAtOnce(@TempDir Path folder) throws Exception {
+        try (Nginx nginx = new Nginx(cluster.layout, folder)) {
+            Http proxied = new Http(cluster.layout, nginx.address, token);
+            await().atMost(Http.PATIENCE)
+                    .ignoreExceptions()
+                    .until(() -> proxied.get("/v1/whoami").status() == 200);
+            assertThat(new Http(cluster.layout, nginx.address, "x".repeat(16_000))
+                            .get("/v1/whoami")
+                            .status())
+                    .isEqualTo(401);
+            proxied.post("/v1/jobs", "{'name': 'proxied', 'command': 'echo one line; exec sleep 3600'}")
+                    .json(201);
+            awaitValue("/v1/jobs/proxied", "/tasks/0/state", "RUNNING");
+            assertThat(firstLine(proxied, "/v1/jobs/proxied/tasks/main/0/output?follow=true"))
+                    .isEqualTo("one line");
+            String watch = "/v1/watch?kinds=holds";
+            assertThat(firstLine(proxied, watch)).matches("(id|data): .*");
+            try (Socket direct = alice.open("GET " + watch)) {
+                assertThat(new BufferedReader(new InputStreamReader(direct.getInputStream(), UTF_8))
+                                .lines()
+                                .takeWhile(line -> !line.isEmpty()))
+                        .as("heartbeats would fill a buffer in the end")
+                        .contains("X-Accel-Buffering: no");
+            }
+        } finally {
+            alice.post("/v1/jobs/proxied:cancel", "");
+        }
+    }
+
+    private static String firstLine(Http http, String path) throws Exception {
+        try (Stream<String> lines = http.lines(path)) {
+            return CompletableFuture.supplyAsync(() -> lines.findFirst().orElseThrow())
+                    .get(Http.PATIENCE.toSeconds(), TimeUnit.SECONDS);
         }
     }
 
