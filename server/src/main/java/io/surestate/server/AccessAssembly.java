@@ -1,6 +1,7 @@
 package io.surestate.server;
 
 import io.grpc.ServerInterceptor;
+import io.surestate.manifest.oidc.HttpsProxy;
 import io.surestate.server.api.Callers;
 import io.surestate.server.api.LeaderCalls;
 import io.surestate.server.api.Reads;
@@ -51,7 +52,8 @@ final class AccessAssembly implements AutoCloseable {
                 config.serverId(),
                 System::currentTimeMillis);
         jobTokenKeys = new JobTokenKeys(() -> reads.newest().state(), leader);
-        oidc = new OidcVerifier(auth.map(AuthConfig::oidc).orElse(List.of()), Clock.systemUTC());
+        oidc = new OidcVerifier(
+                auth.map(AuthConfig::oidc).orElse(List.of()), HttpsProxy.of(System.getenv()), Clock.systemUTC());
         control = auth.map(
                 settings -> new AccessControl(settings, reads, oidc::verify, jobTokenKeys, auditLog, requests));
     }

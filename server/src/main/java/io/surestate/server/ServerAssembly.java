@@ -11,6 +11,7 @@ import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ReadOptions;
 import io.surestate.daemon.ServiceManager;
+import io.surestate.manifest.oidc.HttpsProxy;
 import io.surestate.server.api.ApiContext;
 import io.surestate.server.api.GrpcPeers;
 import io.surestate.server.api.LeaderCalls;
@@ -228,9 +229,11 @@ public final class ServerAssembly implements AutoCloseable {
                 this::newestState,
                 tls.map(ServerTls::clients),
                 access.http(),
-                new WebConsole(Optional.ofNullable(config.auth())
-                        .map(auth -> auth.oidc())
-                        .orElse(List.of())),
+                new WebConsole(
+                        Optional.ofNullable(config.auth())
+                                .map(auth -> auth.oidc())
+                                .orElse(List.of()),
+                        HttpsProxy.of(System.getenv())),
                 new RestApi(services, requests, MEMORY.clientMessages(), config.auth() != null));
     }
 

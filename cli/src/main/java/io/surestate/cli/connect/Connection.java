@@ -10,6 +10,7 @@ import io.surestate.client.Credentials;
 import io.surestate.client.Endpoint;
 import io.surestate.manifest.Quantity;
 import io.surestate.manifest.config.ConfigException;
+import io.surestate.manifest.oidc.HttpsProxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -143,7 +144,8 @@ public final class Connection {
         return new LoginStore(
                 UserConfig.directory(context.environment(), context.home()).resolve("logins"),
                 Path.of(caFile),
-                servers);
+                servers,
+                HttpsProxy.of(context.environment()));
     }
 
     /** A login ranks below options and variables, and above the configuration file. */

@@ -10,6 +10,7 @@ import io.surestate.cli.ExitCode;
 import io.surestate.cli.oidc.OidcClient;
 import io.surestate.cli.oidc.OidcTokens;
 import io.surestate.client.Credentials;
+import io.surestate.manifest.oidc.HttpsProxy;
 import io.surestate.manifest.oidc.OidcProvider;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -101,7 +102,9 @@ public final class Login implements Callable<Integer> {
         String ca = or(issuerCa, new CredentialSetting(context.environment(), context.home()).path(configured.ca()));
         return new OidcClient(
                 new OidcProvider(
-                        url, ca.isEmpty() ? "" : Path.of(ca).toAbsolutePath().toString()),
+                        url,
+                        ca.isEmpty() ? "" : Path.of(ca).toAbsolutePath().toString(),
+                        HttpsProxy.of(context.environment())),
                 id);
     }
 

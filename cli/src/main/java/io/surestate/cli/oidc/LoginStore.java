@@ -3,6 +3,7 @@ package io.surestate.cli.oidc;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.surestate.api.Tokens;
 import io.surestate.client.Endpoint;
+import io.surestate.manifest.oidc.HttpsProxy;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -27,6 +28,7 @@ public final class LoginStore {
     private final Path directory;
     private final String ca;
     private final List<String> servers;
+    private final HttpsProxy proxy;
 
     /** A login, valid for the servers and the CA file with which it was made. */
     public record Entry(String ca, List<String> servers, OidcClient client, OidcTokens tokens) {
@@ -41,7 +43,8 @@ public final class LoginStore {
         T apply() throws IOException;
     }
 
-    public LoginStore(Path directory, Path ca, List<Endpoint> servers) {
+    public LoginStore(Path directory, Path ca, List<Endpoint> servers, HttpsProxy proxy) {
+        this.proxy = proxy;
         this.directory = directory;
         this.ca = ca.toAbsolutePath().normalize().toString();
         this.servers =
@@ -86,6 +89,8 @@ public final class LoginStore {
                 .flatMap(Arrays::stream)
                 .flatMap(LoginStore::read)
                 .filter(entry -> ca.equals(entry.ca()) && !Collections.disjoint(servers, entry.servers()))
+                .map(entry ->
+                        new Entry(entry.ca(), entry.servers(), entry.client().through(proxy), entry.tokens()))
                 .toList();
     }
 

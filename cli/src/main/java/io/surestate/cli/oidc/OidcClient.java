@@ -1,12 +1,17 @@
 package io.surestate.cli.oidc;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.surestate.api.Checksums;
+import io.surestate.api.Tokens;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.CliException;
+import io.surestate.manifest.oidc.HttpsProxy;
 import io.surestate.manifest.oidc.OidcProvider;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.Map;
 import java.util.Objects;
 
@@ -22,11 +27,30 @@ public record OidcClient(OidcProvider provider, String clientId) {
         Objects.requireNonNull(clientId);
     }
 
+    /** The same client, reaching its provider through this proxy. */
+    OidcClient through(HttpsProxy proxy) {
+        return new OidcClient(new OidcProvider(provider.issuer(), provider.ca(), proxy), clientId);
+    }
+
     /** Asks the user to confirm a code in a browser, and waits for that. */
     public OidcTokens authorize(String scope, CliContext context) throws IOException {
         URI tokenEndpoint = provider.endpoint("token_endpoint");
+        // Keycloak demands PKCE here too if the client has it on; providers that do not know it ignore it.
+        String verifier = Tokens.sha256Hex(Tokens.generate());
+        String challenge = Base64.getUrlEncoder()
+                .withoutPadding()
+                .encodeToString(Checksums.sha256().digest(verifier.getBytes(StandardCharsets.US_ASCII)));
         JsonNode device = granted(provider.post(
-                provider.endpoint("device_authorization_endpoint"), Map.of("client_id", clientId, "scope", scope)));
+                provider.endpoint("device_authorization_endpoint"),
+                Map.of(
+                        "client_id",
+                        clientId,
+                        "scope",
+                        scope,
+                        "code_challenge",
+                        challenge,
+                        "code_challenge_method",
+                        "S256")));
         String page = device.path("verification_uri_complete")
                 .asText(device.path("verification_uri").asText());
         if (page.isEmpty() || !device.hasNonNull("device_code")) {
@@ -37,17 +61,21 @@ public record OidcClient(OidcProvider provider, String clientId) {
                 .println(printable("Open " + page + " and confirm the code "
                         + device.path("user_code").asText()));
         return OidcTokens.of(
-                poll(tokenEndpoint, device, context), "", context.time().millis());
+                poll(tokenEndpoint, device, verifier, context),
+                "",
+                context.time().millis());
     }
 
-    private JsonNode poll(URI endpoint, JsonNode device, CliContext context) throws IOException {
+    private JsonNode poll(URI endpoint, JsonNode device, String verifier, CliContext context) throws IOException {
         Map<String, String> form = Map.of(
                 "client_id",
                 clientId,
                 "grant_type",
                 DEVICE_GRANT,
                 "device_code",
-                device.path("device_code").asText());
+                device.path("device_code").asText(),
+                "code_verifier",
+                verifier);
         long interval = Math.max(1, device.path("interval").asLong(INTERVAL_SECONDS));
         long left = Math.min(WAIT_SECONDS_MAX, device.path("expires_in").asLong(WAIT_SECONDS_MAX));
         int failures = 0;

@@ -1,5 +1,6 @@
 package io.surestate.manifest.oidc;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -19,6 +20,7 @@ import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -32,11 +34,17 @@ import javax.net.ssl.TrustManagerFactory;
  *
  * @param issuer its URL
  * @param ca PEM file of the authorities to trust, read for each request; empty = those of the JVM
+ * @param proxy of this process; not stored with a login
  */
-public record OidcProvider(String issuer, String ca) {
+public record OidcProvider(
+        String issuer, String ca, @JsonIgnore HttpsProxy proxy) {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int TIMEOUT_MILLIS = 5_000;
     private static final int RESPONSE_BYTES_MAX = 1 << 20;
+
+    public OidcProvider {
+        proxy = Objects.requireNonNullElse(proxy, HttpsProxy.UNSET);
+    }
 
     public static Optional<String> urlProblem(String field, String url) {
         if (!isHttps(url) && url.contains("@")) {
@@ -107,7 +115,7 @@ public record OidcProvider(String issuer, String ca) {
     }
 
     private HttpsURLConnection open(URI endpoint) throws IOException {
-        HttpsURLConnection connection = (HttpsURLConnection) endpoint.toURL().openConnection();
+        HttpsURLConnection connection = proxy.open(endpoint);
         if (!ca.isEmpty()) {
             connection.setSSLSocketFactory(socketFactory());
         }

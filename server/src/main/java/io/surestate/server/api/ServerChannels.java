@@ -53,7 +53,9 @@ public final class ServerChannels implements AutoCloseable {
     private ManagedChannel open(String address) {
         NettyChannelBuilder builder = NettyChannelBuilder.forTarget(address);
         tls.ifPresentOrElse(builder::sslContext, builder::usePlaintext);
-        return builder.withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS_MAX)
+        // gRPC would follow the JVM's proxy settings, which are meant for an OIDC provider.
+        return builder.proxyDetector(target -> null)
+                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS_MAX)
                 .keepAliveTime(Limits.KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(Limits.KEEP_ALIVE_ANSWER_SECONDS_MAX, TimeUnit.SECONDS)
                 .maxInboundMessageSize(Limits.MESSAGE_BYTES_MAX)

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.surestate.api.Names;
 import io.surestate.api.v1.ErrorCode;
+import io.surestate.manifest.oidc.HttpsProxy;
 import io.surestate.manifest.oidc.OidcProvider;
 import io.surestate.server.api.Refused;
 import io.surestate.server.http.JsonReplies;
@@ -43,6 +44,7 @@ final class OidcRelay {
     private static final int CALLS_MAX = 2;
 
     private final List<OidcIssuer> issuers;
+    private final HttpsProxy proxy;
     private final Semaphore calls = new Semaphore(CALLS_MAX);
     private final AtomicBoolean failing = new AtomicBoolean();
 
@@ -51,7 +53,8 @@ final class OidcRelay {
         Map<String, String> run(OidcProvider provider, String clientId, Fields form) throws IOException;
     }
 
-    OidcRelay(List<OidcIssuer> issuers) {
+    OidcRelay(List<OidcIssuer> issuers, HttpsProxy proxy) {
+        this.proxy = proxy;
         this.issuers = List.copyOf(issuers);
     }
 
@@ -110,7 +113,7 @@ final class OidcRelay {
         }
         try {
             Map<String, String> reply =
-                    call.run(new OidcProvider(issuer.issuer(), issuer.ca()), issuer.audience(), form);
+                    call.run(new OidcProvider(issuer.issuer(), issuer.ca(), proxy), issuer.audience(), form);
             failing.set(false);
             return reply;
         } catch (IOException e) {

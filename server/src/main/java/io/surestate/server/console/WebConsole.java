@@ -2,6 +2,7 @@ package io.surestate.server.console;
 
 import io.surestate.api.Names;
 import io.surestate.api.v1.ErrorCode;
+import io.surestate.manifest.oidc.HttpsProxy;
 import io.surestate.server.http.JsonReplies;
 import io.surestate.server.oidc.OidcIssuer;
 import java.util.List;
@@ -23,8 +24,8 @@ public final class WebConsole extends Handler.Abstract {
     private final Assets assets = new Assets();
     private final OidcRelay oidc;
 
-    public WebConsole(List<OidcIssuer> issuers) {
-        oidc = new OidcRelay(issuers);
+    public WebConsole(List<OidcIssuer> issuers, HttpsProxy proxy) {
+        oidc = new OidcRelay(issuers, proxy);
     }
 
     @Override

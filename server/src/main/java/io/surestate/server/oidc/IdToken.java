@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -31,7 +32,9 @@ import java.util.stream.Stream;
 /** A parsed token, not yet trusted, and the checks of its signature and claims. Each check throws {@link Refused}. */
 record IdToken(SignedJWT jwt, JWTClaimsSet claims) {
     private static final Duration CLOCK_SKEW = Duration.ofSeconds(60);
-    private static final Pattern USERNAME = Pattern.compile("[!-~]{1,128}");
+    /** OpenID Connect allows a {@code sub} of this length. */
+    private static final Pattern USERNAME = Pattern.compile("[!-~]{1,255}");
+
     private static final Pattern TYPE = Pattern.compile("(?i)(application/)?(at\\+)?jwt");
     private static final int RSA_BITS_MIN = 2_048;
 
@@ -104,9 +107,14 @@ record IdToken(SignedJWT jwt, JWTClaimsSet claims) {
         if (!claims.getAudience().contains(issuer.audience())) {
             throw refused(Names.message("aud", String.join(",", claims.getAudience()), issuer.audience()));
         }
-        String principal = issuer.principalPrefix() + username(issuer.usernameClaim());
+        String principal = issuer.principalPrefix() + username(issuer);
         Object groups = claims.getClaim(issuer.groupsClaim());
-        requireVerified(issuer.groupsClaim());
+        requireVerified(issuer.groupsClaim(), issuer);
+        if (groups == null && hasOverage(issuer.groupsClaim())) {
+            throw refused("of " + principal + " has no claim " + issuer.groupsClaim()
+                    + " because of group overage: the user is in too many groups (expected: a provider that sends only the"
+                    + " groups assigned to this application, or app roles with groupsClaim: roles)");
+        }
         OidcIssuer.Binding binding = issuer.bindings().stream()
                 .filter(each -> groups instanceof List<?> list
                         ? list.contains(each.group())
@@ -123,16 +131,26 @@ record IdToken(SignedJWT jwt, JWTClaimsSet claims) {
                 .setExpiresMillis(validity().expires().plus(CLOCK_SKEW).toEpochMilli());
     }
 
-    private String username(String claim) {
+    /** Entra ID replaces a long list of groups with a reference to its directory. */
+    private boolean hasOverage(String groupsClaim) {
+        return (claims.getClaim("_claim_names") instanceof Map<?, ?> elsewhere && elsewhere.containsKey(groupsClaim))
+                || (groupsClaim.equals("groups") && claims.getClaim("hasgroups") != null);
+    }
+
+    private String username(OidcIssuer issuer) {
+        String claim = issuer.usernameClaim();
         String name = text(claim);
         if (!USERNAME.matcher(name).matches()) {
-            throw refused(Names.message(claim, name, "1-128 printable ASCII characters without spaces"));
+            throw refused(Names.message(claim, name, "1-255 printable ASCII characters without spaces"));
         }
-        requireVerified(claim);
+        requireVerified(claim, issuer);
         return name;
     }
 
-    private void requireVerified(String claim) {
+    private void requireVerified(String claim, OidcIssuer issuer) {
+        if (claims.getClaim("email_verified") == null && !issuer.requireEmailVerified()) {
+            return;
+        }
         String verified = Objects.toString(claims.getClaim("email_verified"), "");
         if (claim.equals("email") && !verified.equals("true")) {
             throw refused(Names.message("email_verified", verified, "true"));

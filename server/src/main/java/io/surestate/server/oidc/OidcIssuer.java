@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param issuer The provider's https URL, exactly as in the {@code iss} claim. Required.
  * @param audience Value that the {@code aud} claim must contain: the client id registered for this cluster. Required.
  * @param ca Path of a PEM file with the authorities of the provider's HTTPS certificate. Default: those that the JVM trusts.
- * @param usernameClaim Claim that names the user. With {@code email}, {@code email_verified} must be true. Default: {@code sub}.
+ * @param usernameClaim Claim that names the user. With {@code email}, {@code email_verified} must be true or absent. Default: {@code sub}.
+ * @param requireEmailVerified With {@code email} as a claim, also refuse tokens that have no {@code email_verified}. Default: false.
  * @param principalPrefix Prefix of the principal: up to 31 lower-case letters, digits or hyphens, then a colon. Each issuer needs its own. Default: {@code oidc:}.
  * @param groupsClaim Claim with the user's groups, as a list or one string. Default: {@code groups}.
  * @param bindings Roles of groups, at least one. The first that matches applies; users who match none are refused. Required.
@@ -26,6 +27,7 @@ public record OidcIssuer(
         String audience,
         String ca,
         String usernameClaim,
+        boolean requireEmailVerified,
         String principalPrefix,
         String groupsClaim,
         List<Binding> bindings) {

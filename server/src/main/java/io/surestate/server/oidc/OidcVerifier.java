@@ -8,6 +8,7 @@ import io.surestate.api.Names;
 import io.surestate.api.Tokens;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Identity;
+import io.surestate.manifest.oidc.HttpsProxy;
 import io.surestate.manifest.oidc.OidcProvider;
 import io.surestate.server.api.Refused;
 import java.nio.charset.StandardCharsets;
@@ -47,7 +48,7 @@ public final class OidcVerifier implements AutoCloseable {
     private final ExecutorService fetchers;
 
     /** Contacts no issuer until one of its tokens arrives. */
-    public OidcVerifier(List<OidcIssuer> configured, Clock clock) {
+    public OidcVerifier(List<OidcIssuer> configured, HttpsProxy proxy, Clock clock) {
         OidcIssuer.requireDistinct(configured);
         this.clock = clock;
         ThreadFactory threads = new ThreadFactoryBuilder()
@@ -57,7 +58,7 @@ public final class OidcVerifier implements AutoCloseable {
         checker = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(QUEUED_MAX), threads);
         fetchers = Executors.newCachedThreadPool(threads);
         for (OidcIssuer each : configured) {
-            IssuerKeys keys = new IssuerKeys(new OidcProvider(each.issuer(), each.ca()), clock, fetchers);
+            IssuerKeys keys = new IssuerKeys(new OidcProvider(each.issuer(), each.ca(), proxy), clock, fetchers);
             issuers.put(each.issuer(), new Issuer(each, keys));
         }
     }

@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.surestate.api.Checksums;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.Ssctl;
+import io.surestate.cli.SsctlMain;
 import io.surestate.cli.oidc.LoginStore;
 import io.surestate.client.Endpoint;
 import io.surestate.manifest.config.ConfigFile;
+import io.surestate.manifest.oidc.HttpsProxy;
 import io.surestate.server.auth.AuthConfig;
 import io.surestate.testkit.cluster.ClusterLayout;
 import io.surestate.testkit.cluster.JvmCluster;
@@ -22,6 +25,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +59,8 @@ class LoginTest {
     private final Queue<String> pollErrors = new ConcurrentLinkedQueue<>();
     private final List<Long> pauses = new CopyOnWriteArrayList<>();
     private final AtomicInteger issued = new AtomicInteger();
+    private volatile Map<String, String> environment = Map.of();
+    private volatile String challenge;
     private volatile Duration ahead = Duration.ZERO;
     private volatile Map<String, Object> claims = Map.of();
 
@@ -82,24 +88,37 @@ class LoginTest {
                                 cluster.layout().pki().ca(),
                                 issuer.url(),
                                 issuer.ca()));
-        issuer.route(
-                "/device",
-                form -> Map.of(
-                        "device_code",
-                        "d&1",
-                        "user_code",
-                        "WXYZ",
-                        "verification_uri",
-                        issuer.url() + "/confirm",
-                        "expires_in",
-                        60));
+        issuer.route("/device", this::device);
         issuer.route("/token", this::token);
+    }
+
+    /** Insists on PKCE, as Keycloak does for a client that has it on. */
+    private Map<String, ?> device(Map<String, String> form) {
+        challenge = form.get("code_challenge");
+        if (!"S256".equals(form.get("code_challenge_method"))) {
+            return Map.of("error", "invalid_request");
+        }
+        return Map.of(
+                "device_code",
+                "d&1",
+                "user_code",
+                "WXYZ",
+                "verification_uri",
+                issuer.url() + "/confirm",
+                "expires_in",
+                60);
+    }
+
+    private boolean meetsChallenge(String verifier) {
+        byte[] hash = Checksums.sha256().digest(verifier.getBytes(StandardCharsets.US_ASCII));
+        return verifier.matches("[A-Za-z0-9._~-]{43,128}")
+                && Base64.getUrlEncoder().withoutPadding().encodeToString(hash).equals(challenge);
     }
 
     private Map<String, ?> token(Map<String, String> form) {
         boolean valid = "refresh_token".equals(form.get("grant_type"))
                 ? ("secret-" + issued.get()).equals(form.get("refresh_token"))
-                : "d&1".equals(form.get("device_code"));
+                : "d&1".equals(form.get("device_code")) && meetsChallenge(form.getOrDefault("code_verifier", ""));
         String error = valid ? pollErrors.poll() : "invalid_grant";
         if (error != null) {
             return Map.of("error", error);
@@ -115,7 +134,7 @@ class LoginTest {
                 InputStream.nullInputStream(),
                 out,
                 out,
-                Map.of(),
+                environment,
                 home,
                 () -> Instant.now().plus(ahead),
                 length -> pauses.add(length.toSeconds()),
@@ -139,6 +158,61 @@ class LoginTest {
             return files.filter(file -> file.toString().endsWith(".json"))
                     .findFirst()
                     .orElseThrow();
+        }
+    }
+
+    @Test
+    void aSubjectOfTheLongestLengthSubmitsAJob() throws IOException {
+        String name = "x".repeat(255);
+        claims = Map.of("email", name);
+        ssctl(0, "login");
+        ssctl(
+                0,
+                "job",
+                "submit",
+                "-f",
+                Files.writeString(home.resolve("job.yaml"), "{name: long-name, command: 'true'}")
+                        .toString());
+        assertThat(ssctl(0, "job", "get", "long-name")).contains("oidc:" + name);
+        ssctl(0, "job", "cancel", "long-name");
+    }
+
+    @Test
+    void everyRequestToTheProviderTakesTheProxyOfItsOwnProcess() throws IOException {
+        try (TunnelProxy proxy = new TunnelProxy(issuer.url(), "")) {
+            environment = Map.of("https_proxy", "http://" + proxy.address());
+            ssctl(0, "login");
+            int afterLogin = proxy.tunnels();
+            assertThat(afterLogin).isPositive();
+            assertThat(stored()).content().doesNotContain("proxy");
+            ahead = Duration.ofHours(23);
+            ssctl(0, "whoami");
+            assertThat(proxy.tunnels()).as("the refresh").isGreaterThan(afterLogin);
+        }
+    }
+
+    /** In a process of its own, since the JDK reads once whether it may send a password to a proxy. */
+    @Test
+    void theProxyGetsThePasswordInItsUrl() throws Exception {
+        issuer.route("/device", form -> Map.of("error", "reached_the_provider"));
+        try (TunnelProxy proxy = new TunnelProxy(issuer.url(), "ada:p@ss+word")) {
+            ProcessBuilder login = new ProcessBuilder(
+                            Path.of(System.getProperty("java.home"), "bin/java").toString(),
+                            "-XX:TieredStopAtLevel=1",
+                            "-cp",
+                            System.getProperty("java.class.path"),
+                            SsctlMain.class.getName(),
+                            "login")
+                    .redirectErrorStream(true);
+            login.environment().clear();
+            login.environment()
+                    .put(
+                            "SSCTL_CONFIG",
+                            home.resolve(".config/surestate/config.yaml").toString());
+            login.environment().put("HTTPS_PROXY", "http://ada:p%40ss+word@" + proxy.address());
+            assertThat(new String(login.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                    .contains("reached_the_provider");
+            assertThat(proxy.tunnels()).isPositive();
         }
     }
 
@@ -189,7 +263,8 @@ class LoginTest {
                         Files.copy(ca, home.resolve("other.pem")).toString()))
                 .contains("UNAUTHENTICATED");
         List<Endpoint> more = List.of(cluster.layout().endpoint(0), Endpoint.parse("other.invalid:7300"));
-        assertThat(new LoginStore(stored().getParent(), ca, more).find()).isEmpty();
+        assertThat(new LoginStore(stored().getParent(), ca, more, HttpsProxy.UNSET).find())
+                .isEmpty();
     }
 
     @Test

@@ -13,9 +13,11 @@ import com.nimbusds.jwt.SignedJWT;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.Role;
+import io.surestate.manifest.oidc.HttpsProxy;
 import io.surestate.server.api.Refused;
 import io.surestate.server.oidc.OidcIssuer;
 import io.surestate.server.oidc.OidcVerifier;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -38,7 +40,7 @@ class OidcVerifierTest {
     private final Instant start = Instant.parse("2026-01-01T00:00:00Z");
     private volatile Instant now = start;
     private final Clock clock = ((InstantSource) () -> now).withZone(ZoneOffset.UTC);
-    private OidcVerifier verifier = new OidcVerifier(List.of(issuer.config()), clock);
+    private OidcVerifier verifier = new OidcVerifier(List.of(issuer.config()), HttpsProxy.UNSET, clock);
 
     @BeforeAll
     static void startIssuer(@TempDir Path directory) throws Exception {
@@ -129,10 +131,60 @@ class OidcVerifierTest {
         refused(token("aud", null), "aud: empty");
         refused(token("exp", null), "exp: missing");
         refused(token("email_verified", false), "email_verified");
-        refused(token("email_verified", null), "email_verified");
-        for (Object name : List.of("", "a\nb", "a b", "x".repeat(129), 7)) {
+        refused(token("email_verified", "false"), "email_verified");
+        for (Object name : List.of("", "a\nb", "a b", "x".repeat(256), 7)) {
             refused(token("email", name), "printable");
         }
+    }
+
+    @Test
+    void acceptsWhatCompanyProvidersSend() {
+        assertThat(accepted(token("email_verified", null)).getPrincipal()).isEqualTo("oidc:alice@example.com");
+        assertThat(accepted(token("email", "x".repeat(255))).getPrincipal()).hasSize(260);
+    }
+
+    @Test
+    void canInsistOnAVerifiedAddress() {
+        verifier.close();
+        OidcIssuer strict = new OidcIssuer(
+                issuer.url(),
+                SigningServer.AUDIENCE,
+                issuer.ca().toString(),
+                "email",
+                true,
+                "",
+                "",
+                issuer.config().bindings());
+        verifier = new OidcVerifier(List.of(strict), HttpsProxy.UNSET, clock);
+        accepted(token());
+        refused(token("email_verified", null), "email_verified");
+    }
+
+    @Test
+    void fetchesKeysThroughTheProxyUnlessTheProviderIsExempt() throws IOException {
+        try (TunnelProxy proxy = new TunnelProxy(issuer.url(), "")) {
+            for (String exempt : List.of("127.0.0.0/8", "example.com")) {
+                assertThat(proxy.tunnels()).isZero();
+                verifier.close();
+                verifier = new OidcVerifier(
+                        List.of(issuer.config()),
+                        HttpsProxy.of(Map.of("HTTPS_PROXY", proxy.address(), "NO_PROXY", exempt)),
+                        clock);
+                accepted(token());
+            }
+            assertThat(proxy.tunnels()).isPositive();
+        }
+    }
+
+    @Test
+    void namesGroupOverageAsTheCause() {
+        refused(
+                issuer.sign(issuer.claims(now).claim("groups", null).claim("_claim_names", Map.of("groups", "src1"))),
+                "group overage");
+        refused(issuer.sign(issuer.claims(now).claim("groups", null).claim("hasgroups", true)), "group overage");
+        refused(
+                issuer.sign(issuer.claims(now).claim("groups", null).claim("_claim_names", Map.of("address", "src1"))),
+                "grants no role");
     }
 
     @Test
@@ -218,13 +270,20 @@ class OidcVerifierTest {
             unavailable(token());
         }
         reset();
-        verifier = new OidcVerifier(List.of(config(issuer.url(), "")), clock);
+        verifier = new OidcVerifier(List.of(config(issuer.url(), "")), HttpsProxy.UNSET, clock);
         unavailable(token());
     }
 
     private static OidcIssuer config(String url, String prefix) {
         return new OidcIssuer(
-                url, SigningServer.AUDIENCE, "", "", prefix, "", issuer.config().bindings());
+                url,
+                SigningServer.AUDIENCE,
+                "",
+                "",
+                false,
+                prefix,
+                "",
+                issuer.config().bindings());
     }
 
     @Test

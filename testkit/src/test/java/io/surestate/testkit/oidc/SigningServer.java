@@ -165,6 +165,7 @@ public final class SigningServer implements AutoCloseable {
                 AUDIENCE,
                 ca.toString(),
                 "email",
+                false,
                 "",
                 "",
                 List.of(new OidcIssuer.Binding("ops", "admin", ""), new OidcIssuer.Binding("ml", "user", "research")));
