@@ -23,23 +23,21 @@ import org.slf4j.LoggerFactory;
 public final class Replies {
     private static final Logger LOG = LoggerFactory.getLogger(Replies.class);
 
-    private static final Refused READ_LATE = Refused.of(
-            ErrorCode.ERROR_CODE_UNAVAILABLE,
-            "read: not confirmed in time (expected: a quorum, and no minRevision beyond the newest)");
-    private static final Refused COMMIT_LATE =
-            Refused.outcomeUnknown("commit: not confirmed in time (expected: a quorum)");
-
     private Replies() {}
 
     /** Answers a read: when time runs out nothing was changed. */
     public static <R> void read(StreamObserver<R> caller, Supplier<CompletableFuture<R>> work) {
-        send(caller, work, READ_LATE, failure -> toGrpc(failure, READ_LATE));
+        Refused late = Refused.of(
+                ErrorCode.ERROR_CODE_UNAVAILABLE,
+                "read: not confirmed in time (expected: a quorum, and no minRevision beyond the newest)");
+        send(caller, work, late, failure -> toGrpc(failure, late));
     }
 
     /** Answers a mutation. Once it is under way, anything but a verdict means that it may have taken effect. */
     public static <R> void mutation(Message request, StreamObserver<R> caller, Supplier<CompletableFuture<R>> work) {
-        send(caller, work, COMMIT_LATE, failure -> {
-            ErrorDetail.Builder detail = ofMutation(cause(failure)).toBuilder();
+        Refused late = Refused.outcomeUnknown("commit: not confirmed in time (expected: a quorum)");
+        send(caller, work, late, failure -> {
+            ErrorDetail.Builder detail = ofMutation(cause(failure), late).toBuilder();
             if (detail.getOutcomeUnknown()) {
                 detail.setRequestId(requestId(request));
             }
@@ -72,12 +70,12 @@ public final class Replies {
                 });
     }
 
-    private static ErrorDetail ofMutation(Throwable cause) {
+    private static ErrorDetail ofMutation(Throwable cause, Refused late) {
         if (cause instanceof Refused refused) {
             return refused.detail();
         }
         if (cause instanceof StatusRuntimeException || cause instanceof StatusException) {
-            return Refused.attached(cause).orElse(leaderGone(COMMIT_LATE).detail());
+            return Refused.attached(cause).orElse(leaderGone(late).detail());
         }
         if (cause instanceof ProposalFailedException failed) {
             return noQuorum(failed).detail().toBuilder()
@@ -85,7 +83,7 @@ public final class Replies {
                     .build();
         }
         return cause instanceof TimeoutException
-                ? COMMIT_LATE.detail()
+                ? late.detail()
                 : Refused.outcomeUnknown(logged(cause)).detail();
     }
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A proxy that the JVM is given for an OIDC provider does not come between servers. */
-@Tag("long")
+@Tag("http")
 class DirectPeersTest {
     @Test
     void neitherRaftNorForwardedCallsAskForAProxy(@TempDir Path folder) {
