@@ -248,11 +248,11 @@ public final class FakeCluster implements AutoCloseable {
 
         @Override
         public void listJobEvents(ListJobEventsRequest request, StreamObserver<ListJobEventsResponse> caller) {
-            answer(
-                    caller,
+            answer(caller, (ListJobEventsResponse) replies.getOrDefault(
+                    ListJobEventsRequest.class,
                     ListJobEventsResponse.newBuilder()
                             .addEvents(Samples.event())
-                            .build());
+                            .build()));
         }
 
         @Override

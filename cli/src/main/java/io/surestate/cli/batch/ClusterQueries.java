@@ -3,20 +3,31 @@ package io.surestate.cli.batch;
 import io.surestate.api.JobNumbers;
 import io.surestate.api.Roles;
 import io.surestate.api.v1.AccessGrpc;
+import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.GetJobRequest;
 import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobEvent;
 import io.surestate.api.v1.JobFilter;
 import io.surestate.api.v1.JobsGrpc;
+import io.surestate.api.v1.LedgerGrpc;
+import io.surestate.api.v1.ListHistoryRequest;
+import io.surestate.api.v1.ListHistoryResponse;
+import io.surestate.api.v1.ListJobEventsRequest;
+import io.surestate.api.v1.ListJobEventsResponse;
 import io.surestate.api.v1.ListJobsRequest;
 import io.surestate.api.v1.ListJobsResponse;
+import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NodeUsage;
 import io.surestate.api.v1.WhoAmIRequest;
 import io.surestate.cli.connect.Session;
 import io.surestate.cli.node.NodeLists;
 import io.surestate.client.SurestateException;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +44,8 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
     private final Map<String, String> tenants = new HashMap<>();
 
     private final String localUser;
+    private final Map<String, NodeSpec> hardware = new HashMap<>();
+    private List<NodeLists.Entry> nodeList = List.of();
     private String principal = "";
 
     public ClusterQueries(Session session, Map<String, String> environment) {
@@ -117,10 +130,56 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
                 .flatMap(page -> page.getJobsList().stream());
     }
 
+    public List<JobEvent> events(Job job) {
+        List<JobEvent> events = new ArrayList<>();
+        ListJobEventsRequest.Builder request =
+                ListJobEventsRequest.newBuilder().setTenant(job.getTenant()).setJob(job.getUid());
+        session.pages(
+                        JobsGrpc.getListJobEventsMethod(),
+                        page -> request.setPage(page).build(),
+                        ListJobEventsResponse::getPage)
+                .forEach(page -> events.addAll(page.getEventsList()));
+        return events;
+    }
+
+    /** Those of all attempts, each once. */
+    public List<Allocation> allocations(Job job) {
+        Map<String, Allocation> byId = new LinkedHashMap<>();
+        ListHistoryRequest.Builder request = ListHistoryRequest.newBuilder().setJobUid(job.getUid());
+        session.pages(
+                        LedgerGrpc.getListHistoryMethod(),
+                        page -> request.setPage(page).build(),
+                        ListHistoryResponse::getPage)
+                .forEach(page -> page.getChangesList().forEach(change -> byId.put(change.getId(), change)));
+        return List.copyOf(byId.values());
+    }
+
     @Override
     public Map<String, NodeUsage> nodes() {
-        return NodeLists.all(session).stream()
+        return nodeList().stream()
                 .collect(Collectors.toMap(entry -> entry.node().getName(), NodeLists.Entry::usage));
+    }
+
+    @Override
+    public Map<String, NodeSpec> hardware() {
+        if (hardware.isEmpty()) {
+            nodeList()
+                    .forEach(entry ->
+                            hardware.put(entry.node().getName(), entry.node().getSpec()));
+        }
+        return Collections.unmodifiableMap(hardware);
+    }
+
+    private List<NodeLists.Entry> nodeList() {
+        if (nodeList.isEmpty()) {
+            nodeList = NodeLists.all(session);
+        }
+        return nodeList;
+    }
+
+    @Override
+    public int featureLevel() {
+        return session.status().getMeta().getFeatureLevel();
     }
 
     @Override

@@ -15,22 +15,25 @@ import java.util.stream.Collectors;
  * next word as an optional value, and refuses values that look like options. Immutable.
  */
 public final class OptionSyntax {
-    private static final Pattern DECLARATION = Pattern.compile("([\\w|-]+)([=?]?)");
+    private static final Pattern DECLARATION = Pattern.compile("([\\w|-]+)([=?+]?)");
     private final Map<String, Declared> byName = new TreeMap<>();
 
-    private record Declared(String name, boolean needsValue, boolean takesValue) {}
+    private record Declared(String name, boolean needsValue, boolean takesValue, boolean addsUp) {}
 
     /**
      * Declares the options.
      *
      * @param declarations such as {@code nodes|N= hold|H exclusive?}: the name and its aliases, then {@code =} for a
-     *     required value or {@code ?} for an optional one
+     *     required value, {@code ?} for an optional one, or {@code +} for a list to which each repetition adds
      */
     public OptionSyntax(String declarations) {
         DECLARATION.matcher(declarations).results().forEach(match -> {
             List<String> names = List.of(match.group(1).split("\\|", -1));
             Declared option = new Declared(
-                    names.get(0), match.group(2).equals("="), !match.group(2).isEmpty());
+                    names.get(0),
+                    match.group(2).matches("[=+]"),
+                    !match.group(2).isEmpty(),
+                    match.group(2).equals("+"));
             names.forEach(name -> byName.put((name.length() == 1 ? "-" : "--") + name, option));
         });
     }
@@ -80,18 +83,26 @@ public final class OptionSyntax {
         if (parts.length == 2 && !option.takesValue()) {
             throw Values.bad(where + parts[0], parts[1], "no value");
         }
-        options.put(option.name(), parts.length == 2 ? parts[1] : nextValue(option, rest, where), where);
+        set(option, parts.length == 2 ? parts[1] : nextValue(option, rest, where), where, options);
     }
 
     private void readShort(String word, Deque<String> rest, String where, SlurmOptions options) {
         for (int at = 1; at < word.length(); at++) {
             Declared option = find("-" + word.charAt(at), where);
             if (option.takesValue() && at + 1 < word.length()) {
-                options.put(option.name(), word.substring(at + 1), where);
+                set(option, word.substring(at + 1), where, options);
                 return;
             }
-            options.put(option.name(), nextValue(option, rest, where), where);
+            set(option, nextValue(option, rest, where), where, options);
         }
+    }
+
+    private static void set(Declared option, String value, String where, SlurmOptions options) {
+        String earlier = options.get(option.name())
+                .filter(list -> option.addsUp())
+                .map(list -> list + ",")
+                .orElse("");
+        options.put(option.name(), earlier + value, where);
     }
 
     private static String nextValue(Declared option, Deque<String> rest, String where) {

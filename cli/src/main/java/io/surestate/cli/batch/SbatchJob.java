@@ -6,6 +6,7 @@ import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.JobType;
 import io.surestate.api.v1.Label;
 import io.surestate.api.v1.LeaseEnd;
+import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NodeUsage;
 import io.surestate.api.v1.TaskGroup;
 import java.nio.file.Files;
@@ -61,6 +62,11 @@ public final class SbatchJob {
     public interface ClusterFacts {
         /** The capacity of each node, by name. */
         Map<String, NodeUsage> nodes();
+
+        /** By name. */
+        Map<String, NodeSpec> hardware();
+
+        int featureLevel();
 
         /** The uids of the submitter's live jobs with this Slurm name. */
         List<String> jobsNamed(String name);

@@ -3,21 +3,30 @@ package io.surestate.cli.batch;
 import io.surestate.api.Limits;
 import io.surestate.manifest.hardware.HardwareException;
 import io.surestate.manifest.hardware.HostList;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BiFunction;
 
 /** Parsed options of a Slurm command, by long name, and its operands. The last value wins. Not thread-safe. */
 public final class SlurmOptions {
+    private static final int HOST_FILE_BYTES_MAX = 1 << 20;
     /** Each of these options replaces the others of its set. */
     private static final List<Set<String>> ALTERNATIVES = List.of(
             Set.of("mem", "mem-per-cpu", "mem-per-gpu"),
             Set.of("requeue", "no-requeue"),
-            Set.of("cpus-per-task", "cpus-per-gpu"));
+            Set.of("cpus-per-task", "cpus-per-gpu"),
+            Set.of("user", "me", "allusers"),
+            Set.of("format", "Format"),
+            Set.of("parsable", "parsable2"));
 
     private final Map<String, Given> values = new LinkedHashMap<>();
     private final List<String> operands = new ArrayList<>();
@@ -39,6 +48,24 @@ public final class SlurmOptions {
             }
         }
         values.put(name, new Given(value, where));
+    }
+
+    /**
+     * Takes the options that were not given, in any form, from the environment.
+     *
+     * @param optionsByVariable such as {@code SQUEUE_STATES} for {@code state}
+     */
+    public void addDefaults(Map<String, String> environment, Map<String, String> optionsByVariable) {
+        new TreeMap<>(optionsByVariable).forEach((variable, name) -> {
+            boolean given = has(name)
+                    || ALTERNATIVES.stream()
+                            .filter(set -> set.contains(name))
+                            .flatMap(Set::stream)
+                            .anyMatch(this::has);
+            if (!given && environment.containsKey(variable)) {
+                put(name, environment.get(variable), variable + ": ");
+            }
+        });
     }
 
     void putAll(SlurmOptions later) {
@@ -96,8 +123,28 @@ public final class SlurmOptions {
         return Values.list(get(name).orElse(""));
     }
 
+    /** As in Slurm, a value with a slash names a file of hosts. */
     public List<String> hosts(String name) {
-        return get(name, SlurmOptions::expandHosts).orElse(List.of());
+        return get(
+                        name,
+                        (option, text) ->
+                                expandHosts(option, text.contains("/") ? hostFile(option, text) : text).stream()
+                                        .distinct()
+                                        .toList())
+                .orElse(List.of());
+    }
+
+    private static String hostFile(String option, String name) {
+        String expected = "a readable file of host names, of at most " + HOST_FILE_BYTES_MAX + " bytes";
+        try {
+            Path file = Path.of(name);
+            if (!Files.isRegularFile(file) || Files.size(file) > HOST_FILE_BYTES_MAX) {
+                throw Values.bad(option, name, expected);
+            }
+            return Files.readString(file).replaceAll("#.*", "");
+        } catch (IOException | InvalidPathException unreadable) {
+            throw Values.bad(option, name, expected);
+        }
     }
 
     /** Expands a host list such as {@code n[1-3],m7}. */

@@ -26,6 +26,9 @@ public final class Times {
     private static final Pattern SPELLED = Pattern.compile("([0-9]{1,9}) ?(?:(second|minute|hour|day|week)s?)?");
     private static final Pattern TIME_OF_DAY =
             Pattern.compile("([0-9]{1,2})(?=[: ap])(?::([0-9]{2}))?(?::([0-9]{2}))? ?(am|pm)?");
+    private static final Pattern MONTH_FIRST = Pattern.compile(
+            "([0-9]{2})[./]?([0-9]{2})(?:[./]?([0-9]{2}))?(?:-([0-9]{1,2}):([0-9]{2})(?::([0-9]{2}))?)?");
+    private static final int CENTURY = 2000;
     private static final Map<String, String> NAMED =
             Map.of("midnight", "0:00", "noon", "12:00", "fika", "15:00", "teatime", "16:00");
     private static final List<ChronoUnit> CLOCK_UNITS =
@@ -123,6 +126,12 @@ public final class Times {
             }
             LocalDateTime today = now.toLocalDate().atTime(hour, number(clock, 2), number(clock, 3));
             return future && today.isBefore(now) ? today.plusDays(1) : today;
+        }
+        Matcher date = MONTH_FIRST.matcher(text);
+        if (date.matches()) {
+            int year = date.group(3) == null ? now.getYear() : CENTURY + number(date, 3);
+            return LocalDateTime.of(
+                    year, number(date, 1), number(date, 2), number(date, 4), number(date, 5), number(date, 6));
         }
         return switch (text) {
             case "today" -> now.toLocalDate().atStartOfDay();

@@ -3,14 +3,12 @@ package io.surestate.cli.slurm;
 import io.surestate.api.HostRanges;
 import io.surestate.api.JobNumbers;
 import io.surestate.api.v1.Dependencies;
-import io.surestate.api.v1.DeviceKind;
-import io.surestate.api.v1.DeviceRequest;
 import io.surestate.api.v1.EnvVar;
-import io.surestate.api.v1.Resources;
-import io.surestate.api.v1.Task;
 import io.surestate.cli.batch.ClusterQueries;
 import io.surestate.cli.batch.FileNames;
 import io.surestate.cli.batch.SbatchJob;
+import io.surestate.cli.batch.SlurmOptions;
+import io.surestate.cli.batch.Values;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -23,9 +21,15 @@ final class JobColumns {
     private final Columns<JobRecord> columns = new Columns<>();
     private final ToLongFunction<String> expectedStart;
     private final long nowMillis;
+    private final LongFunction<String> size;
 
     private JobColumns(
-            long nowMillis, LongFunction<String> duration, String unknown, ToLongFunction<String> expectedStart) {
+            SlurmOptions options,
+            long nowMillis,
+            LongFunction<String> duration,
+            String unknown,
+            ToLongFunction<String> expectedStart) {
+        this.size = options.has("noconvert") ? bytes -> bytes / Values.MEBIBYTE + "M" : SlurmText::size;
         this.expectedStart = expectedStart;
         this.nowMillis = nowMillis;
         identity();
@@ -35,12 +39,13 @@ final class JobColumns {
     }
 
     /** @param expectedStart of a pending job, by uid; 0 = unknown */
-    static Columns<JobRecord> ofQueue(long nowMillis, ToLongFunction<String> expectedStart) {
-        return new JobColumns(nowMillis, SlurmText::shortDuration, "N/A", expectedStart).columns;
+    static Columns<JobRecord> ofQueue(SlurmOptions options, long nowMillis, ToLongFunction<String> expectedStart) {
+        return new JobColumns(options, nowMillis, SlurmText::shortDuration, "N/A", expectedStart).columns;
     }
 
-    static Columns<JobRecord> ofAccounting(long nowMillis) {
-        Columns<JobRecord> columns = new JobColumns(nowMillis, SlurmText::duration, "Unknown", uid -> 0).columns;
+    static Columns<JobRecord> ofAccounting(SlurmOptions options, long nowMillis) {
+        Columns<JobRecord> columns =
+                new JobColumns(options, nowMillis, SlurmText::duration, "Unknown", uid -> 0).columns;
         columns.add(
                 "MaxRSS AveRSS MaxVMSize AveVMSize AveCPU TotalCPU UserCPU SystemCPU MaxDiskRead MaxDiskWrite ConsumedEnergy",
                 "",
@@ -115,22 +120,14 @@ final class JobColumns {
                 "E Dependency",
                 "DEPENDENCY",
                 row -> dependencies(row.job().getStatus().getWaitingFor()));
-        columns.add(
-                "Restarts RestartCnt",
-                "RESTART_COUNT",
-                row -> Math.max(0, row.job().getStatus().getAttempt() - 1));
-        columns.add(
-                "ExitCode DerivedExitCode exit_code",
-                "EXIT_CODE",
-                8,
-                row -> row.state().isFinal() && row.state() != SlurmState.COMPLETED
-                        ? exitCode(row.firstTask())
-                        : "0:0");
+        columns.add("Restarts RestartCnt", "RESTART_COUNT", row -> row.run().restarts());
+        columns.add("ExitCode DerivedExitCode exit_code", "EXIT_CODE", 8, JobRecord::exitCode);
     }
 
     private void resources() {
         columns.add("D NumNodes NNodes AllocNodes ReqNodes", "NODES", 8, JobRecord::nodeCount);
-        columns.add("C NumCPUs NCPUS AllocCPUS ReqCPUS", "CPUS", JobColumns::cpus);
+        columns.add("C NumCPUs NCPUS AllocCPUS", "CPUS", JobColumns::cpus);
+        columns.add("ReqCPUS", "CPUS", row -> row.requested().cpus());
         columns.add(
                 "c MinCPUs",
                 "MIN_CPUS",
@@ -143,19 +140,16 @@ final class JobColumns {
         columns.add(
                 "m MinMemory MinMemoryNode",
                 "MIN_MEMORY",
-                row -> SlurmText.size(row.group().getResources().getMemoryBytes()));
-        columns.add("ReqMem", "", JobColumns::memory);
+                row -> size.apply(row.group().getResources().getMemoryBytes()));
+        columns.add("ReqMem", "", row -> size.apply(row.requested().memoryBytes()));
         columns.add(
                 "b Gres tres-per-node TresPerNode",
                 "TRES_PER_NODE",
-                row -> row.total(JobColumns::gpus) == 0
+                row -> row.requested().gpus() == 0
                         ? "N/A"
-                        : "gres:gpu:" + gpus(row.group().getResources()));
-        columns.add(
-                "TRES tres-alloc AllocTRES ReqTRES",
-                "TRES_ALLOC",
-                row -> "cpu=" + cpus(row) + ",mem=" + memory(row) + ",node=" + row.nodeCount()
-                        + (row.total(JobColumns::gpus) == 0 ? "" : ",gres/gpu=" + row.total(JobColumns::gpus)));
+                        : "gres:gpu:" + Tres.gpus(row.group().getResources()));
+        columns.add("TRES tres-alloc AllocTRES", "TRES_ALLOC", row -> tres(row.allocated(), row));
+        columns.add("ReqTRES", "TRES_ALLOC", row -> tres(row.requested(), row));
         columns.add(
                 "f Feature Features Constraints",
                 "FEATURES",
@@ -176,17 +170,17 @@ final class JobColumns {
                 "V Submit SubmitTime",
                 "SUBMIT_TIME",
                 19,
-                row -> SlurmText.time(row.job().getCreatedMillis(), unknown));
+                row -> SlurmText.time(row.run().submitMillis(), unknown));
         columns.add(
                 "S Start StartTime",
                 "START_TIME",
                 19,
                 row -> SlurmText.time(
                         Math.max(
-                                row.startedMillis(),
+                                row.run().startMillis(),
                                 expectedStart.applyAsLong(row.job().getUid())),
                         unknown));
-        columns.add("End", "", 19, row -> SlurmText.time(row.job().getStatus().getFinishedMillis(), unknown));
+        columns.add("End", "", 19, row -> SlurmText.time(row.run().endMillis(), unknown));
         columns.add(
                 "e EndTime",
                 "END_TIME",
@@ -194,7 +188,7 @@ final class JobColumns {
                 row -> SlurmText.time(
                         row.state() == SlurmState.RUNNING && limit(row) > 0
                                 ? nowMillis + limit(row) - row.elapsedMillis(nowMillis)
-                                : row.job().getStatus().getFinishedMillis(),
+                                : row.run().endMillis(),
                         unknown));
     }
 
@@ -203,22 +197,12 @@ final class JobColumns {
     }
 
     private static long cpus(JobRecord row) {
-        return SlurmText.cpus(row.total(Resources::getCpuMillicores));
+        return row.allocated().cpus();
     }
 
-    private static String memory(JobRecord row) {
-        return SlurmText.size(row.total(Resources::getMemoryBytes));
-    }
-
-    private static long gpus(Resources resources) {
-        return resources.getDevicesList().stream()
-                .filter(request -> request.getKind() == DeviceKind.DEVICE_KIND_GPU)
-                .mapToLong(DeviceRequest::getCount)
-                .sum();
-    }
-
-    private static String exitCode(Task task) {
-        return task.getSignal() == 0 ? task.getExitCode() + ":0" : "0:" + task.getSignal();
+    private String tres(Tres amounts, JobRecord row) {
+        return "cpu=" + amounts.cpus() + ",mem=" + size.apply(amounts.memoryBytes()) + ",node=" + row.nodeCount()
+                + (amounts.gpus() == 0 ? "" : ",gres/gpu=" + amounts.gpus());
     }
 
     private static String directory(JobRecord row) {

@@ -1,6 +1,7 @@
 package io.surestate.cli.slurm;
 
 import io.surestate.api.JobNumbers;
+import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.Dependencies;
 import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.Job;
@@ -14,12 +15,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 
-/** One line of squeue or sacct: a job, or elements of an array that have no job. Fetches tasks only when asked. */
+/** One line of squeue or sacct: a job, or elements of an array that have no job. Fetches tasks and history only when asked. */
 final class JobRecord {
     private final Job job;
     private final String indices;
     private final ClusterQueries cluster;
     private Optional<List<Task>> tasks = Optional.empty();
+    private Optional<JobRun> run = Optional.empty();
+    private Optional<List<Allocation>> allocations = Optional.empty();
 
     /** @param indices for an array, the elements that this stands for: {@code 7} or {@code [7-9]} */
     JobRecord(Job job, String indices, ClusterQueries cluster) {
@@ -50,20 +53,71 @@ final class JobRecord {
     }
 
     SlurmState state() {
-        return SlurmState.of(job);
+        return run.map(JobRun::state).orElseGet(() -> SlurmState.of(job));
     }
 
-    long startedMillis() {
-        return indices.isEmpty() && state() != SlurmState.PENDING
-                ? job.getStatus().getStartedMillis()
-                : 0;
+    /** A line for each time that the job was queued, oldest first. */
+    List<JobRecord> runs() {
+        List<JobRun> runs = indices.isEmpty()
+                ? JobRun.of(job, job.getStatus().getAttempt() > 1 ? cluster.events(job) : List.of())
+                : List.of(JobRun.neverStarted(job));
+        return runs.stream()
+                .map(each -> {
+                    JobRecord line = new JobRecord(job, indices, cluster);
+                    line.run = Optional.of(each);
+                    return line;
+                })
+                .toList();
+    }
+
+    /** The last one, unless this line is from {@link #runs}. */
+    JobRun run() {
+        if (run.isEmpty()) {
+            List<JobRecord> runs = runs();
+            run = runs.get(runs.size() - 1).run;
+        }
+        return run.orElseThrow();
+    }
+
+    private boolean isEarlierRun() {
+        return run.filter(known -> !known.isLast()).isPresent();
     }
 
     long elapsedMillis(long nowMillis) {
-        long end = state().isFinal() ? job.getStatus().getFinishedMillis() : nowMillis;
-        return startedMillis() == 0
-                ? 0
-                : Math.max(0, end - Math.max(startedMillis(), job.getStatus().getRunStartedMillis()));
+        return run().elapsedMillis(nowMillis);
+    }
+
+    /** As {@code CODE:SIGNAL}. */
+    String exitCode() {
+        if (isEarlierRun()) {
+            return run().exitCode();
+        }
+        Task task = state().isFinal() && state() != SlurmState.COMPLETED ? firstTask() : Task.getDefaultInstance();
+        return task.getSignal() == 0 ? task.getExitCode() + ":0" : "0:" + task.getSignal();
+    }
+
+    private List<Allocation> allocations() {
+        if (allocations.isEmpty()) {
+            allocations = Optional.of(cluster.allocations(job).stream()
+                    .filter(held -> held.getTask().getAttempt() >= run().firstAttempt()
+                            && held.getTask().getAttempt() <= run().lastAttempt())
+                    .toList());
+        }
+        return allocations.get();
+    }
+
+    Tres requested() {
+        return new Tres(total(Resources::getCpuMillicores), total(Resources::getMemoryBytes), total(Tres::gpus));
+    }
+
+    /** Only exclusive tasks hold more than they request. */
+    Tres allocated() {
+        boolean placed = indices.isEmpty() && state() != SlurmState.PENDING;
+        return placed
+                        && job.getSpec().getGroupsList().stream().anyMatch(TaskGroup::getExclusive)
+                        && !allocations().isEmpty()
+                ? Tres.of(allocations(), cluster.hardware())
+                : requested();
     }
 
     private List<Task> tasks() {
@@ -80,6 +134,9 @@ final class JobRecord {
     }
 
     List<String> nodes() {
+        if (isEarlierRun()) {
+            return allocations().stream().map(Allocation::getNode).distinct().toList();
+        }
         return state() == SlurmState.PENDING
                 ? List.of()
                 : tasks().stream()

@@ -84,11 +84,25 @@ final class JobSelection {
 
     /** The lines for those of these jobs that pass the filters. */
     List<JobRecord> records(List<Job> jobs, boolean finishedElements) {
+        return lines(jobs, finishedElements).filter(filter()).toList();
+    }
+
+    /** The lines of sacct: of each job the last run that passes the window and the filters, or with {@code -D} all. */
+    List<JobRecord> runs(List<Job> jobs, TimeWindow window) {
+        Predicate<JobRecord> onNodes = nodeFilter();
+        return lines(jobs, true)
+                .filter(this::isWanted)
+                .map(line -> line.runs().stream()
+                        .filter(row -> window.contains(row.run()) && onNodes.test(row))
+                        .toList())
+                .flatMap(runs -> runs.stream().skip(options.has("duplicates") ? 0 : Math.max(0, runs.size() - 1)))
+                .toList();
+    }
+
+    private Stream<JobRecord> lines(List<Job> jobs, boolean finishedElements) {
         return jobs.stream()
                 .flatMap(job ->
-                        isArray(job) ? withoutJob(job, finishedElements) : Stream.of(new JobRecord(job, "", cluster)))
-                .filter(filter())
-                .toList();
+                        isArray(job) ? withoutJob(job, finishedElements) : Stream.of(new JobRecord(job, "", cluster)));
     }
 
     /** The elements that are queued, and on request those that were cancelled while queued. */
@@ -133,14 +147,22 @@ final class JobSelection {
 
     Predicate<JobRecord> filter() {
         List<SlurmState> states = options.get("state", SlurmState::parse).orElse(List.of(SlurmState.values()));
+        Predicate<JobRecord> onNodes = nodeFilter();
+        return row -> states.contains(row.state()) && isWanted(row) && onNodes.test(row);
+    }
+
+    private Predicate<JobRecord> nodeFilter() {
         Set<String> nodes = Set.copyOf(options.hosts("nodelist"));
-        return row -> states.contains(row.state())
-                && (!options.has("me") || cluster.isMine(row.job()))
+        return row -> !options.has("nodelist") || row.nodes().stream().anyMatch(nodes::contains);
+    }
+
+    /** The filters that hold for all runs of a job or for none. */
+    private boolean isWanted(JobRecord row) {
+        return (!options.has("me") || cluster.isMine(row.job()))
                 && allows("user", user -> cluster.belongsTo(row.job(), user))
                 && allows("name", ClusterQueries.nameOf(row.job())::equals)
                 && allows("account", row.job().getTenant()::equals)
-                && allows("partition", Values.list(JobColumns.partition(row))::contains)
-                && (!options.has("nodelist") || row.nodes().stream().anyMatch(nodes::contains));
+                && allows("partition", Values.list(JobColumns.partition(row))::contains);
     }
 
     private boolean allows(String option, Predicate<String> matches) {

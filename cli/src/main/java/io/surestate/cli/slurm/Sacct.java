@@ -6,15 +6,11 @@ import io.surestate.cli.ExitCode;
 import io.surestate.cli.batch.ClusterQueries;
 import io.surestate.cli.batch.OptionSyntax;
 import io.surestate.cli.batch.SlurmOptions;
-import io.surestate.cli.batch.Times;
 import io.surestate.cli.batch.Values;
 import io.surestate.cli.connect.Connection;
 import io.surestate.cli.connect.Session;
 import java.time.ZoneId;
-import java.time.ZonedDateTime;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -25,7 +21,7 @@ import picocli.CommandLine.Command;
         preprocessor = SlurmCommand.RawArguments.class,
         description = {
             "List your jobs since midnight, including finished ones.",
-            "Options: -j, -u, -a, --name, -s, -A, -r, -N, -S, -E, -X, -n, -b, -l, -p, -P, --delimiter, --array, -o."
+            "Options: -j, -u, -a, --name, -s, -A, -r, -N, -S, -E, -D, -X, -n, -b, -l, -p, -P, --delimiter, --array, -o."
         },
         footer = {
             "",
@@ -36,7 +32,7 @@ import picocli.CommandLine.Command;
 final class Sacct extends SlurmCommand {
 
     private static final OptionSyntax SYNTAX = new OptionSyntax(
-            "jobs|j= user|uid|u= allusers|a name= state|s= account|accounts|A= partition|r= nodelist|N= starttime|S= endtime|E= allocations|X noheader|n brief|b long|l parsable|p parsable2|P delimiter= array format|fields|o= duplicates|D allclusters|L clusters|M= local noconvert");
+            "jobs|j+ user|uid|u+ allusers|a name+ state|s+ account|accounts|A+ partition|r+ nodelist|N+ starttime|S= endtime|E= allocations|X noheader|n brief|b long|l parsable|p parsable2|P delimiter= array format|fields|o+ duplicates|D allclusters|L clusters|M= local noconvert");
     private static final String DEFAULT = "JobID,JobName,Partition,Account,AllocCPUS,State,ExitCode";
 
     private record Field(Columns.Column<JobRecord> column, int width) {}
@@ -49,7 +45,8 @@ final class Sacct extends SlurmCommand {
     int run(List<String> words) {
         SlurmOptions options = SYNTAX.parse(words);
         options.requireNoOperands();
-        Columns<JobRecord> columns = JobColumns.ofAccounting(context.time().millis());
+        Columns<JobRecord> columns =
+                JobColumns.ofAccounting(options, context.time().millis());
         List<Field> fields = Values.list(format(options)).stream()
                 .map(item -> field(item, columns))
                 .toList();
@@ -69,10 +66,12 @@ final class Sacct extends SlurmCommand {
     }
 
     private String format(SlurmOptions options) {
-        String usual = options.has("long")
-                ? DEFAULT + ",Elapsed,Start,End,ReqMem,NodeList,AllocTRES"
-                : context.environment().getOrDefault("SACCT_FORMAT", DEFAULT);
-        return options.get("format").orElse(options.has("brief") ? "JobID,State,ExitCode" : usual);
+        String asked = options.get("format").orElse("")
+                + (options.has("brief") ? ",JobID,State,ExitCode" : "")
+                + (options.has("long") && !options.has("format")
+                        ? "," + DEFAULT + ",Elapsed,Start,End,ReqMem,NodeList,AllocTRES"
+                        : "");
+        return asked.isEmpty() ? context.environment().getOrDefault("SACCT_FORMAT", DEFAULT) : asked;
     }
 
     private static Field field(String item, Columns<JobRecord> columns) {
@@ -82,20 +81,22 @@ final class Sacct extends SlurmCommand {
     }
 
     private List<JobRecord> select(SlurmOptions options, ClusterQueries cluster) {
-        ZonedDateTime now = context.time().instant().atZone(ZoneId.systemDefault());
-        BiFunction<String, String, Long> time = (option, text) -> Times.pastMillis(option, text, now);
-        long start = options.get("starttime", time)
-                .orElse(now.truncatedTo(ChronoUnit.DAYS).toInstant().toEpochMilli());
-        long end = options.get("endtime", time).orElse(Long.MAX_VALUE);
+        TimeWindow window = TimeWindow.of(options, context.time().instant().atZone(ZoneId.systemDefault()));
+        if (window.missesEndedJobs() && !options.has("endtime")) {
+            context.err()
+                    .println("sacct: warning: -s looks at one instant; for jobs that have ended, give both -S and -E");
+        }
+        if (options.list("user").contains("-1")) {
+            options.put("allusers", "");
+        }
         if (Stream.of("jobs", "user", "allusers").noneMatch(options::has)) {
             options.put("me", "");
         }
         JobSelection selection = new JobSelection(cluster, options);
         List<Job> jobs = options.get("jobs")
                 .map(ids -> selection.byId(JobSelection.ids(List.of(ids)), true))
-                .orElseGet(() -> selection.since(start, true));
-        return selection.records(
-                jobs.stream().filter(job -> job.getCreatedMillis() <= end).toList(), true);
+                .orElseGet(() -> selection.since(window.startMillis(), true));
+        return selection.runs(jobs, window);
     }
 
     private static boolean isParsable(SlurmOptions options) {

@@ -65,7 +65,7 @@ final class Sbatch extends SlurmCommand {
                         .println((options.has("parsable") ? "" : "Submitted batch job ") + JobNumbers.of(job.getUid()));
                 context.out().flush();
             }
-            return options.has("wait") ? submission.awaitExitCode(job) : ExitCode.DONE;
+            return options.has("wait") ? submission.awaitScript(job) : ExitCode.DONE;
         }
     }
 

@@ -14,6 +14,7 @@ import io.surestate.cli.connect.Session;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -30,6 +31,17 @@ final class Scancel extends SlurmCommand {
 
     private static final OptionSyntax SYNTAX = new OptionSyntax(
             "user|u= me name|jobname|n= state|t= account|A= partition|p= nodelist|w= quiet|Q verbose|v signal|s= batch|b full|f clusters|M=");
+    private static final Map<String, String> VARIABLES = Map.of(
+            "SCANCEL_ACCOUNT",
+            "account",
+            "SCANCEL_NAME",
+            "name",
+            "SCANCEL_PARTITION",
+            "partition",
+            "SCANCEL_STATE",
+            "state",
+            "SCANCEL_USER",
+            "user");
     private static final List<String> FILTERS =
             List.of("user", "me", "name", "state", "account", "partition", "nodelist");
 
@@ -40,6 +52,7 @@ final class Scancel extends SlurmCommand {
     @Override
     int run(List<String> words) {
         SlurmOptions options = SYNTAX.parse(words);
+        options.addDefaults(context.environment(), VARIABLES);
         options.get("signal")
                 .filter(signal -> !signal.matches("(?i)(SIG)?(KILL|TERM)|9|15"))
                 .ifPresent(signal -> {

@@ -124,7 +124,8 @@ final class Scontrol extends SlurmCommand {
             }
             context.out().println("No jobs in the system");
         }
-        Columns<JobRecord> columns = JobColumns.ofAccounting(context.time().millis());
+        Columns<JobRecord> columns =
+                JobColumns.ofAccounting(options, context.time().millis());
         columns.add("JobId", "", columns.get("JobIDRaw").value());
         for (JobRecord row : selection.records(jobs, !ids.isEmpty())) {
             String first = row.index().isEmpty() ? "JobId JobName" : "JobId ArrayJobId ArrayTaskId JobName";

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
 /** Lists nodes as Slurm does. */
@@ -37,6 +38,7 @@ final class Sinfo extends SlurmCommand {
     int run(List<String> words) {
         SlurmOptions options = SYNTAX.parse(words);
         options.requireNoOperands();
+        options.addDefaults(context.environment(), Map.of("SINFO_SORT", "sort"));
         Columns<List<NodeLists.Entry>> columns = NodeColumns.create();
         List<NodeLists.Entry> nodes = select(options);
         RowFormat<List<NodeLists.Entry>> format = new RowFormat<>(columns, options, defaultFormat(options, nodes));
@@ -66,11 +68,16 @@ final class Sinfo extends SlurmCommand {
                     .filter(entry ->
                             names.isEmpty() || names.contains(entry.node().getName()))
                     .filter(entry -> !options.has("list-reasons") || !NodeColumns.isAvailable(entry))
-                    .filter(entry -> states.contains("all")
-                            || states.contains(NodeColumns.shortState(entry))
-                            || states.stream().anyMatch(NodeColumns.state(entry)::startsWith))
+                    .filter(entry -> states.stream()
+                            .anyMatch(all -> Stream.of(all.split("&", -1)).allMatch(state -> isIn(entry, state))))
                     .toList();
         }
+    }
+
+    private static boolean isIn(NodeLists.Entry node, String state) {
+        return state.equals("all")
+                || state.equals(NodeColumns.shortState(node))
+                || NodeColumns.state(node).startsWith(state);
     }
 
     private String defaultFormat(SlurmOptions options, List<NodeLists.Entry> nodes) {

@@ -54,18 +54,36 @@ final class SlurmSubmission {
         return admitted;
     }
 
-    /** The script's exit code, or 1 if the job failed without one. */
-    int awaitExitCode(Job job) {
-        boolean done = cluster.find(job.getUid())
-                .filter(reply -> SlurmState.of(reply.getJob()) == SlurmState.COMPLETED)
-                .isPresent();
-        if (done || new JobWaiter(context, session).await(job.getUid()) == ExitCode.DONE) {
+    /** As sbatch --wait: the script's exit code, the highest for an array, or 1 if the job failed without one. */
+    int awaitScript(Job job) {
+        if (succeeds(job)) {
+            return ExitCode.DONE;
+        }
+        return new JobSelection(cluster, new SlurmOptions())
+                .byId(List.of(job.getUid()), true).stream()
+                        .filter(one -> !JobSelection.isArray(one) && SlurmState.of(one) != SlurmState.COMPLETED)
+                        .map(one -> new JobRecord(one, "", cluster).firstTask())
+                        .filter(task -> task.getSignal() == 0)
+                        .mapToInt(Task::getExitCode)
+                        .reduce(ExitCode.REFUSED, Math::max);
+    }
+
+    /** As srun: the exit code of its tasks, where 128 + N means signal N, or 1 if the job failed without one. */
+    int awaitTasks(Job job) {
+        if (succeeds(job)) {
             return ExitCode.DONE;
         }
         Task first = new JobRecord(job, "", cluster).firstTask();
         return first.getSignal() != 0
                 ? SIGNAL_BASE + first.getSignal()
                 : Math.max(ExitCode.REFUSED, first.getExitCode());
+    }
+
+    private boolean succeeds(Job job) {
+        boolean done = cluster.find(job.getUid())
+                .filter(reply -> SlurmState.of(reply.getJob()) == SlurmState.COMPLETED)
+                .isPresent();
+        return done || new JobWaiter(context, session).await(job.getUid()) == ExitCode.DONE;
     }
 
     /** Does nothing to a job that has finished. */

@@ -31,6 +31,21 @@ final class Squeue extends SlurmCommand {
 
     private static final OptionSyntax SYNTAX = new OptionSyntax(
             "jobs|j? user|users|u= me name|n= state|states|t= account|A= partition|p= nodelist|w= array|r noheader|h long|l format|o= Format|O= sort|S= start all|a local noconvert");
+    private static final Map<String, String> VARIABLES = Map.of(
+            "SQUEUE_ACCOUNT",
+            "account",
+            "SQUEUE_ARRAY",
+            "array",
+            "SQUEUE_NAMES",
+            "name",
+            "SQUEUE_PARTITION",
+            "partition",
+            "SQUEUE_SORT",
+            "sort",
+            "SQUEUE_STATES",
+            "state",
+            "SQUEUE_USERS",
+            "user");
     private static final String SHORT = "%.18i %.9P %.8j %.8u %.2t %.10M %.6D %R";
     private static final String LONG = "%.18i %.9P %.8j %.8u %.8T %.10M %.9l %.6D %R";
     private static final String START = "%.18i %.9P %.8j %.8u %.2t %.19S %.6D %R";
@@ -44,12 +59,16 @@ final class Squeue extends SlurmCommand {
     @Override
     int run(List<String> words) {
         SlurmOptions options = SYNTAX.parse(words);
+        options.addDefaults(context.environment(), VARIABLES);
+        if (!options.has("long") && !options.has("start")) {
+            options.addDefaults(context.environment(), Map.of("SQUEUE_FORMAT", "format", "SQUEUE_FORMAT2", "Format"));
+        }
         if (!options.has("state")) {
             options.put("state", options.has("start") ? "PD" : "PD,R,CG,RQ");
         }
         long now = context.time().millis();
         Map<String, Long> expectedStarts = new HashMap<>();
-        Columns<JobRecord> columns = JobColumns.ofQueue(now, uid -> expectedStarts.getOrDefault(uid, 0L));
+        Columns<JobRecord> columns = JobColumns.ofQueue(options, now, uid -> expectedStarts.getOrDefault(uid, 0L));
         RowFormat<JobRecord> format = new RowFormat<>(columns, options, defaultFormat(options));
         List<String> ids = JobSelection.ids(Stream.concat(options.get("jobs").stream(), options.operands().stream())
                 .toList());
@@ -70,7 +89,7 @@ final class Squeue extends SlurmCommand {
             format.print(
                     columns.sort(
                             selection.records(jobs, finishedToo),
-                            Values.list(options.get("sort").orElse("t"))),
+                            Values.list(options.get("sort").orElse(options.has("start") ? "S" : "t"))),
                     !options.has("noheader"),
                     context.out());
         }
@@ -81,7 +100,7 @@ final class Squeue extends SlurmCommand {
         if (options.has("start")) {
             return START;
         }
-        return options.has("long") ? LONG : context.environment().getOrDefault("SQUEUE_FORMAT", SHORT);
+        return options.has("long") ? LONG : SHORT;
     }
 
     private static void addExpectedStarts(Session session, Map<String, Long> byUid) {

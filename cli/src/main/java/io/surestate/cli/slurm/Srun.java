@@ -95,7 +95,7 @@ final class Srun extends SlurmCommand {
                 return enterOnceRunning(session, job, options, submission);
             }
             OutputFollower.followFirstTask(context, session, job.getUid());
-            return submission.awaitExitCode(job);
+            return submission.awaitTasks(job);
         });
     }
 

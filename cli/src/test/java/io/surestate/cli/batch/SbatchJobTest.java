@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.surestate.api.JobNumbers;
+import io.surestate.api.v1.Device;
+import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.DeviceRequest;
 import io.surestate.api.v1.EnvVar;
 import io.surestate.api.v1.JobArray;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.LeaseEnd;
+import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NodeUsage;
 import io.surestate.api.v1.Resources;
 import io.surestate.api.v1.TaskGroup;
@@ -30,6 +33,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SbatchJobTest implements SbatchJob.ClusterFacts {
     private final List<String> warnings = new ArrayList<>();
     private final Map<String, String> environment = new HashMap<>();
+    private final Map<String, NodeSpec> hardware = new HashMap<>(Map.of(
+            "n1",
+            NodeSpec.newBuilder()
+                    .addDevices(Device.newBuilder().setKind(DeviceKind.DEVICE_KIND_GPU))
+                    .build()));
+    private int level = 8;
 
     @Override
     public Map<String, NodeUsage> nodes() {
@@ -39,6 +48,16 @@ class SbatchJobTest implements SbatchJob.ClusterFacts {
                 .setDevicesTotal(8)
                 .build();
         return Map.of("n1", node, "n2", node, "n3", node, "n4", node);
+    }
+
+    @Override
+    public Map<String, NodeSpec> hardware() {
+        return hardware;
+    }
+
+    @Override
+    public int featureLevel() {
+        return level;
     }
 
     @Override

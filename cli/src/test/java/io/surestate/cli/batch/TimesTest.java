@@ -57,4 +57,11 @@ class TimesTest {
     void refusesTimesThatAreMissingOrAmbiguous(String text, String advice) {
         assertThatThrownBy(() -> Times.futureMillis("--begin", text, NOW)).hasMessageContainingAll("--begin", advice);
     }
+
+    @ParameterizedTest
+    @CsvSource({"0301,2027-03-01T00:00Z", "03/01/26,2026-03-01T00:00Z", "03.01-8:30,2027-03-01T08:30Z"})
+    void readsDatesWithTheMonthFirst(String text, ZonedDateTime expected) {
+        assertThat(Times.pastMillis("-S", text, ZonedDateTime.parse("2027-06-01T12:00Z")))
+                .isEqualTo(expected.toInstant().toEpochMilli());
+    }
 }

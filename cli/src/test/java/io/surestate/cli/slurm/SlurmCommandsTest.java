@@ -156,4 +156,52 @@ class SlurmCommandsTest {
         assertThat(JobSelection.cancelledInQueue(array.build(), IndexSet.parse("7-8")))
                 .hasToString("9");
     }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
+    NONE=           ; squeue -h -o %i -j 31 -u carol -u anonymous ; 31
+    NONE=           ; squeue -h -o %i -j 31 --me -u anonymous     ; 31
+    NONE=           ; squeue -h -o %i -j 31 -t R -t PD            ; ''
+    SQUEUE_STATES=PD; squeue -h -o %i -j 31                       ; ''
+    SQUEUE_STATES=PD; squeue -h -o %i -j 31 -t R                  ; 31
+    SQUEUE_FORMAT2=state:1; squeue -h -j 31                       ; R
+    NONE=           ; sinfo -h -O NodeList -o %P                  ; all*
+    NONE=           ; sinfo -h -o %n -t idle&mixed                ; ''
+    NONE=           ; sinfo -h -o %n -t all&all                   ; node-a
+    """)
+    void theLastOptionWinsAndVariablesAreDefaults(String variable, String line, String expected) {
+        cluster.jobs.add(Samples.running());
+        String[] parts = variable.split("=", -1);
+
+        CommandRun run = CommandRun.of(
+                Map.of("SSCTL_SERVER", cluster.address(), "USER", "bob", parts[0], parts[1]),
+                "",
+                ("slurm " + line).split(" ", -1));
+
+        assertThat(run.err()).isEmpty();
+        assertThat(run.out().strip()).isEqualTo(expected);
+    }
+
+    @Test
+    void scancelHeedsTheFiltersInVariables() {
+        CommandRun.of(
+                Map.of("SSCTL_SERVER", cluster.address(), "SCANCEL_STATE", "PENDING"),
+                "",
+                "slurm",
+                "scancel",
+                "-u",
+                "anonymous");
+
+        assertThat(cluster.cancelled).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3,0,3", "0,9,1", "0,0,1"})
+    void sbatchWaitExitsWithTheScriptsCodeOrOneAfterASignal(int code, int signal, int expected) {
+        GetJobResponse.Builder failed = Samples.ended(JobPhase.JOB_PHASE_FAILED, "").toBuilder();
+        failed.getTasksBuilder(0).setExitCode(code).setSignal(signal);
+        cluster.jobs.add(failed.build());
+
+        assertThat(run("sbatch -W").code()).isEqualTo(expected);
+    }
 }

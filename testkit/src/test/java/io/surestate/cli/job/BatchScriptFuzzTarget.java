@@ -1,5 +1,6 @@
 package io.surestate.cli.job;
 
+import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NodeUsage;
 import io.surestate.cli.batch.SbatchJob;
 import io.surestate.cli.batch.SbatchOptions;
@@ -34,6 +35,16 @@ public final class BatchScriptFuzzTarget implements SbatchJob.ClusterFacts {
     @Override
     public Map<String, NodeUsage> nodes() {
         return Map.of();
+    }
+
+    @Override
+    public Map<String, NodeSpec> hardware() {
+        return Map.of();
+    }
+
+    @Override
+    public int featureLevel() {
+        return 8;
     }
 
     @Override

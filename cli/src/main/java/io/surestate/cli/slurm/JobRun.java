@@ -1,0 +1,115 @@
+package io.surestate.cli.slurm;
+
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobEvent;
+import io.surestate.api.v1.JobEventKind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * One accounting record: a job from its submission or requeue to its end or next requeue. Times are 0 if they have not
+ * come.
+ *
+ * @param restarts how many runs came before
+ * @param firstAttempt of its tasks; those that join an elastic gang have later ones
+ * @param exitCode as {@code CODE:SIGNAL}; empty for the job's last run, whose tasks have it
+ */
+record JobRun(
+        int restarts,
+        int firstAttempt,
+        int lastAttempt,
+        SlurmState state,
+        long submitMillis,
+        long startMillis,
+        long endMillis,
+        String exitCode) {
+    private static final Pattern ENDING = Pattern.compile("(?:exit code ([0-9]+)|(?:killed by )?signal ([0-9]+))");
+
+    /** Oldest first, and at least one. A job in its first attempt needs no events. */
+    static List<JobRun> of(Job job, List<JobEvent> events) {
+        List<JobRun> runs = new ArrayList<>();
+        int attempt = 1;
+        long submit = job.getCreatedMillis();
+        long start = 0;
+        JobEvent cause = JobEvent.getDefaultInstance();
+        for (JobEvent event : events) {
+            switch (event.getKind()) {
+                case JOB_EVENT_KIND_STARTED -> start = start == 0 ? event.getTimeMillis() : start;
+                case JOB_EVENT_KIND_TASK_FAILED,
+                        JOB_EVENT_KIND_NODE_LOST,
+                        JOB_EVENT_KIND_PREEMPTED,
+                        JOB_EVENT_KIND_MOVED -> cause = event;
+                case JOB_EVENT_KIND_RESTARTING -> {
+                    runs.add(new JobRun(
+                            runs.size(),
+                            attempt,
+                            event.getAttempt() - 1,
+                            stateAfter(cause),
+                            submit,
+                            start,
+                            event.getTimeMillis(),
+                            exitCode(cause)));
+                    attempt = event.getAttempt();
+                    submit = event.getTimeMillis();
+                    start = 0;
+                    cause = JobEvent.getDefaultInstance();
+                }
+                default -> {}
+            }
+        }
+        SlurmState state = SlurmState.of(job);
+        if (runs.isEmpty()) {
+            start = Math.max(job.getStatus().getStartedMillis(), job.getStatus().getRunStartedMillis());
+        }
+        runs.add(new JobRun(
+                runs.size(),
+                attempt,
+                Integer.MAX_VALUE,
+                state,
+                submit,
+                state == SlurmState.PENDING ? 0 : start,
+                job.getStatus().getFinishedMillis(),
+                ""));
+        return runs;
+    }
+
+    /** Of the elements of an array that have no job. */
+    static JobRun neverStarted(Job array) {
+        return new JobRun(
+                0,
+                1,
+                Integer.MAX_VALUE,
+                SlurmState.of(array),
+                array.getCreatedMillis(),
+                0,
+                array.getStatus().getFinishedMillis(),
+                "");
+    }
+
+    private static SlurmState stateAfter(JobEvent cause) {
+        return switch (cause.getKind()) {
+            case JOB_EVENT_KIND_NODE_LOST -> SlurmState.NODE_FAIL;
+            case JOB_EVENT_KIND_PREEMPTED -> SlurmState.PREEMPTED;
+            default -> SlurmState.REQUEUED;
+        };
+    }
+
+    /** The exit of an earlier attempt is kept only in the text of its event. */
+    private static String exitCode(JobEvent cause) {
+        Matcher ending = ENDING.matcher(cause.getMessage());
+        if (cause.getKind() != JobEventKind.JOB_EVENT_KIND_TASK_FAILED || !ending.lookingAt()) {
+            return "0:0";
+        }
+        return ending.group(1) == null ? "0:" + ending.group(2) : ending.group(1) + ":0";
+    }
+
+    boolean isLast() {
+        return lastAttempt == Integer.MAX_VALUE;
+    }
+
+    long elapsedMillis(long nowMillis) {
+        return startMillis == 0 ? 0 : Math.max(0, (endMillis == 0 ? nowMillis : endMillis) - startMillis);
+    }
+}

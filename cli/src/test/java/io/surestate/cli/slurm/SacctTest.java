@@ -1,0 +1,178 @@
+package io.surestate.cli.slurm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.surestate.api.v1.GetJobResponse;
+import io.surestate.api.v1.JobEventKind;
+import io.surestate.api.v1.JobPhase;
+import io.surestate.api.v1.ListHistoryRequest;
+import io.surestate.api.v1.ListHistoryResponse;
+import io.surestate.api.v1.ListJobEventsRequest;
+import io.surestate.api.v1.ListJobEventsResponse;
+import io.surestate.cli.CommandRun;
+import io.surestate.cli.FakeCluster;
+import io.surestate.cli.Samples;
+import java.time.Instant;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Job 31 is submitted at second 0, starts at 5 and fails at 65. In command lines, {@code @5} is second 5. */
+class SacctTest {
+    private final FakeCluster cluster = new FakeCluster();
+    private final GetJobResponse.Builder job = Samples.ended(JobPhase.JOB_PHASE_FAILED, "").toBuilder();
+    private final ListJobEventsResponse.Builder events = ListJobEventsResponse.newBuilder();
+    private final ListHistoryResponse.Builder history = ListHistoryResponse.newBuilder();
+
+    @AfterEach
+    void end() {
+        cluster.close();
+    }
+
+    private static long at(long second) {
+        return Samples.BIRTH + 1_000 * second;
+    }
+
+    private CommandRun run(String options) {
+        cluster.jobs.add(job.build());
+        cluster.replies.put(ListJobEventsRequest.class, events.build());
+        cluster.replies.put(ListHistoryRequest.class, history.build());
+        String line = Pattern.compile("@([0-9]+)")
+                .matcher(options)
+                .replaceAll(time ->
+                        Instant.ofEpochMilli(at(Long.parseLong(time.group(1)))).toString());
+        return CommandRun.of(
+                Map.of("SSCTL_SERVER", cluster.address(), "USER", "bob"),
+                "",
+                ("slurm sacct -nP " + line).split(" ", -1));
+    }
+
+    private String sacct(String options) {
+        CommandRun run = run(options);
+        assertThat(run.code()).as(run.err()).isZero();
+        return run.out().strip().replace('\n', ' ');
+    }
+
+    private void event(int second, int attempt, JobEventKind kind, String message) {
+        events.addEventsBuilder()
+                .setTimeMillis(at(second))
+                .setAttempt(attempt)
+                .setKind(kind)
+                .setMessage(message);
+    }
+
+    /** A run on node-b ends at 20 in this way; the next starts at 50. */
+    private void firstRunEnds(JobEventKind cause, String message) {
+        event(5, 1, JobEventKind.JOB_EVENT_KIND_STARTED, "");
+        event(19, 1, cause, message);
+        event(20, 2, JobEventKind.JOB_EVENT_KIND_RESTARTING, "");
+        event(50, 2, JobEventKind.JOB_EVENT_KIND_STARTED, "");
+        history.addChangesBuilder()
+                .setId("a")
+                .setNode("node-b")
+                .getTaskBuilder()
+                .setAttempt(1);
+        history.addChangesBuilder()
+                .setId("b")
+                .setNode("node-a")
+                .getTaskBuilder()
+                .setAttempt(2);
+    }
+
+    @Test
+    void repeatedJobsAddUp() {
+        cluster.jobs.add(
+                job.clone().setJob(job.getJob().toBuilder().setUid("20-0")).build());
+
+        assertThat(sacct("-o JobID -j 32 --jobs=31")).isEqualTo("31 32");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
+    -o JobID --format=State                   ; 31|FAILED
+    -o NNodes -b                              ; 1|31|FAILED|0:0
+    -o JobID -s F -s CD                       ; 31
+    -o JobID -A default -A other              ; 31
+    -o JobID -u anonymous -u carol            ; 31
+    -o JobID --name count-up --name other     ; 31
+    -o JobID -r all -r gpu                    ; 31
+    -o JobID -u carol -a                      ; 31
+    -o JobID -a -u carol                      ; ''
+    -o JobID -u -1                            ; 31
+    -o JobID -p                               ; 31|
+    """)
+    void listsAddUpAndOfAlternativesTheLastCounts(String options, String expected) {
+        assertThat(sacct("-j 31 " + options)).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "-s PD -S @1 -E @2,true",
+        "-s PD -S @10 -E @70,false",
+        "-s R -S @10,true",
+        "-s R -S @1 -E @2,false",
+        "-s R -S @66 -E @70,false",
+        "-s R,true",
+        "-s F -S @10 -E @20,false",
+        "-s F -S @10 -E @65,true",
+        "-s F -S @10,false",
+        "-s CD -S @0 -E @70,false",
+        "-S @10 -E @20,true",
+        "-S @66 -E @70,false"
+    })
+    void statesCountWithinTheTimeWindow(String options, boolean listed) {
+        assertThat(sacct("-j 31 -o JobID " + options)).isEqualTo(listed ? "31" : "");
+    }
+
+    @Test
+    void statesWithoutJobsOrTimesMeanNow() {
+        assertThat(sacct("-a -o State -s R,F")).isEqualTo("RUNNING");
+        assertThat(run("-a -s F").err()).contains("-S", "-E");
+        assertThat(run("-S @9 -E @8").err()).contains("--starttime");
+    }
+
+    @Test
+    void aJobThatRanTwiceIsShownWithItsLastRun() {
+        firstRunEnds(JobEventKind.JOB_EVENT_KIND_NODE_LOST, "");
+
+        assertThat(sacct("-j 31 -o State,Submit,Start,Elapsed,CPUTimeRaw,Restarts"))
+                .isEqualTo(
+                        "FAILED|" + SlurmText.time(at(20), "") + "|" + SlurmText.time(at(50), "") + "|00:00:15|15|1");
+        assertThat(sacct("-j 31 -o State -s NF")).isEqualTo("NODE_FAIL");
+        assertThat(sacct("-j 31 -o State -s R -S @30")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "JOB_EVENT_KIND_NODE_LOST,'',NODE_FAIL|0:0",
+        "JOB_EVENT_KIND_PREEMPTED,'',PREEMPTED|0:0",
+        "JOB_EVENT_KIND_TASK_FAILED,exit code 3,REQUEUED|3:0",
+        "JOB_EVENT_KIND_TASK_FAILED,killed by signal 9 (SIGKILL),REQUEUED|0:9"
+    })
+    void duplicatesShowsEveryRun(JobEventKind cause, String message, String first) {
+        firstRunEnds(cause, message);
+
+        assertThat(sacct("-D -j 31 -o State,ExitCode,ElapsedRaw,NodeList,Restarts"))
+                .isEqualTo(first + "|15|node-b|0 FAILED|0:0|15|node-a|1");
+    }
+
+    @Test
+    void anExclusiveJobIsAccountedWithWhatItHeld() {
+        job.getJobBuilder().getSpecBuilder().getGroupsBuilder(0).setExclusive(true);
+        for (int change = 0; change < 2; change++) {
+            var held = history.addChangesBuilder().setId("a").setNode("node-a");
+            held.getTaskBuilder().setAttempt(2);
+            held.getClaimBuilder().setMemoryBytes(2L << 30).addDevicesBuilder().setMilli(1_000);
+            for (int core = 0; core < 4; core++) {
+                held.getClaimBuilder().addCoresBuilder().setCoreId(core).setMilli(1_000);
+            }
+        }
+
+        assertThat(sacct("-j 31 -o AllocTRES,ReqTRES,AllocCPUS"))
+                .isEqualTo("cpu=4,mem=2G,node=1,gres/gpu=1|cpu=1,mem=256M,node=1|4");
+        assertThat(sacct("-j 31 --noconvert -o AllocTRES")).contains("mem=2048M");
+    }
+}
