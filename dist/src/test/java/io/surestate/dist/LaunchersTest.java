@@ -116,4 +116,15 @@ class LaunchersTest {
                         .output())
                 .contains("BASH_FUNC_module", "echo loaded");
     }
+
+    @Test
+    void savesTheLimitOnOpenFilesForSbatch() throws IOException {
+        Files.writeString(home.resolve("bin/java"), "#!/bin/sh\necho \"$SURESTATE_CALLER_NOFILE\"\n");
+        Shell shell = new Shell(home, Map.of("SURESTATE_JAVA", home + "/bin/java"));
+
+        assertThat(shell.run("ulimit -Sn 300; sh bin/ssctl slurm sbatch", 60)
+                        .output()
+                        .strip())
+                .isEqualTo("300");
+    }
 }

@@ -10,6 +10,11 @@ public final class FileNames {
 
     private FileNames() {}
 
+    /** Whether the name depends on the task or its node. */
+    public static boolean isPerTask(String pattern) {
+        return FIELD.matcher(pattern).results().anyMatch(field -> "tnN".contains(field.group(2)));
+    }
+
     /** Letters without a value stay as they are. */
     public static String expand(String pattern, Map<String, String> values) {
         return FIELD.matcher(pattern).replaceAll(field -> {

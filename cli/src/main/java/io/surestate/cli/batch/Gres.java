@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -18,6 +19,7 @@ import java.util.regex.Pattern;
 public record Gres(String name, String type, long count) {
     private static final Pattern FORM =
             Pattern.compile("(?:gres[:/])?([A-Za-z][\\w./-]*)(?::([\\w.+-]+))??(?:[:=]([0-9]{1,9}[kKmMgGtT]?))?");
+    private static final Pattern BOUND = Pattern.compile("(?:verbose,)?(?:per_task:([1-9][0-9]{0,3})|single:1)");
     private static final Pattern MIG_PROFILE = Pattern.compile("[0-9]g\\.[0-9]+gb$");
     private static final Map<String, DeviceKind> KINDS = Map.of(
             "gpu",
@@ -60,6 +62,14 @@ public record Gres(String name, String type, long count) {
     /** Parses the {@code [TYPE:]COUNT} of {@code --gpus} and its relatives. */
     public static List<Gres> parseGpus(String option, String text) {
         return parse(option, text, "gpu:", "[TYPE:]COUNT, such as 2 or a100:8");
+    }
+
+    /** The GPUs that each task alone sees under this value of {@code --gpu-bind}, if it says so. */
+    public static Optional<Integer> boundPerTask(String binding) {
+        Matcher bound = BOUND.matcher(binding);
+        return bound.matches()
+                ? Optional.of(Integer.valueOf(Objects.requireNonNullElse(bound.group(1), "1")))
+                : Optional.empty();
     }
 
     public static int gpus(List<Gres> all) {

@@ -16,9 +16,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -31,27 +29,12 @@ public final class SbatchJob {
     public static final String COMMENT = "slurm/comment";
     public static final String COMMAND = "slurm/command";
     public static final String USER = "slurm/user";
+    /** An option that only srun sets: it sends the script's standard input. */
+    public static final String STREAMED_INPUT = "streamed-input";
+
     private static final long MEMORY_PER_CPU_DEFAULT = 1L << 30;
     /** Leaves room for srun, which is a Java process. */
     private static final long MEMORY_MIN = 256L << 20;
-    /** The agent sets these for tasks, which here are nodes; sbatch sets them only on request, or never. */
-    private static final List<String> PER_TASK_VARIABLES = List.of(
-            "RANK",
-            "WORLD_SIZE",
-            "LOCAL_RANK",
-            "LOCAL_WORLD_SIZE",
-            "NODE_RANK",
-            "GROUP_RANK",
-            "GROUP_WORLD_SIZE",
-            "JAX_LOCAL_DEVICE_IDS",
-            "SLURM_NTASKS",
-            "SLURM_NPROCS",
-            "SLURM_NTASKS_PER_NODE",
-            "SLURM_CPUS_PER_TASK",
-            "SLURM_STEP_NUM_TASKS",
-            "SLURM_STEP_NUM_NODES",
-            "SLURM_STEP_NODELIST",
-            "SLURM_STEP_TASKS_PER_NODE");
 
     private final Script script;
     private final SlurmOptions options;
@@ -105,11 +88,25 @@ public final class SbatchJob {
                 .forEach(
                         (key, value) -> spec.addAnnotationsBuilder().setKey(key).setValue(value));
         TaskGroup.Builder group = resources(share, nodes);
+        if (options.get("exclusive")
+                .filter(with -> !with.matches("user|mcs|topo"))
+                .isPresent()) {
+            AllDevices.request(group, cluster, submitter);
+        }
         files(group);
+        CallerLimits limits = CallerLimits.read(submitter.environment());
         Map<String, String> environment = environment(share);
+        limits.umask().ifPresent(mask -> environment.putIfAbsent("SLURM_UMASK", mask));
         environment.putAll(variables);
         environment.forEach((name, value) -> group.addEnvBuilder().setName(name).setValue(value));
-        group.addAllCommand(supervisor(share, environment.keySet()))
+        group.addAllCommand(supervisor(
+                        share,
+                        UnsetVariables.of(
+                                environment.keySet(),
+                                Stream.of(List.of(script.text()), arguments, options.list("export"))
+                                        .flatMap(List::stream)
+                                        .toList()),
+                        limits))
                 .addCommand(script.text())
                 .addAllCommand(arguments);
         return spec.addGroups(group).build();
@@ -119,6 +116,7 @@ public final class SbatchJob {
         JobSpec.Builder spec =
                 JobSpec.newBuilder().setType(JobType.JOB_TYPE_BATCH).setHeld(options.has("hold"));
         options.get("time", Times::limitMillis).ifPresent(spec::setTimeLimitMillis);
+        options.get("stop-grace", Times::graceMillis).ifPresent(spec::setStopGraceMillis);
         options.get("begin", this::time).ifPresent(spec::setNotBeforeMillis);
         options.get("deadline", this::time).ifPresent(spec::setDeadlineMillis);
         options.get("array", Values::array).ifPresent(spec::setArray);
@@ -207,12 +205,7 @@ public final class SbatchJob {
                 .setOutput(options.get("output").orElse(options.has("array") ? "slurm-%A_%a.out" : "slurm-%j.out"));
         options.get("error").ifPresent(group::setError);
         options.get("chdir").map(submitter::absolute).ifPresent(group::setWorkingDir);
-        options.get("open-mode", (option, mode) -> switch (mode) {
-                    case "append" -> true;
-                    case "truncate" -> false;
-                    default -> throw Values.bad(option, mode, "append or truncate");
-                })
-                .ifPresent(group::setAppendOutput);
+        options.get("open-mode", SbatchOptions::appends).ifPresent(group::setAppendOutput);
     }
 
     private Map<String, String> environment(NodeShare share) {
@@ -245,11 +238,16 @@ public final class SbatchJob {
         return env;
     }
 
-    private List<String> supervisor(NodeShare share, Set<String> variables) {
-        List<String> words = new ArrayList<>(List.of("surestate-batch", "tasks=" + share.tasks()));
-        words.add(PER_TASK_VARIABLES.stream()
-                .filter(name -> !variables.contains(name))
-                .collect(Collectors.joining(",", "unset=", "")));
+    private List<String> supervisor(NodeShare share, List<String> unset, CallerLimits limits) {
+        List<String> words = new ArrayList<>(List.of(
+                "surestate-batch",
+                "tasks=" + share.tasks(),
+                "unset=" + String.join(",", unset),
+                "limits=" + limits.propagated(options)));
+        options.get("input").filter(file -> !file.equals("none")).ifPresent(file -> words.add("input=" + file));
+        if (options.has(STREAMED_INPUT)) {
+            words.add("stream=1");
+        }
         Optional.ofNullable(submitter.environment().get("SURESTATE_HOME"))
                 .ifPresent(home -> words.add("ssctl=" + home + "/bin/ssctl"));
         options.get("signal", WarningSignal::parse).ifPresent(signal -> words.add(signal.argument()));

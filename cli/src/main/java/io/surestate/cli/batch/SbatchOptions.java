@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** The options of sbatch and srun, and their precedence. */
@@ -13,26 +15,38 @@ public final class SbatchOptions {
     mem= mem-per-cpu= mem-per-gpu= gres= gpus|G= gpus-per-node= gpus-per-task= gpu-bind= licenses|L= exclusive?
     constraint|C= nodelist|w= exclude|x= time|t= begin|b= deadline= dependency|d= hold|H nice? priority=
     job-name|J= comment= chdir|workdir|D= output|o= error|e= open-mode= export= signal= test-only quiet|Q verbose|v
+    input|i= propagate? nodefile|F= tres-per-task= stop-grace=
     """;
-    private static final String IGNORED = """
-    account|A= partition|p= qos|q= reservation= clusters|cluster|M= cluster-constraint= wckey= mcs-label=
-    mail-type= mail-user= hint= distribution|m= mem-bind= cpu-freq= gpu-freq= gres-flags= tres-bind= tres-per-task=
-    sockets-per-node= cores-per-socket= threads-per-core= extra-node-info|B= ntasks-per-core= ntasks-per-socket=
-    gpus-per-socket= core-spec|S= thread-spec= oversubscribe|share|s contiguous spread-job switches=
-    segment= network= prefer= use-min-nodes time-min= tmp= no-kill|k? reboot delay-boot= power= profile=
-    acctg-freq= propagate? bb= bbf= uid= gid= extra= nodefile|F= input|i= container= container-id= container-image=
-    container-mounts= container-workdir= container-name= container-env= container-writable container-remap-root
-    container-mount-home no-container-mount-home oom-kill-step? resv-ports? x11?
-    """;
-    private static final String IGNORED_BY_SBATCH =
-            IGNORED + "overcommit|O get-user-env? export-file= batch= kill-on-invalid-dep= stepmgr ";
-    private static final String IGNORED_BY_SRUN = IGNORED
-            + "cpu-bind|cpu_bind= accel-bind= wait|W= immediate|I? slurmd-debug= task-prolog= task-epilog= bcast? ";
-    public static final OptionSyntax SBATCH = new OptionSyntax(SHARED + IGNORED_BY_SBATCH
-            + "array|a= requeue no-requeue wrap= parsable wait|W wait-all-nodes= ignore-pbs");
+    public static final OptionSyntax SBATCH =
+            new OptionSyntax(SHARED + UnsupportedOptions.IGNORED_BY_SBATCH + UnsupportedOptions.REFUSED_BY_SBATCH
+                    + "array|a= requeue no-requeue wrap= parsable wait|W wait-all-nodes= ignore-pbs");
     public static final OptionSyntax SRUN = new OptionSyntax(
-            SHARED + IGNORED_BY_SRUN
-                    + "label|l unbuffered|u kill-on-bad-exit|K? overcommit|O overlap exact whole jobid= relative|r= mpi= pty preserve-env|E");
+            SHARED + UnsupportedOptions.IGNORED_BY_SRUN + UnsupportedOptions.REFUSED_BY_SRUN
+                    + "label|l unbuffered|u kill-on-bad-exit|K? wait|W= overcommit|O overlap exact whole jobid= relative|r= mpi= pty preserve-env|E");
+    /** The options of srun that are read from variables. Those that describe the job are read where they are used. */
+    private static final Map<String, String> SRUN_VARIABLES = Map.of(
+            "SLURM_OPEN_MODE",
+            "open-mode",
+            "SLURM_LABELIO",
+            "label",
+            "SLURM_WAIT",
+            "wait",
+            "SLURM_TASK_PROLOG",
+            "task-prolog",
+            "SLURM_TASK_EPILOG",
+            "task-epilog",
+            "SRUN_CONTAINER",
+            "container",
+            "SRUN_EXPORT_ENV",
+            "export",
+            "SRUN_INPUT",
+            "input",
+            "SRUN_OUTPUT",
+            "output",
+            "SRUN_ERROR",
+            "error");
+
+    private static final Pattern PER_TASK = Pattern.compile("cpu[:=]([0-9]+)|gres[:/]gpu(:[\\w.+-]+)??[:=]([0-9]+)");
     private static final List<String> GPU_OPTIONS = List.of("gpus", "gpus-per-node", "gpus-per-task");
     /** Options that the variable {@code SBATCH_NAME} sets. */
     private static final List<String> FROM_VARIABLES = List.of(
@@ -58,7 +72,15 @@ public final class SbatchOptions {
             "signal",
             "exclusive",
             "requeue",
-            "no-requeue");
+            "no-requeue",
+            "input",
+            "wait",
+            "gpu-bind",
+            "gpus-per-socket",
+            "tres-per-task",
+            "distribution",
+            "container",
+            "stop-grace");
 
     private static final Map<String, String> IRREGULAR_VARIABLES =
             Map.of("mem", "mem-per-node", "time", "timelimit", "array", "array-inx");
@@ -84,7 +106,9 @@ public final class SbatchOptions {
         all.conflicts().forEach(submitter::warn);
         override(all, variables(submitter.environment()));
         override(all, commandLine);
-        warnOfIgnored(all, IGNORED_BY_SBATCH, submitter);
+        respell(all);
+        UnsupportedOptions.check(
+                all, UnsupportedOptions.IGNORED_BY_SBATCH, UnsupportedOptions.REFUSED_BY_SBATCH, submitter);
         return all;
     }
 
@@ -116,18 +140,36 @@ public final class SbatchOptions {
         all.putAll(later);
     }
 
-    public static void warnOfIgnoredBySrun(SlurmOptions options, Submitter submitter) {
-        warnOfIgnored(options, IGNORED_BY_SRUN, submitter);
+    /** Adds what variables say to the command line of srun, and checks the result. */
+    public static void completeForSrun(SlurmOptions options, Submitter submitter) {
+        options.addDefaults(submitter.environment(), SRUN_VARIABLES);
+        respell(options);
+        UnsupportedOptions.check(
+                options, UnsupportedOptions.IGNORED_BY_SRUN, UnsupportedOptions.REFUSED_BY_SRUN, submitter);
     }
 
-    private static void warnOfIgnored(SlurmOptions options, String declarations, Submitter submitter) {
-        OptionSyntax unsupported = new OptionSyntax(declarations);
-        List<String> ignored = options.names().stream()
-                .filter(name -> unsupported.declares(name)
-                        || (name.equals("gpu-bind") && !options.list(name).contains("none")))
-                .toList();
-        if (!ignored.isEmpty()) {
-            submitter.warn("no counterpart in Surestate, ignored: --" + String.join(", --", ignored));
+    /** Replaces the options that are other spellings of supported ones. */
+    private static void respell(SlurmOptions options) {
+        options.get("nodefile").ifPresent(file -> options.put("nodelist", file.contains("/") ? file : "./" + file));
+        for (String item : options.list("tres-per-task")) {
+            Matcher amount = PER_TASK.matcher(item);
+            if (!amount.matches()) {
+                options.refuse("tres-per-task", "cpu=N, gres/gpu[:TYPE]=N or both");
+            } else if (amount.group(1) != null) {
+                options.put("cpus-per-task", amount.group(1));
+            } else {
+                options.put(
+                        "gpus-per-task",
+                        (amount.group(2) == null ? "" : amount.group(2).substring(1) + ":") + amount.group(3));
+            }
         }
+    }
+
+    /** Whether the value of {@code --open-mode} means append. As in Slurm, it may be shortened. */
+    public static boolean appends(String option, String mode) {
+        if (mode.isEmpty() || !("append".startsWith(mode) || "truncate".startsWith(mode))) {
+            throw Values.bad(option, mode, "append or truncate");
+        }
+        return mode.startsWith("a");
     }
 }

@@ -114,6 +114,14 @@ public final class SlurmOptions {
                 .map(given -> parser.apply(given.where() + "--" + name, given.value()));
     }
 
+    /** Throws a usage error if the option is given. */
+    public void refuse(String name, String expected) {
+        Given given = values.get(name);
+        if (given != null) {
+            throw Values.bad(given.where() + "--" + name, given.value(), expected);
+        }
+    }
+
     /** A positive number. */
     public Optional<Integer> count(String name) {
         return get(name, (option, value) -> Values.count(option, value, 1));

@@ -1,6 +1,8 @@
 package io.surestate.cli.slurm;
 
 import io.surestate.api.v1.CancelJobRequest;
+import io.surestate.api.v1.ErrorCategory;
+import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.SubmitJobRequest;
@@ -18,6 +20,7 @@ import io.surestate.cli.job.JobWaiter;
 import io.surestate.client.SurestateException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Submits, awaits and cancels the jobs of sbatch and srun. */
 final class SlurmSubmission {
@@ -84,6 +87,18 @@ final class SlurmSubmission {
                 .filter(reply -> SlurmState.of(reply.getJob()) == SlurmState.COMPLETED)
                 .isPresent();
         return done || new JobWaiter(context, session).await(job.getUid()) == ExitCode.DONE;
+    }
+
+    /** The job as it is now; empty while the cluster does not answer. */
+    Optional<Job> poll(Job job) {
+        try {
+            return cluster.find(job.getTenant(), job.getUid()).map(GetJobResponse::getJob);
+        } catch (SurestateException failed) {
+            if (failed.category() == ErrorCategory.ERROR_CATEGORY_UNAVAILABLE) {
+                return Optional.empty();
+            }
+            throw failed;
+        }
     }
 
     /** Does nothing to a job that has finished. */

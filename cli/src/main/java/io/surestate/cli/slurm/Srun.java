@@ -7,6 +7,7 @@ import io.surestate.cli.CliContext;
 import io.surestate.cli.CliException;
 import io.surestate.cli.ExitCode;
 import io.surestate.cli.batch.ClusterQueries;
+import io.surestate.cli.batch.SbatchJob;
 import io.surestate.cli.batch.SbatchOptions;
 import io.surestate.cli.batch.Script;
 import io.surestate.cli.batch.SlurmOptions;
@@ -32,15 +33,24 @@ import picocli.CommandLine.Command;
         preprocessor = SlurmCommand.RawArguments.class,
         description = {
             "Start tasks on the nodes of the surrounding sbatch job, or else as a new job.",
-            "Options: those of sbatch, and -l, -K, -r, --overlap, --gpu-bind=none, --jobid, --pty."
+            "Options: those of sbatch, and -l, -K, -W, -r, --overlap, --gpu-bind=none, --jobid, --pty."
         },
         footer = {"", "Examples:", "  ssctl slurm srun -N 2 -l hostname", "  ssctl slurm srun --gres=gpu:1 --pty bash"})
 final class Srun extends SlurmCommand {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
     /** What the new job's own srun needs, beyond the job's variables. */
-    private static final List<String> STEP_OPTIONS =
-            List.of("label", "kill-on-bad-exit", "output", "error", "open-mode", "mpi", "gpu-bind");
+    private static final List<String> STEP_OPTIONS = List.of(
+            "label",
+            "kill-on-bad-exit",
+            "output",
+            "error",
+            "open-mode",
+            "mpi",
+            "gpu-bind",
+            "input",
+            "wait",
+            "propagate");
 
     Srun(CliContext context, Connection connection) {
         super(context, connection);
@@ -53,13 +63,14 @@ final class Srun extends SlurmCommand {
             throw CliException.usage("COMMAND: missing (expected: a program and its arguments)");
         }
         Submitter submitter = Submitter.of(context, "srun");
-        SbatchOptions.warnOfIgnoredBySrun(options, submitter);
+        SbatchOptions.completeForSrun(options, submitter);
         Optional<JobAllocation> allocation = JobAllocation.find(context.environment())
                 .filter(own -> options.get("jobid").map(own::hasId).orElse(true));
         if (allocation.isPresent()) {
             return new Step(context, connection, allocation.get(), options).run();
         }
         if (options.has("jobid")) {
+            refuseWhatOneCommandIgnores(options);
             return enter(
                     JobNumbers.toUid(options.get("jobid").orElseThrow()),
                     options.get("nodelist").orElse(""),
@@ -74,16 +85,33 @@ final class Srun extends SlurmCommand {
         }
     }
 
+    private static void refuseWhatOneCommandIgnores(SlurmOptions options) {
+        String reason = ", because --jobid runs one command as ssctl job exec does";
+        Stream.of("ntasks", "nodes", "ntasks-per-node")
+                .filter(name -> !options.list(name).equals(List.of("1")))
+                .forEach(name -> options.refuse(name, "1" + reason));
+        Stream.of("input", "output", "error", "chdir").forEach(name -> options.refuse(name, "none" + reason));
+        if (options.list("export").stream().anyMatch(item -> !item.matches("(?i)ALL|NONE"))) {
+            options.refuse("export", "no variables" + reason);
+        }
+    }
+
     private int runAsJob(Session session, SlurmOptions options, Submitter submitter) {
         SlurmSubmission submission = new SlurmSubmission(context, session);
         Script script = Script.of(
                 options.operands().get(0),
                 "#!/bin/sh\nexec " + (options.has("pty") ? "sleep infinity\n" : "srun \"$@\"\n"));
+        Optional<JobInput> input = JobInput.open(context, options);
+        if (options.get("input").filter(JobInput::isLocalFile).isPresent()) {
+            options.remove("input");
+        }
         List<String> arguments = new ArrayList<>();
         STEP_OPTIONS.forEach(name -> options.get(name)
                 .ifPresent(value -> arguments.add("--" + name + (value.isEmpty() ? "" : "=" + value))));
         arguments.add("--");
         arguments.addAll(options.operands());
+        options.remove("input");
+        input.ifPresent(forwarded -> options.put(SbatchJob.STREAMED_INPUT, ""));
         Job.Builder asked = submission.translate(script, options, arguments, submitter);
         asked.getSpecBuilder().getGroupsBuilder(0).clearOutput().clearError().clearAppendOutput();
         Job job = submission.send(asked, options);
@@ -94,7 +122,9 @@ final class Srun extends SlurmCommand {
             if (options.has("pty")) {
                 return enterOnceRunning(session, job, options, submission);
             }
+            input.ifPresent(forwarded -> forwarded.forward(session, job, submission));
             OutputFollower.followFirstTask(context, session, job.getUid());
+            input.ifPresent(JobInput::rethrowFailure);
             return submission.awaitTasks(job);
         });
     }

@@ -1,6 +1,8 @@
 package io.surestate.cli.step;
 
 import io.surestate.api.JobNumbers;
+import io.surestate.api.Limits;
+import io.surestate.api.v1.ExecStart;
 import io.surestate.cli.CliException;
 import io.surestate.cli.batch.SlurmOptions;
 import io.surestate.cli.batch.TaskCounts;
@@ -47,6 +49,7 @@ public record JobAllocation(Map<String, String> environment, Path state, List<Ho
             List<String> facts = Files.readAllLines(state.resolve("allocation"));
             List<String> addresses = SlurmOptions.expandHosts("SLURM_JOB_NODELIST", facts.get(0));
             List<Integer> cpus = TaskCounts.parse(facts.get(1));
+            List<Integer> gpus = TaskCounts.parse(facts.size() > 3 ? facts.get(3) : "");
             List<Host> hosts = new ArrayList<>();
             for (String line : Files.readAllLines(state.resolve("hostfile"))) {
                 String[] words = line.split(" slots=", 2);
@@ -59,7 +62,7 @@ public record JobAllocation(Map<String, String> environment, Path state, List<Ho
                         at < addresses.size() ? addresses.get(at) : words[0],
                         tasks,
                         at < cpus.size() ? cpus.get(at) : tasks,
-                        Integer.parseInt("0" + facts.get(2))));
+                        at < gpus.size() ? gpus.get(at) : Integer.parseInt("0" + facts.get(2))));
             }
             return hosts;
         } catch (IOException unreadable) {
@@ -73,6 +76,21 @@ public record JobAllocation(Map<String, String> environment, Path state, List<Ho
 
     public boolean hasId(String id) {
         return JobNumbers.of(id).equals(JobNumbers.of(variable("SURESTATE_JOB_UID")));
+    }
+
+    ExecStart taskOn(String node) {
+        return ExecStart.newBuilder()
+                .setTenant(variable("SURESTATE_TENANT"))
+                .setJob(variable("SURESTATE_JOB_UID"))
+                .setNode(node)
+                .build();
+    }
+
+    /** Between SIGTERM and SIGKILL. */
+    Duration grace() {
+        String millis = variable("SURESTATE_STOP_GRACE_MILLIS");
+        return Duration.ofMillis(
+                millis.matches("[0-9]{1,9}") ? Long.parseLong(millis) : Limits.STOP_GRACE_MILLIS_SBATCH);
     }
 
     boolean isLocal(Host host) {

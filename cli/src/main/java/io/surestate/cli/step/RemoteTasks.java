@@ -33,12 +33,7 @@ final class RemoteTasks {
         this.context = context;
         this.session = session;
         this.step = step;
-        this.target = ExecStart.newBuilder()
-                .setTenant(job.variable("SURESTATE_TENANT"))
-                .setJob(job.variable("SURESTATE_JOB_UID"))
-                .setNode(node)
-                .addCommand("surestate-step")
-                .build();
+        this.target = job.taskOn(node).toBuilder().addCommand("surestate-step").build();
     }
 
     /** Waits for as long as the job lives: giving up would fail a job whose tasks still run. */
@@ -90,7 +85,7 @@ final class RemoteTasks {
         }
     }
 
-    private static void send(ExecCall call, ByteString data) {
+    static void send(ExecCall call, ByteString data) {
         for (int at = 0; at < data.size(); at += Limits.EXEC_CHUNK_BYTES_MAX) {
             call.input(data.substring(at, Math.min(data.size(), at + Limits.EXEC_CHUNK_BYTES_MAX)));
         }

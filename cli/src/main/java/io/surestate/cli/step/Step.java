@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.CliException;
 import io.surestate.cli.ExitCode;
+import io.surestate.cli.batch.ExportedEnvironment;
 import io.surestate.cli.batch.SlurmOptions;
 import io.surestate.cli.connect.Connection;
 import io.surestate.cli.connect.Session;
@@ -25,9 +26,8 @@ import java.util.stream.Stream;
 public final class Step {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
     private static final int SILENT_POLLS = 20;
-    private static final int INPUT_BYTES_MAX = 16 << 20;
-    /** How long a stopped step's output is still copied; surestate-step kills its tasks after 30 s. */
-    private static final long STOP_SECONDS = 35;
+    /** How long after its grace period a stopped step's output is still copied. */
+    private static final Duration STOP_MARGIN = Duration.ofSeconds(5);
 
     private final CliContext context;
     private final Connection connection;
@@ -35,6 +35,8 @@ public final class Step {
     private final SlurmOptions options;
     private final List<Runnable> stops = new CopyOnWriteArrayList<>();
     private final List<CompletableFuture<Integer>> results = new CopyOnWriteArrayList<>();
+    /** Completes only with the failure of a streamed input. */
+    private final CompletableFuture<Integer> inputFailure = new CompletableFuture<>();
 
     public Step(CliContext context, Connection connection, JobAllocation job, SlurmOptions options) {
         this.context = context;
@@ -49,7 +51,7 @@ public final class Step {
         if (options.has("test-only")) {
             return ExitCode.DONE;
         }
-        List<String> ofJobs = Stream.of("time", "begin", "deadline", "dependency", "signal", "constraint", "pty")
+        List<String> ofJobs = Stream.of("stop-grace", "begin", "deadline", "dependency", "signal", "constraint", "pty")
                 .filter(options::has)
                 .toList();
         if (!ofJobs.isEmpty()) {
@@ -79,38 +81,100 @@ public final class Step {
         StepPlan plan = new StepPlan(job, options, request, shares, number);
         boolean single = request.tasks().equals(List.of(1));
         if (!single && isMpi(plan)) {
-            Process mpirun = MpiProgram.mpirun(options.operands(), shares, folder(number))
-                    .directory(plan.directory().toFile())
-                    .inheritIO()
-                    .start();
-            return ExitGuard.run(
-                    context, mpirun::destroy, () -> mpirun.onExit().join().exitValue());
+            plan.truncateFiles();
+            return runMpi(plan, request, MpiProgram.mpirun(options.operands(), shares, folder(number)));
         }
         plan.truncateFiles();
         boolean allLocal = shares.size() == 1 && job.isLocal(shares.get(0).host());
-        Optional<ByteString> input =
-                single && allLocal && !context.interactive() ? Optional.empty() : Optional.of(readInput());
+        boolean direct = single
+                && allLocal
+                && !context.interactive()
+                && plan.sharedFile("input").isEmpty();
+        Optional<InputChunks> chunks =
+                direct || !plan.forwardsInput() ? Optional.empty() : Optional.of(openInput(plan));
+        Optional<ByteString> whole = chunks.flatMap(InputChunks::whole);
+        boolean streamed = chunks.isPresent() && whole.isEmpty();
         Optional<Session> session = allLocal ? Optional.empty() : Optional.of(job.connect(connection));
         try {
             return ExitGuard.run(context, this::stopAndWait, () -> {
+                List<InputFeed> feeds = new ArrayList<>();
                 for (int node = 0; node < shares.size(); node++) {
                     JobAllocation.Host host = shares.get(node).host();
-                    ByteString encoded = plan.encode(node);
+                    ByteString encoded = plan.encode(node, streamed);
                     if (job.isLocal(host)) {
-                        startLocal(number, encoded, input);
+                        startLocal(number, encoded, whole);
+                        feeds.add(InputFeed.local(program(), id(number)));
                     } else {
                         RemoteTasks remote =
                                 new RemoteTasks(context, session.orElseThrow(), job, host.name(), id(number));
                         stops.add(remote::stop);
                         results.add(CompletableFuture.supplyAsync(
-                                () -> remote.run(encoded, input.orElseThrow()), this::spawn));
+                                () -> remote.run(encoded, whole.orElse(ByteString.EMPTY)), this::spawn));
+                        feeds.add(
+                                InputFeed.remote(context, session.orElseThrow(), job.taskOn(host.name()), id(number)));
                     }
                 }
-                return awaitAll(plan.killsOnBadExit());
+                if (streamed) {
+                    stream(chunks.orElseThrow(), feeds);
+                }
+                return awaitAll(plan);
             });
         } finally {
             session.ifPresent(Session::close);
         }
+    }
+
+    private InputChunks openInput(StepPlan plan) {
+        return plan.sharedFile("input")
+                .filter(file -> plan.isShared("input"))
+                .map(file -> InputChunks.ofFile(context, file))
+                .orElseGet(() -> InputChunks.ofStandardInput(context));
+    }
+
+    private void stream(InputChunks chunks, List<InputFeed> feeds) {
+        CompletableFuture.runAsync(() -> InputFeed.sendAll(context, chunks.next(), chunks, feeds), this::spawn)
+                .exceptionally(failure -> {
+                    inputFailure.completeExceptionally(failure);
+                    return null;
+                });
+    }
+
+    /** mpirun has one input, output and environment for all ranks. */
+    private int runMpi(StepPlan plan, StepRequest request, ProcessBuilder mpirun) throws IOException {
+        String reason = ", because mpirun starts this program";
+        for (String stream : List.of("input", "output", "error")) {
+            if (!plan.isShared(stream)
+                    && !(stream.equals("input") && options.list(stream).contains("0"))) {
+                options.refuse(stream, "one file for all tasks" + reason);
+            }
+        }
+        if (!ExportedEnvironment.exportsAll(options.list("export"))) {
+            options.refuse("export", "ALL, with or without more variables" + reason);
+        }
+        if (plan.bindsGpus() && request.gpusPerTask() > 0 && request.tasks().get(0) > 1) {
+            options.refuse("gpus-per-task", "with --gpu-bind=none" + reason);
+            options.refuse("gpu-bind", "none" + reason);
+            warn("each task sees all GPUs of its node" + reason);
+        }
+        Stream.of("label", "wait", "propagate")
+                .filter(options::has)
+                .forEach(name -> warn("--" + name + " is ignored" + reason));
+        mpirun.directory(plan.directory().toFile()).inheritIO();
+        mpirun.environment().putAll(ExportedEnvironment.named(options.list("export"), job.environment()));
+        plan.sharedFile("input").ifPresent(file -> mpirun.redirectInput(file.toFile()));
+        plan.sharedFile("output")
+                .ifPresent(file -> mpirun.redirectOutput(ProcessBuilder.Redirect.appendTo(file.toFile())));
+        plan.sharedFile("error")
+                .ifPresent(file -> mpirun.redirectError(ProcessBuilder.Redirect.appendTo(file.toFile())));
+        Process started = mpirun.start();
+        plan.timeLimit().ifPresent(limit -> after(limit, started::destroy));
+        return ExitGuard.run(
+                context, started::destroy, () -> started.onExit().join().exitValue());
+    }
+
+    private void after(Duration delay, Runnable work) {
+        CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS, this::spawn)
+                .execute(work);
     }
 
     private boolean isMpi(StepPlan plan) throws IOException {
@@ -118,9 +182,6 @@ public final class Step {
             return false;
         }
         if (MpiProgram.isLinked(options.operands().get(0), job.variable("PATH"), plan.directory())) {
-            Stream.of("output", "error", "label", "export", "gpus-per-task")
-                    .filter(options::has)
-                    .forEach(name -> warn("--" + name + " is ignored, because mpirun starts this program"));
             return true;
         }
         if (options.has("mpi")) {
@@ -153,13 +214,8 @@ public final class Step {
         return number;
     }
 
-    private ByteString readInput() throws IOException {
-        byte[] input = context.interactive() ? new byte[0] : context.in().readNBytes(INPUT_BYTES_MAX + 1);
-        if (input.length > INPUT_BYTES_MAX) {
-            throw CliException.usage("standard input: too large (expected: at most " + INPUT_BYTES_MAX
-                    + " bytes; let the tasks read a file)");
-        }
-        return ByteString.copyFrom(input);
+    private Path program() {
+        return Path.of(job.variable("SURESTATE_SCRIPTS"), "surestate-step");
     }
 
     private void startLocal(int number, ByteString plan, Optional<ByteString> input) {
@@ -168,11 +224,7 @@ public final class Step {
         input.ifPresent(data -> write(folder.resolve("input"), data));
         stops.add(() -> write(folder.resolve("stop"), ByteString.EMPTY));
         try {
-            results.add(new ProcessBuilder(
-                            Path.of(job.variable("SURESTATE_SCRIPTS"), "surestate-step")
-                                    .toString(),
-                            "run",
-                            id(number))
+            results.add(new ProcessBuilder(program().toString(), "run", id(number))
                     .inheritIO()
                     .start()
                     .onExit()
@@ -190,19 +242,24 @@ public final class Step {
         }
     }
 
-    private int awaitAll(boolean killOnBadExit) {
+    private int awaitAll(StepPlan plan) {
         List<CompletableFuture<Integer>> running = new ArrayList<>(results);
+        // Each node watches its own tasks; this covers the nodes on which none has ended.
+        plan.waitAfterFirstTask()
+                .ifPresent(wait -> CompletableFuture.anyOf(running.toArray(CompletableFuture[]::new))
+                        .thenRun(() -> after(wait, this::stopAndWait)));
         int worst = 0;
         try {
             while (!running.isEmpty()) {
-                CompletableFuture.anyOf(running.toArray(CompletableFuture[]::new))
+                CompletableFuture.anyOf(Stream.concat(running.stream(), Stream.of(inputFailure))
+                                .toArray(CompletableFuture[]::new))
                         .join();
                 running.removeIf(CompletableFuture::isDone);
                 worst = results.stream()
                         .filter(CompletableFuture::isDone)
                         .mapToInt(CompletableFuture::join)
                         .reduce(worst, Math::max);
-                if (worst != 0 && killOnBadExit) {
+                if (worst != 0 && plan.killsOnBadExit()) {
                     stopAndWait();
                     break;
                 }
@@ -218,7 +275,7 @@ public final class Step {
                         stops.stream().map(stop -> CompletableFuture.runAsync(stop, this::spawn)), results.stream())
                 .toArray(CompletableFuture[]::new);
         CompletableFuture.allOf(all)
-                .orTimeout(STOP_SECONDS, TimeUnit.SECONDS)
+                .orTimeout(job.grace().plus(STOP_MARGIN).toMillis(), TimeUnit.MILLISECONDS)
                 .handle((done, failure) -> true)
                 .join();
     }

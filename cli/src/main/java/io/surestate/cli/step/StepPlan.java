@@ -2,14 +2,18 @@ package io.surestate.cli.step;
 
 import com.google.protobuf.ByteString;
 import io.surestate.api.HostRanges;
+import io.surestate.cli.batch.CallerLimits;
 import io.surestate.cli.batch.ExportedEnvironment;
 import io.surestate.cli.batch.FileNames;
 import io.surestate.cli.batch.SbatchOptions;
 import io.surestate.cli.batch.SlurmOptions;
 import io.surestate.cli.batch.TaskCounts;
+import io.surestate.cli.batch.Times;
+import io.surestate.cli.batch.Values;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +30,7 @@ final class StepPlan {
     private final List<Slots.Share> shares;
     private final int id;
     private final int tasks;
+    private final CallerLimits limits;
 
     StepPlan(JobAllocation job, SlurmOptions options, StepRequest request, List<Slots.Share> shares, int id) {
         this.job = job;
@@ -33,6 +38,7 @@ final class StepPlan {
         this.request = request;
         this.shares = shares;
         this.id = id;
+        this.limits = CallerLimits.read(job.environment());
         this.tasks = shares.stream().mapToInt(Slots.Share::tasks).sum();
     }
 
@@ -40,7 +46,8 @@ final class StepPlan {
         return Path.of(options.get("chdir").orElse("")).toAbsolutePath();
     }
 
-    ByteString encode(int node) {
+    /** @param streamed whether the input follows in chunks */
+    ByteString encode(int node, boolean streamed) {
         List<String> fields = new ArrayList<>();
         options.operands().forEach(word -> fields.add("word " + word));
         // A task's own directory exists on its node only.
@@ -51,11 +58,35 @@ final class StepPlan {
         if (killsOnBadExit()) {
             fields.add("kill-on-bad-exit 1");
         }
+        if (streamed) {
+            fields.add("stream 1");
+        }
+        timeLimit().ifPresent(limit -> fields.add("seconds " + limit.toSeconds()));
+        waitAfterFirstTask().ifPresent(wait -> fields.add("wait " + wait.toSeconds()));
+        limits.umask().ifPresent(mask -> fields.add("umask " + mask));
+        fields.add("limits " + limits.propagated(options));
         environment(node).forEach((name, value) -> fields.add("variable " + name + "=" + value));
         for (int local = 0; local < shares.get(node).tasks(); local++) {
             addRank(fields, node, local);
         }
         return ByteString.copyFromUtf8(String.join("\0", fields) + "\0");
+    }
+
+    Optional<Duration> timeLimit() {
+        return options.get("time", Times::limitMillis)
+                .filter(millis -> millis > 0)
+                .map(Duration::ofMillis);
+    }
+
+    Optional<Duration> waitAfterFirstTask() {
+        return options.get("wait", (option, text) -> Values.count(option, text, 0))
+                .filter(seconds -> seconds > 0)
+                .map(Duration::ofSeconds);
+    }
+
+    /** Whether each task is to see only some of its node's GPUs. */
+    boolean bindsGpus() {
+        return !options.get("gpu-bind").orElse(job.variable("SLURM_GPU_BIND")).endsWith("none");
     }
 
     boolean killsOnBadExit() {
@@ -68,7 +99,7 @@ final class StepPlan {
         Map<String, String> env = ExportedEnvironment.withFunctions(job.environment());
         List<String> export = options.list("export");
         if (!ExportedEnvironment.exportsAll(export)) {
-            env.keySet().removeIf(name -> !name.matches("SLURM.*|SSCTL.*|PATH|HOME|USER"));
+            env.keySet().removeIf(name -> !name.matches("SLURM.*|SSCTL.*|CUDA_DEVICE_ORDER|PATH|HOME|USER"));
         }
         env.putAll(ExportedEnvironment.named(export, job.environment()));
         Map.of(
@@ -106,17 +137,48 @@ final class StepPlan {
             fields.add("label " + " ".repeat(Integer.toString(tasks - 1).length() - rank.length()) + rank + ": ");
         }
         int own = request.gpusPerTask();
-        if (!options.get("gpu-bind").orElse(job.variable("SLURM_GPU_BIND")).endsWith("none")) {
+        if (bindsGpus()) {
             (own == 0 ? share.gpus() : share.gpus().subList(local * own, (local + 1) * own))
                     .forEach(gpu -> fields.add("gpu " + gpu));
         }
-        file("output", node, local).ifPresent(file -> fields.add("output " + file));
-        file("error", node, local).or(() -> file("output", node, local)).ifPresent(file -> fields.add("error " + file));
+        for (String stream : List.of("output", "error")) {
+            file(stream, node, local).ifPresent(file -> fields.add(stream + " " + file));
+        }
+        if (!isShared("input") || options.list("input").contains("none")) {
+            file("input", node, local).ifPresent(file -> fields.add("input " + file));
+        }
+    }
+
+    /** Whether all tasks have the same file for this stream, or all none. */
+    boolean isShared(String stream) {
+        return mode(stream)
+                .filter(mode -> isTask(mode) || FileNames.isPerTask(mode))
+                .isEmpty();
+    }
+
+    /** That of the first task. */
+    Optional<Path> sharedFile(String stream) {
+        return file(stream, 0, 0).map(directory()::resolve);
+    }
+
+    /** Whether tasks read what srun reads, from its standard input or from one file. */
+    boolean forwardsInput() {
+        return mode("input")
+                .filter(mode -> mode.equals("none") || FileNames.isPerTask(mode))
+                .isEmpty();
+    }
+
+    private Optional<String> mode(String stream) {
+        return options.get(stream).or(() -> options.get("output").filter(mode -> stream.equals("error")));
+    }
+
+    private boolean isTask(String mode) {
+        return mode.matches("[0-9]{1,9}") && Integer.parseInt(mode) < tasks;
     }
 
     /** Empties existing output files once, since the nodes append to them. */
     void truncateFiles() throws IOException {
-        if (options.get("open-mode").orElse("").equals("append")) {
+        if (options.get("open-mode", SbatchOptions::appends).orElse(false)) {
             return;
         }
         for (int node = 0; node < shares.size(); node++) {
@@ -125,6 +187,9 @@ final class StepPlan {
                     Optional<Path> existing =
                             file(stream, node, local).map(directory()::resolve).filter(Files::isRegularFile);
                     if (existing.isPresent()) {
+                        if (!Files.isWritable(existing.get())) {
+                            throw new IOException(existing.get() + ": Permission denied");
+                        }
                         Files.writeString(existing.get(), "");
                     }
                 }
@@ -132,11 +197,14 @@ final class StepPlan {
         }
     }
 
+    /** Empty if the task uses the stream of srun. */
     private Optional<String> file(String stream, int node, int local) {
         String number = job.variable("SLURM_JOB_ID");
         Slots.Share share = shares.get(node);
-        return options.get(stream)
-                .map(pattern -> pattern.equals("none")
+        return mode(stream)
+                .filter(mode ->
+                        !mode.equals("all") && !(isTask(mode) && Integer.parseInt(mode) == share.firstRank() + local))
+                .map(pattern -> pattern.equals("none") || isTask(pattern)
                         ? "/dev/null"
                         : FileNames.expand(
                                 pattern,

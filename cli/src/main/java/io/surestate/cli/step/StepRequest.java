@@ -49,7 +49,9 @@ record StepRequest(
         int nodes = Math.min(tasks, asked.orElse(needed));
         int most = Values.divideUp(tasks, nodes);
         int cpus = candidates.stream().mapToInt(JobAllocation.Host::cpus).min().orElseThrow();
-        int gpus = candidates.get(0).gpus();
+        // Where nodes differ, the most that enough of them have.
+        int gpus =
+                candidates.stream().mapToInt(JobAllocation.Host::gpus).sorted().toArray()[candidates.size() - nodes];
         int inherited = Stream.of("SRUN_CPUS_PER_TASK", "SLURM_CPUS_PER_TASK")
                 .map(job::variable)
                 .filter(text -> text.matches("[0-9]{1,6}"))
@@ -61,16 +63,24 @@ record StepRequest(
                 .or(() -> options.get("gres", Gres::parse).map(Gres::gpus))
                 .orElse(Values.divideUp(gpus(options, "gpus").orElse(0), nodes));
         int gpusPerTask = gpus(options, "gpus-per-task")
-                .orElseGet(() -> gpusPerNode > 0
-                        ? 0
-                        : Math.min(
-                                gpus / most,
-                                Gres.gpus(Gres.parseGpus("SLURM_GPUS_PER_TASK", job.variable("SLURM_GPUS_PER_TASK")))));
+                .or(() -> options.get("gpu-bind").flatMap(Gres::boundPerTask))
+                .orElseGet(() -> gpusPerNode > 0 ? 0 : Math.min(gpus / most, inheritedGpusPerTask(job)));
         if (!options.has("overcommit")) {
             require("CPUs", (long) most * cpusPerTask, cpus);
         }
-        require("GPUs", Math.max(gpusPerNode, (long) most * gpusPerTask), gpus);
-        return new StepRequest(candidates, TaskCounts.distribute(tasks, nodes), cpusPerTask, gpusPerTask, gpusPerNode);
+        long gpusNeeded = Math.max(gpusPerNode, (long) most * gpusPerTask);
+        require("GPUs", gpusNeeded, gpus);
+        return new StepRequest(
+                candidates.stream().filter(host -> host.gpus() >= gpusNeeded).toList(),
+                TaskCounts.distribute(tasks, nodes),
+                cpusPerTask,
+                gpusPerTask,
+                gpusPerNode);
+    }
+
+    private static int inheritedGpusPerTask(JobAllocation job) {
+        return Gres.boundPerTask(job.variable("SLURM_GPU_BIND"))
+                .orElseGet(() -> Gres.gpus(Gres.parseGpus("SLURM_GPUS_PER_TASK", job.variable("SLURM_GPUS_PER_TASK"))));
     }
 
     private static List<JobAllocation.Host> candidates(SlurmOptions options, List<JobAllocation.Host> hosts) {

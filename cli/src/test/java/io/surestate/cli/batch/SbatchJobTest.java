@@ -16,6 +16,8 @@ import io.surestate.api.v1.NodeUsage;
 import io.surestate.api.v1.Resources;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.cli.CliException;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.ZonedDateTime;
@@ -25,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -253,5 +256,91 @@ class SbatchJobTest implements SbatchJob.ClusterFacts {
         assertThat(warnings).isEmpty();
         translate("#SBATCH --mem-per-cpu=1G --mem=3G");
         assertThat(warnings).containsExactly("--mem-per-cpu is ignored, because --mem excludes it");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"--exclusive,true", "--exclusive --gpus=1,true", "--exclusive=user,false", "--mem=0,false"})
+    void exclusiveAsksForAllDevices(String options, boolean all) {
+        TaskGroup group = translate("#SBATCH " + options).getGroups(0);
+
+        assertThat(List.of(group.getExclusive(), group.getAllDevices())).containsExactly(true, all);
+        assertThat(warnings).isEmpty();
+    }
+
+    @Test
+    void exclusiveWarnsWhereItMayGiveNoGpus() {
+        hardware.put("n2", NodeSpec.getDefaultInstance());
+        translate("#SBATCH --exclusive -w n1");
+        translate("#SBATCH --exclusive -w n2");
+        translate("#SBATCH --exclusive --gpus-per-node=1");
+        assertThat(warnings).isEmpty();
+
+        translate("#SBATCH --exclusive");
+        level = 7;
+        assertThat(translate("#SBATCH --exclusive").getGroups(0).getAllDevices())
+                .isFalse();
+
+        assertThat(warnings).hasSize(2);
+        assertThat(warnings.get(0)).contains("without GPUs");
+        assertThat(warnings.get(1)).contains("feature level 8");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "--container-image=nvcr.io/pytorch",
+                "--container=/bundle",
+                "--container-mounts=/a:/b",
+                "--uid=0",
+                "--bbf=stage",
+                "--export-file=vars",
+                "--gpus-per-socket=2",
+                "--tres-per-task=license/x=1",
+                "--gpu-bind=map_gpu:1,0",
+                "--distribution=cyclic",
+                "--ntasks-per-socket=4",
+                "--propagate=COLOUR",
+                "--stop-grace=2h"
+            })
+    void refusesWhatWouldChangeTheResultIfIgnored(String option) {
+        assertThatThrownBy(() -> translate("#SBATCH " + option))
+                .isInstanceOf(CliException.class)
+                .hasMessageContaining("job.sh, line 2: " + option.substring(0, option.indexOf('=')));
+    }
+
+    @Test
+    void onlyWarnsOfWhatChangesNoResult() {
+        translate("#SBATCH -n 8 --ntasks-per-socket=4 -m block:cyclic --gpu-bind=closest");
+
+        assertThat(warnings).singleElement().asString().endsWith("--ntasks-per-socket, --distribution, --gpu-bind");
+    }
+
+    @Test
+    void readsResourcesPerTaskHostFilesAndTheGrace(@TempDir Path folder) throws IOException {
+        Path hosts = Files.writeString(folder.resolve("hosts"), "n1\nn3\nn1\n");
+
+        JobSpec spec = translate("#SBATCH --tres-per-task=cpu=3,gres/gpu:2 --stop-grace=90 -F " + hosts);
+
+        assertThat(gpus(spec)).isEqualTo(2);
+        assertThat(spec.getGroups(0).getResources().getCpuMillicores()).isEqualTo(3_000);
+        assertThat(spec.getGroups(0).getNodeSelectorList()).containsExactly("name=n1|name=n3");
+        assertThat(spec.getStopGraceMillis()).isEqualTo(90_000);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+    srun python3 train.py                  | -Jx                      | true
+    torchrun --master-addr=$MASTER_ADDR .  | -Jx                      | false
+    srun python3 train.py                  | --export=ALL,MASTER_ADDR | false
+    """)
+    void theRendezvousIsSetOnlyForScriptsThatNameIt(String line, String option, boolean unset) {
+        String argument = translate(line, option).getGroups(0).getCommandList().stream()
+                .filter(word -> word.startsWith("unset="))
+                .findFirst()
+                .orElseThrow();
+
+        assertThat(List.of(argument.contains("MASTER_ADDR"), argument.contains("MASTER_PORT")))
+                .containsOnly(unset);
+        assertThat(argument).contains("JAX_COORDINATOR_ADDRESS");
     }
 }

@@ -103,6 +103,9 @@ class SlurmCommandsTest {
         "squeue -t asleep,PENDING",
         "scontrol update,hold or release",
         "srun -n2,COMMAND",
+        "srun --container-image=ubuntu true,--container-image",
+        "srun --task-prolog=setup true,--task-prolog",
+        "srun --jobid=31 -n4 true,--ntasks",
         "sbatch nowhere.sh,no such file"
     })
     void refusesWhatItCannotDo(String line, String advice) {

@@ -37,6 +37,13 @@ final class SlurmVariables {
         if (!task.getGroup().getSubmitDir().isEmpty()) {
             env.put("SLURM_SUBMIT_DIR", task.getGroup().getSubmitDir());
         }
+        if (task.getGroup().getAppendOutput()) {
+            env.put("SLURM_OPEN_MODE", "a");
+        }
+        if (task.getGroup().getAllDevices()) {
+            // Slurm has no variable for it, and srun needs it where nodes differ.
+            bounded(env, "SURESTATE_GPUS_PER_NODE", perNode(gang, GangNode::getGpus));
+        }
         if (task.hasElement()) {
             addArray(env, task.getElement());
         }

@@ -16,7 +16,7 @@ public final class BatchScripts {
 
     /** Slurm's commands go into the subdirectory {@code slurm}, which only sbatch jobs have on their PATH. */
     public static void install(Path directory) throws IOException {
-        for (String script : List.of("surestate-batch", "surestate-step", DISPATCHER)) {
+        for (String script : List.of("surestate-batch", "surestate-step", "surestate-common.pl", DISPATCHER)) {
             Scripts.makeExecutable(Scripts.install(BatchScripts.class, script, directory));
         }
         Path links = Files.createDirectories(directory.resolve("slurm"));

@@ -37,6 +37,7 @@ my ($MACHINE) = split /-/, $Config{archname};
 # Appends its input to a file, and closes standard error once that is open. It outlasts a stop, to write the task's last lines.
 my $COPIER = <<'END';
 trap '' HUP INT TERM
+[ -z "$SLURM_UMASK" ] || umask "$SLURM_UMASK"
 case $1 in ?*/*) mkdir -p -- "${1%/*}" || exit ;; esac
 [ -z "$2" ] || : >"$1"
 exec cat >>"$1" 2>/dev/null
@@ -243,7 +244,7 @@ sub start_copier {
     fail($error) if $error;
     lead();
     guard($plan->{door}[0], $_) for @{ $plan->{filter} };
-    my @variables = ("PATH=$ENV{PATH}", 'LC_ALL=C.UTF-8', grep { /\ASURESTATE_/ } @{ $plan->{variable} });
+    my @variables = ("PATH=$ENV{PATH}", 'LC_ALL=C.UTF-8', grep { /\A(?:SURESTATE_|SLURM_UMASK=0?[0-7]{1,3}\z)/ } @{ $plan->{variable} });
     my @truncate = grep { $_ eq $file } @{ $plan->{truncate} };
     become({ %$plan, variable => \@variables }, ['sh', '-c', $COPIER, 'sh', $file, @truncate], namespaces => $namespaces);
 }

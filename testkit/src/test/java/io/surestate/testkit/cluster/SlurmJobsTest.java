@@ -234,6 +234,132 @@ class SlurmJobsTest {
                 .containsExactlyInAnyOrder("n1", "n2", "4");
     }
 
+    @Test
+    void anExclusiveJobHasAllGpus() throws Exception {
+        script(
+                "#!/bin/bash\n#SBATCH -N2 --exclusive -o job.out\nsrun sh -c 'echo $SLURM_GPUS_ON_NODE $(echo $CUDA_VISIBLE_DEVICES | tr , \" \" | wc -w)'\n");
+
+        assertThat(run("id=$(sbatch --parsable -W job.sh); cat job.out; sacct -nP -j $id -o AllocTRES"))
+                .containsExactly("2 2", "2 2", "cpu=4,mem=4G,node=2,gres/gpu=4");
+    }
+
+    @Test
+    void srunInheritsTheJobsOpenMode() throws Exception {
+        script("""
+    #!/bin/bash
+    #SBATCH --open-mode=append
+    srun -o kept echo later
+    srun -o emptied --open-mode=truncate echo later
+    """);
+
+        assertThat(run("echo earlier | tee kept >emptied; chmod 666 kept emptied; sbatch -QW job.sh; cat kept emptied"))
+                .containsExactly("earlier", "later", "later");
+    }
+
+    @Test
+    void theScriptAndItsStepsHaveTheSubmittersUmaskAndLimits() throws Exception {
+        script("""
+    #!/bin/bash
+    #SBATCH -N2 -o job.out
+    show='echo $(umask) $(ulimit -Ss)'
+    eval "$show"
+    umask 027
+    srun -o step.%n bash -c "$show"
+    """);
+
+        assertThat(run("""
+    umask 077; ulimit -Ss 4096
+    sbatch -QW job.sh
+    cat job.out step.0 step.1; stat -c %a job.out step.1
+    sbatch -QW --propagate=NONE -o none.out --wrap 'ulimit -Ss'; grep -c 4096 none.out || true
+    """)).containsExactly("0077 4096", "0027 4096", "0027 4096", "600", "640", "0");
+    }
+
+    @Test
+    void srunStreamsItsInputInsideAndOutsideAJob() throws Exception {
+        script("""
+    #!/bin/bash
+    #SBATCH -N2 -o job.out -i words
+    cat
+    yes | head -c 20000000 | srun wc -c
+    yes | srun head -1
+    srun -l -i 1 wc -c <words | sort
+    """);
+
+        assertThat(run("""
+    echo hello | tee words | srun wc -c
+    { echo first; until test -e seen.n1 -a -e seen.n2; do sleep 0.1; done; echo second; } |
+      srun -N2 sh -c 'read a; touch seen.$SURESTATE_NODE; echo $a $(cat)'
+    sbatch -QW job.sh; cat job.out
+    """))
+                .containsExactly(
+                        "6", "first second", "first second", "hello", "20000000", "20000000", "y", "y", "0: 0", "1: 6");
+    }
+
+    @Test
+    void srunGivesItsFilesAndVariablesToMpirun() throws Exception {
+        Files.writeString(project.resolve("solver"), "\177ELF\0libmpi.so.40\0");
+        UserShell.script(project.resolve("mpirun"), "echo $@ $SEED $(cat)");
+        script("""
+    #!/bin/bash
+    #SBATCH -n2 -o job.out
+    export PATH=$PWD:$PATH
+    srun -i mpirun.in -o step.out --export=ALL,SEED=7 solver
+    srun -o step.%t solver 2>&1 | grep -o 'one file for all tasks'
+    """);
+
+        assertThat(run("echo words >mpirun.in; sbatch -QW job.sh; cat step.out job.out"))
+                .containsExactly("-n 2 solver 7 words", "one file for all tasks");
+    }
+
+    @Test
+    void aStepEndsAtItsTimeLimitOrAfterItsFirstTask() throws Exception {
+        script("""
+    #!/bin/bash
+    #SBATCH -N2 -o job.out -e errors.out
+    srun -t 0:01 sleep 3600; echo $?
+    srun --wait=1 sh -c 'test $SLURM_PROCID = 0 || { touch up; exec sleep 3600; }; until test -e up; do sleep 0.1; done'; echo $?
+    """);
+
+        assertThat(run("sbatch -QW job.sh; cat job.out")).containsExactly("143", "143");
+    }
+
+    @Test
+    void sbatchWaitReturnsTheHighestCodeOfAnArray() throws Exception {
+        assertThat(run("sbatch -QW -a 0,7,3 --wrap 'exit $SLURM_ARRAY_TASK_ID' || echo $?"))
+                .containsExactly("7");
+    }
+
+    @Test
+    void theTasksOfAStepGetOneSignalAndTheWholeGrace() throws Exception {
+        // The wrapper ends at the signal, and the handler's work takes longer than the node's own grace of 1 s.
+        UserShell.script(project.resolve("train"), """
+    trap 'sleep 3 && echo saved $SLURM_PROCID $SURESTATE_STOP_GRACE_MILLIS; exit' TERM
+    touch up$SLURM_PROCID
+    while :; do sleep 0.1; done""");
+        script("#!/bin/bash\n#SBATCH -N2 --stop-grace=10m -o job.out -e errors.out\nsrun sh -c './train; true'\n");
+        String id = run("sbatch --parsable job.sh; until test -e up0 -a -e up1; do sleep 0.1; done")
+                .get(0);
+
+        assertThat(run("scancel %s; ssctl job wait %s || sort job.out".formatted(id, JobNumbers.toUid(id))))
+                .containsExactly("saved 0 600000", "saved 1 600000");
+    }
+
+    @Test
+    void gpusAreNumberedAsUnderSlurmWhereNvidiaSmiListsThem() throws Exception {
+        Path tools = Files.createDirectory(project.resolve("tools"));
+        UserShell.script(tools.resolve("nvidia-smi"), "echo GPU-other; echo $CUDA_VISIBLE_DEVICES | tr , '\\n'");
+        script("""
+    #!/bin/bash
+    #SBATCH -N2 --ntasks-per-node=2 --gpus-per-node=2 --gpu-bind=single:1 -o job.out
+    echo $CUDA_VISIBLE_DEVICES $CUDA_DEVICE_ORDER $(env | grep -c ^MASTER.)
+    srun printenv CUDA_VISIBLE_DEVICES | sort | xargs
+    """);
+
+        assertThat(run("PATH=$PWD/tools:$PATH sbatch -QW job.sh; cat job.out"))
+                .containsExactly("1,2 PCI_BUS_ID 0", "1 1 2 2");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"openmpi", "mpich"})
     void plainMpirunStartsARankPerTask(String mpi) throws Exception {
