@@ -28,6 +28,7 @@ public final class InputFeed {
     private static final int TAKEN = 10;
     private static final int CLOSED = 11;
     private static final int SIGNAL_BASE = 128;
+    private static final int FAILURES_MAX = 10;
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
     private static final Set<ErrorCode> PERMANENT = Set.of(
             ErrorCode.ERROR_CODE_INVALID_ARGUMENT,
@@ -71,10 +72,15 @@ public final class InputFeed {
                     .addCommand("surestate-step")
                     .addAllCommand(arguments)
                     .build();
+            int failures = 0;
             while (true) {
                 try {
                     int code = exec(session, start, chunk);
-                    if (code <= SIGNAL_BASE) {
+                    // It also fails in a task that is ending, of which the servers learn a moment later.
+                    if (code == TAKEN
+                            || code == CLOSED
+                            || code == 0
+                            || (code <= SIGNAL_BASE && ++failures == FAILURES_MAX)) {
                         return code;
                     }
                 } catch (SurestateException broken) {

@@ -288,6 +288,7 @@ class SlurmJobsTest {
 
         assertThat(run("""
     echo hello | tee words | srun wc -c
+    yes | srun head -1
     { echo first; until test -e seen.n1 -a -e seen.n2; do sleep 0.1; done; echo second; } |
       srun -N2 sh -c 'read a; touch seen.$SURESTATE_NODE; echo $a $(cat)'
     sbatch -QW job.sh; cat job.out
