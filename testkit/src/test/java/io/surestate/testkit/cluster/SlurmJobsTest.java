@@ -294,7 +294,17 @@ class SlurmJobsTest {
     sbatch -QW job.sh; cat job.out
     """))
                 .containsExactly(
-                        "6", "first second", "first second", "hello", "20000000", "20000000", "y", "y", "0: 0", "1: 6");
+                        "6",
+                        "y",
+                        "first second",
+                        "first second",
+                        "hello",
+                        "20000000",
+                        "20000000",
+                        "y",
+                        "y",
+                        "0: 0",
+                        "1: 6");
     }
 
     @Test
