@@ -12,7 +12,7 @@ import java.util.Set;
  * Kills a process tree: one stop signal to each member, then SIGKILL after the grace period until none is left. Agent
  * thread only.
  *
- * <p>Processes that appear after a handler may have begun get no stop signal, since they do the handler's work.
+ * <p>Processes that appear while a handler may be running get no stop signal, since they do the handler's work.
  *
  * <p>The launcher and the OCI runtime are spared while they may still record the exit and copy output.
  *
@@ -69,7 +69,7 @@ final class TreeKiller {
         } else if (witnessesAloneMillis < 0) {
             witnessesAloneMillis = nowMillis;
         }
-        boolean handled = signalled.size() > withoutHandler.size();
+        boolean handled = members.stream().anyMatch(member -> signalled.contains(member) && !withoutHandler.contains(member));
         // Parents first: a shell whose child ends before the shell has the signal would skip its handler.
         for (ProcessId member : members.stream().sorted(OLDEST_FIRST).toList()) {
             boolean spared = witnesses.contains(member) && !outlasts(nowMillis);
