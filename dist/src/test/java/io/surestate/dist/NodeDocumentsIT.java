@@ -124,7 +124,12 @@ class NodeDocumentsIT {
     /** Only real nodes have the plug-in's licences. Jobs of earlier examples may still fill their memory. */
     private void startTrainOnRealNodes() {
         for (String job : run("ssctl job list -o name").lines().toList()) {
-            run("ssctl job cancel " + job + " --force --yes || ssctl job get " + job);
+            if (shell().run("ssctl job cancel " + job + " --force --yes", SECONDS_MAX)
+                            .exit()
+                    != 0) {
+                // It has ended since it was listed.
+                run("ssctl job get " + job);
+            }
         }
         run("ssctl job run --name train --count 4 --cpu 100m --memory 16Mi --countable licenses/q=1 --env PATH=$PATH"
                 + " -- sh -c 'while [ -d $PWD ]; do sleep 1; done'");

@@ -69,7 +69,8 @@ final class TreeKiller {
         } else if (witnessesAloneMillis < 0) {
             witnessesAloneMillis = nowMillis;
         }
-        boolean handled = members.stream().anyMatch(member -> signalled.contains(member) && !withoutHandler.contains(member));
+        boolean handled =
+                members.stream().anyMatch(member -> signalled.contains(member) && !withoutHandler.contains(member));
         // Parents first: a shell whose child ends before the shell has the signal would skip its handler.
         for (ProcessId member : members.stream().sorted(OLDEST_FIRST).toList()) {
             boolean spared = witnesses.contains(member) && !outlasts(nowMillis);

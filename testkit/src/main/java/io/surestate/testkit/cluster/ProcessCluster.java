@@ -28,7 +28,8 @@ public final class ProcessCluster implements AutoCloseable {
     private static final String JVM_FLAGS = System.getProperty(
             "surestate.jvmFlags", "-Xmx256m -XX:MetaspaceSize=96m -XX:+UseSerialGC -XX:TieredStopAtLevel=1");
 
-    private static final long END_SECONDS_MAX = 60;
+    /** A JVM that writes its class archive at exit needs minutes on a busy machine. */
+    private static final long END_SECONDS_MAX = 300;
 
     private final ClusterLayout layout;
     private final Map<String, Process> processes = new LinkedHashMap<>();
