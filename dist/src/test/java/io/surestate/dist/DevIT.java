@@ -17,10 +17,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster in the foreground, stopped and started again as somebody at a terminal does. */
+@Tag("packaging")
 class DevIT {
     /** The first start after a build makes the class-data archives. */
     private static final Duration SOON = Duration.ofMinutes(3);

@@ -122,7 +122,7 @@ class LaunchersTest {
         Files.writeString(home.resolve("bin/java"), "#!/bin/sh\necho \"$SURESTATE_CALLER_NOFILE\"\n");
         Shell shell = new Shell(home, Map.of("SURESTATE_JAVA", home + "/bin/java"));
 
-        assertThat(shell.run("ulimit -Sn 300; sh bin/ssctl slurm sbatch", 60)
+        assertThat(shell.run("bash -c 'ulimit -Sn 300; sh bin/ssctl slurm sbatch'", 60)
                         .output()
                         .strip())
                 .isEqualTo("300");

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * node-18 of this machine what needs processes. What root installs has its test in {@link PackagesIT}.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("packaging")
 class NodeDocumentsIT {
     private static final Document JOBS = Document.of(
             "docs/configure.md",

@@ -13,10 +13,12 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Questions to a running cluster of simulated nodes, asked as somebody at a terminal does. */
+@Tag("packaging")
 class SimulateLiveIT {
     private static final Duration SOON = Duration.ofSeconds(60);
 

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a whole agent tells its leader about devices, whose {@code nvidia-smi} is a script. */
+@Tag("agent")
 class AgentDevicesTest {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path root;
@@ -98,7 +99,6 @@ class AgentDevicesTest {
     }
 
     @Test
-    @Tag("agent")
     void sharesAreEnforcedOnlyWhileMpsAnswers() throws IOException {
         Path mps = FakeMps.in(root).pipeDirectory();
         FakeTools.nvidia(mps, Gpu.healthy(0));

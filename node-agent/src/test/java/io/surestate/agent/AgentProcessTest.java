@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +48,7 @@ class AgentProcessTest {
     }
 
     @Test
+    @Tag("agent")
     void aKilledAgentsTaskIsTakenBackByTheNextOne() throws IOException {
         DesiredTask task = Tasks.shell(1, "while [ ! -e go ]; do sleep 0.02; done; exit 4");
         start();
@@ -72,6 +74,7 @@ class AgentProcessTest {
     }
 
     @Test
+    @Tag("safety")
     void theWatchdogKillsGuardedTasksOfADeadAgentAndNoOthers() {
         leader.leaseMillis = SHORT_LEASE_MILLIS;
         start();
@@ -128,6 +131,7 @@ class AgentProcessTest {
     }
 
     @Test
+    @Tag("safety")
     void aWatchdogThatWasKilledIsReplacedAndTheLeaseGoesOn() throws IOException {
         start();
         leader.want(Tasks.stopsAtLeaseEnd(Tasks.shell(1, ENDLESS)));
@@ -142,6 +146,7 @@ class AgentProcessTest {
     }
 
     @Test
+    @Tag("agent")
     void aTerminatedAgentLeavesItsTasksAndEndsWell() throws InterruptedException {
         Process agent = start();
         leader.want(Tasks.shell(1, ENDLESS));
@@ -153,6 +158,7 @@ class AgentProcessTest {
     }
 
     @Test
+    @Tag("agent")
     void outputIsFollowedToItsEnd() {
         start();
         leader.want(Tasks.shell(1, "echo one; while [ ! -e go ]; do sleep 0.02; done; echo two"));
@@ -176,6 +182,7 @@ class AgentProcessTest {
     }
 
     @Test
+    @Tag("agent")
     void aSecondAgentOnTheSameFolderIsRefused() throws InterruptedException {
         start();
         await("hello", () -> leader.hellos.size() == 1);
@@ -186,6 +193,7 @@ class AgentProcessTest {
     }
 
     @Test
+    @Tag("agent")
     void manyFakeNodesRegister() throws IOException {
         program.start("fakeNodes: 300x8\n");
         await("all hellos", () -> leader.hellos.size() == 300);

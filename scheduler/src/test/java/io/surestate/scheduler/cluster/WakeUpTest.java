@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The queue asks for a pass whenever one would start a job. */
@@ -36,6 +37,7 @@ class WakeUpTest {
     }
 
     @Property(tries = 60, seed = "20261227")
+    @Tag("scheduling")
     void noUnrelatedEventStartsAJobThatHasBeenAbleToStartForLong(@ForAll long seed) {
         RandomWorkload workload = new RandomWorkload(seed, true);
         TestCluster cluster = workload.cluster;

@@ -28,6 +28,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.statistics.Statistics;
 import org.junit.jupiter.api.Test;
 
@@ -147,6 +148,7 @@ class ExplainerTest {
 
     /** A queue with the same past usage, on a copy of the state, starts the changed job, or the same job under the changed quota. */
     @Property(tries = 60, seed = "20261226")
+    @Tag("scheduling")
     void aSuggestionIsTrueOnACopyOfTheState(@ForAll long seed) {
         RandomWorkload workload = new RandomWorkload(seed, true);
         TestCluster live = workload.cluster;
@@ -185,6 +187,7 @@ class ExplainerTest {
 
     /** With exact time limits and no further jobs, one tenant's forecast is what happens. */
     @Property(tries = 12, seed = "20261226")
+    @Tag("scheduling")
     void anExpectedStartComesTrue(@ForAll long seed) {
         Random random = new Random(seed);
         TestCluster live = new TestCluster().nodes(6, "h", 1);

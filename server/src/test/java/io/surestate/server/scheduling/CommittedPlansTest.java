@@ -25,6 +25,7 @@ import io.surestate.server.fixture.NoAgent;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.statistics.Statistics;
 
 /** The scheduler and the ledger agree on every kind of thing: what the one plans on what it saw, the other commits. */
@@ -34,6 +35,7 @@ class CommittedPlansTest {
     private static final int JOBS = 25;
 
     @Property(tries = 150, seed = "20261201")
+    @Tag("scheduling")
     void aPlanMadeFromTheNewestStateMeetsNoConflict(@ForAll long seed) {
         Random random = new Random(seed);
         LoneServer server = LoneServer.leading();

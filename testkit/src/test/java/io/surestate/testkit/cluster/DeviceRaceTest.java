@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The whole race is a load generator of its own (bench); here it is short. */
+@Tag("safety")
 class DeviceRaceTest {
     private static final int CLIENTS = 32;
 
@@ -24,7 +25,6 @@ class DeviceRaceTest {
     }
 
     @Test
-    @Tag("safety")
     @Timeout(180)
     void noDeviceIsHeldTwiceInALongerRace() {
         race(25);

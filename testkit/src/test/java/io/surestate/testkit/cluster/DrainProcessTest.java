@@ -18,6 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Drains of nodes on which real tasks run. */
+@Tag("scheduling")
 class DrainProcessTest {
     private static final Duration SOON = Duration.ofSeconds(90);
 
@@ -97,7 +98,6 @@ class DrainProcessTest {
     }
 
     @Test
-    @Tag("scheduling")
     void aDrainedJobWhoseCheckpointIsGoneFailsAndSaysWhy() throws IOException {
         Path shared = Files.createDirectory(folder.resolve("shared"));
         Job.Builder job = asked("unmounted");

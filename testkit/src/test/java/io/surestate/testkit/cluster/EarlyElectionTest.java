@@ -6,11 +6,13 @@ import static org.awaitility.Awaitility.await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The election timeout is long enough for an early election to come first, yet a split first vote is repeated in time. */
+@Tag("replication")
 class EarlyElectionTest {
     private static final ClusterLayout.Timing TIMING = new ClusterLayout.Timing(
             Duration.ofMinutes(5), Duration.ofSeconds(1), Duration.ofSeconds(1), Duration.ofSeconds(15));

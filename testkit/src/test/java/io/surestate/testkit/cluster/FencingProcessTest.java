@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real processes that freeze and wires that are cut: nothing runs twice, nothing is freed early, nothing is given up too soon. */
+@Tag("safety")
 class FencingProcessTest {
     private static final Duration SOON = Duration.ofSeconds(90);
     private static final Duration CALL = Duration.ofSeconds(30);
@@ -130,7 +131,6 @@ class FencingProcessTest {
     }
 
     @Test
-    @Tag("safety")
     void aLeaderFrozenForTenSecondsLosesNoNodeAndEndsNoHoldEarly() throws IOException {
         ClusterLayout layout = ClusterLayout.of(folder, 3);
         try (ProcessCluster cluster = ProcessCluster.start(layout);

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** SIGKILL under load: nothing acknowledged is lost, nothing happens twice, and the cluster serves again each time. */
+@Tag("safety")
 class KillTest {
     private static final Duration SOON = Duration.ofMinutes(2);
 
@@ -23,7 +24,6 @@ class KillTest {
     }
 
     @Test
-    @Tag("safety")
     void tenLeadersAreKilledUnderLoad() {
         ClusterLayout layout = ClusterLayout.of(folder, 3).withShortLog(500);
         try (ProcessCluster cluster = ProcessCluster.start(layout);

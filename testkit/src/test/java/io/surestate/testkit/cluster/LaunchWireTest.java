@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Gangs over two nodes, and commands within their tasks, on three servers and two agents as processes. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("agent")
 class LaunchWireTest {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final String UNTIL_STOPPED = "while :; do sleep 1; done";

@@ -45,6 +45,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,6 +64,7 @@ class LedgerWireTest {
     private Node node;
 
     @BeforeAll
+    @Tag("scheduling")
     void start() {
         ClusterLayout layout = ClusterLayout.of(folder, 1);
         cluster = ProcessCluster.start(layout);

@@ -31,6 +31,7 @@ import io.surestate.api.v1.TypeRules;
 import io.surestate.client.SurestateException;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Placement as a client in another process meets it: 20 nodes of 8 GPUs, sixteen of them in one rack and four in another. All tests share
  * them; each leaves them empty.
  */
+@Tag("scheduling")
 class PlacementWireTest {
     private static final Duration CALL = Duration.ofSeconds(30);
     private static final Duration SOON = Duration.ofMinutes(2);

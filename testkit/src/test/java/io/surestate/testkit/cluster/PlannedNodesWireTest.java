@@ -19,10 +19,12 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Planned nodes as a client in another process meets them. */
+@Tag("scheduling")
 class PlannedNodesWireTest {
     private static final Duration CALL = Duration.ofSeconds(30);
     private static final NodeSpec SPEC =

@@ -14,10 +14,12 @@ import io.surestate.api.v1.TaskState;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Jobs on real processes: servers, agents and tasks that are killed without warning. */
+@Tag("safety")
 class ProcessClusterTest {
     private static final Duration SOON = Duration.ofMinutes(3);
     /** Counts to TARGET, a step each 200 ms, publishing each; goes on from the committed checkpoint. */

@@ -10,10 +10,12 @@ import io.surestate.api.v1.JobStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Jobs whose real tasks fail, beside others that do not. */
+@Tag("agent")
 class RetryProcessTest {
     private static final Duration SOON = Duration.ofSeconds(90);
     private static final int ORDINARY = 6;

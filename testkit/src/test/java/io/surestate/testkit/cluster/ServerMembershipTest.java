@@ -162,6 +162,7 @@ class ServerMembershipTest {
     }
 
     @Test
+    @Tag("replication")
     void aClusterGrowsFromOneServerAndShrinksAgain() throws IOException {
         ClusterLayout layout = ClusterLayout.of(folder, 3);
         try (ProcessCluster cluster = ProcessCluster.startFirst(layout);

@@ -17,10 +17,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What agents of another process tell is shown by whichever server is asked. */
+@Tag("agent")
 class TelemetryWireTest {
     private static final Duration CALL = Duration.ofSeconds(30);
     private static final Duration PATIENCE = Duration.ofMinutes(2);

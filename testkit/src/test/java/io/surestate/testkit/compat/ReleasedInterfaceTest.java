@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +36,7 @@ import picocli.CommandLine.Model.CommandSpec;
  * Whatever users could call in a release they can call today. With {@code -Dreleased.write} the lists are written, for a release; they
  * only grow.
  */
+@Tag("safety")
 class ReleasedInterfaceTest {
     private static final String NODE = "node";
     private static final Duration SOON = Duration.ofMinutes(2);

@@ -41,6 +41,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -101,6 +102,7 @@ class OwnSchedulerTest {
     }
 
     @Test
+    @Tag("scheduling")
     void placesItsJobsBesideTheDefaultScheduler() throws Exception {
         ClusterLayout layout = ClusterLayout.of(folder, 1);
         NothingTwice checker = new NothingTwice();
@@ -178,6 +180,7 @@ class OwnSchedulerTest {
     }
 
     @Test
+    @Tag("scheduling")
     void holdsDevicesUnderANameThenConfirmsThem() throws Exception {
         ClusterLayout layout = ClusterLayout.of(folder, 1);
         try (ProcessCluster cluster = ProcessCluster.start(layout);

@@ -17,10 +17,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The documented Python program at work, where Debian's python3-grpcio, protobuf-compiler and protobuf-compiler-grpc are installed. */
+@Tag("http")
 class PythonExampleTest {
     /** Debian's, which sees the packages of Debian. */
     private static final String PYTHON = "/usr/bin/python3";

@@ -16,10 +16,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A server alone, on its folder, that restarts from its snapshots and its log. */
+@Tag("replication")
 class SnapshotRecoveryTest {
     private static final Duration SOON = Duration.ofMinutes(1);
     private static final int SNAPSHOT_EVERY_ENTRIES = 20;

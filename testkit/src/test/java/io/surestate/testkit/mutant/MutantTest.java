@@ -32,6 +32,7 @@ class MutantTest {
     }
 
     @Test
+    @Tag("simulation")
     void aDefectIsFoundByItsSeed() {
         isFoundByItsSeed(Mutants.all().get(0));
     }

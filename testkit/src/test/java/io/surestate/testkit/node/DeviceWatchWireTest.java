@@ -22,10 +22,12 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real agent, whose {@code nvidia-smi} is a script, and what the ledger of a real server makes of it. */
+@Tag("agent")
 class DeviceWatchWireTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final String MIG_LIST = """

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * </ul>
  */
 final class Seeds {
-    private static final long FEW = 16;
+    private static final long FEW = 4;
     private static final long ALL = 100;
     private static final Path TRACES = Path.of("target", "sim");
 

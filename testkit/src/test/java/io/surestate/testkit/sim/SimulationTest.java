@@ -71,6 +71,7 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("safety")
     void everyKindOfFaultHappensWithinAFewSeeds() {
         Set<String> seen = new TreeSet<>();
         LongStream.rangeClosed(1, 16)
@@ -126,6 +127,7 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("simulation")
     void gangsGrowShrinkAndMoveToSparesUnderFaults() {
         assertGangsChange(4);
     }
@@ -146,6 +148,7 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("simulation")
     void holdsEndWithinTwoSecondsHoweverOftenLeadersChangeAndClocksAreSet() {
         assertHoldsEndInTime(2);
     }

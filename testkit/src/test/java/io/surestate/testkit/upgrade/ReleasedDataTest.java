@@ -25,12 +25,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Data directories of a server and an agent, as the programs of each release left them when they were killed, are opened whole. */
+@Tag("safety")
 class ReleasedDataTest {
     private static final Duration SOON = Duration.ofMinutes(2);
     private static final String AGENT = ReleasedData.AGENT;
