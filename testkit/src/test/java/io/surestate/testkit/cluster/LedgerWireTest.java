@@ -52,6 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The ledger as a client in another process meets it. All tests share one cluster; each leaves it without allocations. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("scheduling")
 class LedgerWireTest {
     private static final Duration CALL = Duration.ofSeconds(30);
     private static final long HOUR_MILLIS = 3_600_000;
@@ -64,7 +65,6 @@ class LedgerWireTest {
     private Node node;
 
     @BeforeAll
-    @Tag("scheduling")
     void start() {
         ClusterLayout layout = ClusterLayout.of(folder, 1);
         cluster = ProcessCluster.start(layout);
