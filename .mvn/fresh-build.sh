@@ -1,6 +1,6 @@
-# Sourced by programs that run from the source folder: builds them first if they were not built, or if a source is newer than the build.
+# Sourced by programs that run from the source directory: builds them first if they were not built, or if a source is newer than the build.
 # They set
-#   top        the source folder
+#   top        the source directory
 #   program    their name, for messages
 #   module     what to build, with all that it needs
 #   product    a file that the build makes

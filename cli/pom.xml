@@ -66,7 +66,7 @@
         <configuration>
           <archive>
             <manifest>
-              <!-- Names just the jars that ssctl needs of the many in its folder: fewer to open, and a class-data archive to match. -->
+              <!-- Names just the jars that ssctl needs of the many in its directory: fewer to open, and a class-data archive to match. -->
               <addClasspath>true</addClasspath>
               <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
               <mainClass>io.surestate.cli.SsctlMain</mainClass>

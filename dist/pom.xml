@@ -10,7 +10,7 @@
 
   <artifactId>surestate-dist</artifactId>
   <name>Surestate dist</name>
-  <description>The installable folder: bin, lib, conf</description>
+  <description>The installable directory: bin, lib, conf</description>
 
   <dependencies>
     <dependency>
@@ -59,9 +59,9 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-clean-plugin</artifactId>
         <executions>
-          <!-- The class-data archives in the folder belong to exactly one build of the jars, whose times are all the same. -->
+          <!-- The class-data archives in the directory belong to exactly one build of the jars, whose times are all the same. -->
           <execution>
-            <id>fresh-folder</id>
+            <id>fresh-directory</id>
             <goals>
               <goal>clean</goal>
             </goals>
@@ -84,13 +84,13 @@
           <appendAssemblyId>false</appendAssemblyId>
           <attach>false</attach>
           <descriptors>
-            <descriptor>src/main/assembly/folder.xml</descriptor>
+            <descriptor>src/main/assembly/directory.xml</descriptor>
           </descriptors>
           <finalName>surestate</finalName>
         </configuration>
         <executions>
           <execution>
-            <id>installable-folder</id>
+            <id>installable-directory</id>
             <goals>
               <goal>single</goal>
             </goals>
@@ -565,7 +565,7 @@
             <id>default-testCompile</id>
             <configuration>
               <compilerArgs combine.self="override">
-                <!-- The jar of ssctl names its libraries relative to the installed folder, where javac does not find them: no "path". -->
+                <!-- The jar of ssctl names its libraries relative to the installed directory, where javac does not find them: no "path". -->
                 <arg>-Xlint:all,-processing,-path</arg>
                 <arg>-Werror</arg>
                 <arg>-XDcompilePolicy=simple</arg>
@@ -589,7 +589,7 @@
         </configuration>
         <executions>
           <execution>
-            <id>installed-folder</id>
+            <id>installed-directory</id>
             <goals>
               <goal>integration-test</goal>
               <goal>verify</goal>

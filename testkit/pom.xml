@@ -61,7 +61,7 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <compilerArgs combine.children="append">
-            <!-- The jar of ssctl names its libraries relative to the installed folder, where javac does not find them. -->
+            <!-- The jar of ssctl names its libraries relative to the installed directory, where javac does not find them. -->
             <arg>-Xlint:-path</arg>
           </compilerArgs>
         </configuration>

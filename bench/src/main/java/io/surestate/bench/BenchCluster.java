@@ -1,7 +1,7 @@
 package io.surestate.bench;
 
 import io.surestate.client.SurestateException;
-import io.surestate.server.disk.Folders;
+import io.surestate.server.disk.Directories;
 import io.surestate.testkit.cluster.Api;
 import io.surestate.testkit.cluster.ClusterLayout;
 import io.surestate.testkit.cluster.ProcessCluster;
@@ -67,11 +67,11 @@ final class BenchCluster {
                 Api api = Api.of(layout)) {
             work.run(cluster, api, threads);
         } catch (BenchmarkFailed | SurestateException failed) {
-            String logs = layout.folder().resolve("*.log").toString();
+            String logs = layout.directory().resolve("*.log").toString();
             throw new BenchmarkFailed(failed.getMessage() + "\nLogs of the servers and nodes: " + logs, failed);
         } finally {
             threads.shutdownNow();
         }
-        Folders.delete(layout.folder());
+        Directories.delete(layout.directory());
     }
 }

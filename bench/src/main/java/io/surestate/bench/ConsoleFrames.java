@@ -56,11 +56,11 @@ final class ConsoleFrames implements Callable<Integer> {
         if (!Browser.installed()) {
             throw new BenchmarkFailed(Browser.MISSING);
         }
-        BenchCluster.run(layout -> ClusterLayout.of(layout.folder(), 1).with(TIMING), (cluster, api, threads) -> {
+        BenchCluster.run(layout -> ClusterLayout.of(layout.directory(), 1).with(TIMING), (cluster, api, threads) -> {
             cluster.startFakeNodes("fleet", nodes + "x" + DEVICES);
             ReadyNodes.await(() -> api.status().getNodesReady(), nodes);
             allocate(api);
-            try (Browser browser = new Browser(cluster.layout().folder())) {
+            try (Browser browser = new Browser(cluster.layout().directory())) {
                 measure(browser, "http://" + cluster.layout().config(0).http() + "/ui/");
             }
         });

@@ -10,10 +10,10 @@ import java.util.concurrent.TimeUnit;
 final class CpuGroup implements AutoCloseable {
     private static final Path ROOT = Path.of("/sys/fs/cgroup/cpuacct");
 
-    private final Path folder;
+    private final Path directory;
 
-    private CpuGroup(Path folder) {
-        this.folder = folder;
+    private CpuGroup(Path directory) {
+        this.directory = directory;
     }
 
     static CpuGroup enter() throws IOException {
@@ -23,19 +23,19 @@ final class CpuGroup implements AutoCloseable {
         }
         CpuGroup group = new CpuGroup(
                 ROOT.resolve("surestate-bench-" + ProcessHandle.current().pid()));
-        Files.createDirectory(group.folder);
-        moveTo(group.folder);
+        Files.createDirectory(group.directory);
+        moveTo(group.directory);
         return group;
     }
 
-    private static void moveTo(Path folder) throws IOException {
+    private static void moveTo(Path directory) throws IOException {
         Files.writeString(
-                folder.resolve("cgroup.procs"),
+                directory.resolve("cgroup.procs"),
                 Long.toString(ProcessHandle.current().pid()));
     }
 
     long millis() throws IOException {
-        String nanos = Files.readString(folder.resolve("cpuacct.usage"), StandardCharsets.US_ASCII)
+        String nanos = Files.readString(directory.resolve("cpuacct.usage"), StandardCharsets.US_ASCII)
                 .strip();
         return TimeUnit.NANOSECONDS.toMillis(Long.parseLong(nanos));
     }
@@ -44,10 +44,10 @@ final class CpuGroup implements AutoCloseable {
     public void close() {
         try {
             moveTo(ROOT);
-            Files.delete(folder);
+            Files.delete(directory);
         } catch (IOException stillUsed) {
             // Killed processes may take a moment to exit.
-            System.err.println(folder + " is left: " + stillUsed.getMessage());
+            System.err.println(directory + " is left: " + stillUsed.getMessage());
         }
     }
 }

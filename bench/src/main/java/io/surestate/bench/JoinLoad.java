@@ -5,7 +5,7 @@ import io.surestate.api.v1.ClusterGrpc;
 import io.surestate.api.v1.RemoveServerRequest;
 import io.surestate.api.v1.ServerRole;
 import io.surestate.server.ServerConfig;
-import io.surestate.server.disk.Folders;
+import io.surestate.server.disk.Directories;
 import io.surestate.testkit.cluster.Api;
 import io.surestate.testkit.cluster.Digests;
 import io.surestate.testkit.cluster.ProcessCluster;
@@ -93,7 +93,7 @@ final class JoinLoad implements Callable<Integer> {
                                 .setServerId(config.serverId())
                                 .build(),
                         CALL);
-        Folders.delete(config.dataDir());
+        Directories.delete(config.dataDir());
         long began = System.nanoTime();
         cluster.joinServer(server);
         AddServerRequest add = AddServerRequest.newBuilder()

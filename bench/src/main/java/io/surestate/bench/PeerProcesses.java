@@ -1,6 +1,6 @@
 package io.surestate.bench;
 
-import io.surestate.server.disk.Folders;
+import io.surestate.server.disk.Directories;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,7 +19,7 @@ import org.awaitility.core.ConditionTimeoutException;
 final class PeerProcesses implements AutoCloseable {
     private static final Duration START_MAX = Duration.ofMinutes(3);
 
-    private final Path folder = Files.createTempDirectory("surestate-peer");
+    private final Path directory = Files.createTempDirectory("surestate-peer");
     private final Map<Path, Process> byLog = new LinkedHashMap<>();
 
     PeerProcesses() throws IOException {}
@@ -31,7 +31,7 @@ final class PeerProcesses implements AutoCloseable {
     }
 
     Path file(String name) {
-        return folder.resolve(name);
+        return directory.resolve(name);
     }
 
     void start(String... command) throws IOException {
@@ -77,6 +77,6 @@ final class PeerProcesses implements AutoCloseable {
     @Override
     public void close() throws IOException {
         byLog.values().forEach(process -> process.destroyForcibly().onExit().join());
-        Folders.delete(folder);
+        Directories.delete(directory);
     }
 }

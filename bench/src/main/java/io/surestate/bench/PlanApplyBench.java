@@ -77,7 +77,7 @@ public class PlanApplyBench {
     @Param({"true", "false"})
     private boolean checked;
 
-    private Path folder = Path.of("");
+    private Path directory = Path.of("");
     private StateEngine engine = StateEngine.open(new io.surestate.statemachine.store.InMemoryStateStore());
     private CommittedEntry plan = CommittedEntry.empty(1, 1);
     private long index;
@@ -86,10 +86,10 @@ public class PlanApplyBench {
 
     @Setup
     public void open() throws IOException {
-        folder = Files.createTempDirectory("plan-apply");
+        directory = Files.createTempDirectory("plan-apply");
         EntryCheck check = checked ? this::timedCheck : (state, changes) -> {};
         engine = StateEngine.open(
-                RocksStateStore.open(folder.resolve("state")),
+                RocksStateStore.open(directory.resolve("state")),
                 (entry, command, fault) -> {
                     throw new IllegalStateException(fault);
                 },
@@ -208,7 +208,7 @@ public class PlanApplyBench {
                 "conservation check: %.1f %% of apply (median of %d)%n",
                 100 * sorted.get(sorted.size() / 2), sorted.size());
         engine.close();
-        try (Stream<Path> files = Files.walk(folder)) {
+        try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
             }

@@ -1,7 +1,7 @@
 package io.surestate.bench;
 
 import com.google.errorprone.annotations.FormatMethod;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.Job;
 import io.surestate.server.ServerConfig;
 import io.surestate.testkit.cluster.Api;
@@ -67,9 +67,9 @@ final class ScaleLoad implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (nodes > Limits.NODES_MAX) {
+        if (nodes > NodeLimits.NODES_MAX) {
             throw new ParameterException(
-                    spec.commandLine(), "NODES: " + nodes + " (expected: at most " + Limits.NODES_MAX + ")");
+                    spec.commandLine(), "NODES: " + nodes + " (expected: at most " + NodeLimits.NODES_MAX + ")");
         }
         BenchCluster.useShippedFlags(
                 ServerPauses.JVM_FLAG, "-Xmx" + heapGibibytes + "g", "-Dsurestate.agentPollMillis=1000");

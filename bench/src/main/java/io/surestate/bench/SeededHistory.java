@@ -4,7 +4,7 @@ import io.surestate.api.v1.Job;
 import io.surestate.log.v1.LogEntry;
 import io.surestate.log.v1.SnapshotManifest;
 import io.surestate.server.apply.StateDirectory;
-import io.surestate.server.disk.Folders;
+import io.surestate.server.disk.Directories;
 import io.surestate.server.job.JobAdmission;
 import io.surestate.server.log.LogConsumer.SnapshotPosition;
 import io.surestate.server.raft.RatisLog;
@@ -42,7 +42,7 @@ final class SeededHistory {
         try (Stream<Path> snapshots = Files.list(raft(layout, 0).resolve("snapshots"))) {
             stoppedAt = snapshots.findAny();
         }
-        Path scratch = layout.folder().resolve("seed");
+        Path scratch = layout.directory().resolve("seed");
         try (StateEngine engine = new StateDirectory(scratch).open(stoppedAt)) {
             for (int first = 0; first < jobs; first += JOBS_PER_ENTRY) {
                 StateView view = engine.view();
@@ -55,7 +55,7 @@ final class SeededHistory {
                         raft(layout, server), snapshot, new SnapshotPosition(manifest.getTerm(), manifest.getIndex()));
             }
         }
-        Folders.delete(scratch);
+        Directories.delete(scratch);
     }
 
     private static LogEntry entry(StateView view, int first) {

@@ -15,7 +15,7 @@ import io.surestate.api.v1.TypeRules;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What the operator says about the cluster as a whole: countables and rules of placement. */
+/** What the operator says about the cluster as a whole: consumables and rules of placement. */
 class ClusterTablesTest {
     private final FakeCluster cluster = new FakeCluster();
 
@@ -28,8 +28,8 @@ class ClusterTablesTest {
         return CommandRun.of(cluster, args);
     }
 
-    private <M extends Message> M asked(Class<M> kind) {
-        return cluster.asked.stream()
+    private <M extends Message> M requested(Class<M> kind) {
+        return cluster.requests.stream()
                 .filter(kind::isInstance)
                 .map(kind::cast)
                 .reduce((earlier, later) -> later)
@@ -50,11 +50,12 @@ class ClusterTablesTest {
                         .setHeld(25))
                 .build();
         assertThat(run("consumables", "set", "licenses/ansys", "20").out()).startsWith("licenses/ansys set");
-        assertThat(asked(SetCountableRequest.class).getCountable().getAmount()).isEqualTo(20);
+        assertThat(requested(SetCountableRequest.class).getCountable().getAmount())
+                .isEqualTo(20);
         assertThat(run("consumables", "list").out()).containsPattern("licenses/ansys +20 +25 \\(oversubscribed\\) +0");
         assertThat(run("consumables", "list", "-o", "json").out()).contains("\"held\" : 25", "\"free\" : 0");
         assertThat(run("consumables", "remove", "licenses/ansys").code()).isZero();
-        assertThat(asked(SetCountableRequest.class).getRemove()).isTrue();
+        assertThat(requested(SetCountableRequest.class).getRemove()).isTrue();
         assertThat(run("consumables", "remove", "other").err()).contains("one that ssctl consumables list shows");
         assertThat(run("consumables", "set", "licenses/ansys").code()).isEqualTo(2);
     }
@@ -62,7 +63,8 @@ class ClusterTablesTest {
     @Test
     void keepsCountablesAsAHiddenAlias() {
         assertThat(run("countables", "set", "licenses/ansys", "20").code()).isZero();
-        assertThat(asked(SetCountableRequest.class).getCountable().getAmount()).isEqualTo(20);
+        assertThat(requested(SetCountableRequest.class).getCountable().getAmount())
+                .isEqualTo(20);
         assertThat(run("countables", "list", "-o", "json")).isEqualTo(run("consumables", "list", "-o", "json"));
         assertThat(run("--help").out()).contains("consumables").doesNotContain("countables");
         assertThat(run().err()).contains("consumables").doesNotContain("countables");
@@ -112,7 +114,7 @@ class ClusterTablesTest {
                 .containsPattern("load +1 +1 +7 +1 ");
         assertThat(run("rules", "set", "AI_TRAINING", "uplink=2", "network=3").out())
                 .startsWith("AI_TRAINING set");
-        TypeRules rules = asked(SetRulesRequest.class).getRules();
+        TypeRules rules = requested(SetRulesRequest.class).getRules();
         assertThat(rules.getType()).isEqualTo(JobType.JOB_TYPE_AI_TRAINING);
         assertThat(rules.getWeightsList())
                 .extracting(RuleWeight::getRule, RuleWeight::getWeight)
@@ -120,7 +122,7 @@ class ClusterTablesTest {
                         org.assertj.core.groups.Tuple.tuple("uplink", 2),
                         org.assertj.core.groups.Tuple.tuple("network", 3));
         assertThat(run("rules", "set", "HPC", "--reset").code()).isZero();
-        assertThat(asked(SetRulesRequest.class).getReset()).isTrue();
+        assertThat(requested(SetRulesRequest.class).getReset()).isTrue();
         assertThat(run("rules", "set", "HPC").code()).isEqualTo(2);
         assertThat(run("rules", "set", "GAMES", "load=1").code()).isEqualTo(2);
     }

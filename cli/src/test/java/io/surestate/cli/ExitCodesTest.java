@@ -74,8 +74,8 @@ class ExitCodesTest {
     }
 
     @Test
-    void readsNoMoreOfAHugeJobFileThanMayBeInIt(@TempDir Path folder) throws IOException {
-        Path file = Files.writeString(folder.resolve("huge.yaml"), "#" + "x".repeat(20 << 20));
+    void readsNoMoreOfAHugeJobFileThanMayBeInIt(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("huge.yaml"), "#" + "x".repeat(20 << 20));
 
         CommandRun run = CommandRun.of(cluster, "job", "submit", "-f", file.toString());
 
@@ -84,8 +84,8 @@ class ExitCodesTest {
     }
 
     @Test
-    void exitsWithOneForAJobFileThatIsNoText(@TempDir Path folder) throws IOException {
-        Path file = Files.write(folder.resolve("job.yaml"), new byte[] {(byte) 0xff, (byte) 0xfe, 0});
+    void exitsWithOneForAJobFileThatIsNoText(@TempDir Path directory) throws IOException {
+        Path file = Files.write(directory.resolve("job.yaml"), new byte[] {(byte) 0xff, (byte) 0xfe, 0});
 
         assertThat(CommandRun.of(cluster, "job", "submit", "-f", file.toString())
                         .err())

@@ -125,7 +125,7 @@ public final class FakeCluster implements AutoCloseable {
     /** Since the last entry. */
     public volatile long idleMillis;
     /** Every request about the ledger, requests, fences, freezes and watches. */
-    public final List<Message> asked = new CopyOnWriteArrayList<>();
+    public final List<Message> requests = new CopyOnWriteArrayList<>();
     /** What is answered to these, or why they are refused; without one the default. */
     public final Map<Class<? extends Message>, Message> replies = new ConcurrentHashMap<>();
     /** What a watch tells before it is refused. */
@@ -184,7 +184,7 @@ public final class FakeCluster implements AutoCloseable {
 
     /** Answers with what stands in {@link #replies} for this kind of request. */
     private <R extends Message> void scripted(Message request, StreamObserver<R> caller, R otherwise) {
-        asked.add(request);
+        requests.add(request);
         Message reply = replies.getOrDefault(request.getClass(), otherwise);
         if (reply instanceof ErrorDetail refusal) {
             caller.onError(status(refusal));
@@ -464,7 +464,7 @@ public final class FakeCluster implements AutoCloseable {
     private final class FakeWatch extends WatchGrpc.WatchImplBase {
         @Override
         public void watchChanges(WatchRequest request, StreamObserver<WatchResponse> caller) {
-            asked.add(request);
+            requests.add(request);
             if (request.getResumeToken().isEmpty()) {
                 changes.forEach(caller::onNext);
             }

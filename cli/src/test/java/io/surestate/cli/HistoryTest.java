@@ -57,7 +57,7 @@ class HistoryTest {
     void changesOnlyTheLimitThatIsGiven() {
         cluster.replies.put(SetHistoryLimitsRequest.class, SetHistoryLimitsResponse.getDefaultInstance());
         assertThat(run("cluster", "history", "--max-age", "90d").code()).isZero();
-        assertThat(cluster.asked)
+        assertThat(cluster.requests)
                 .last()
                 .isInstanceOfSatisfying(
                         SetHistoryLimitsRequest.class,
@@ -67,7 +67,7 @@ class HistoryTest {
                                         .setAgeMillis(90L * 24 * 3_600_000)
                                         .build()));
         assertThat(run("cluster", "history", "--max-size", "none").code()).isZero();
-        assertThat(cluster.asked)
+        assertThat(cluster.requests)
                 .last()
                 .isInstanceOfSatisfying(
                         SetHistoryLimitsRequest.class,

@@ -100,8 +100,8 @@ class LedgerCommandsTest {
         return CommandRun.of(Map.of("SSCTL_SERVER", cluster.address(), CommandRun.TERMINAL, "1"), input, args);
     }
 
-    private <M extends Message> M asked(Class<M> kind) {
-        return cluster.asked.stream()
+    private <M extends Message> M requested(Class<M> kind) {
+        return cluster.requests.stream()
                 .filter(kind::isInstance)
                 .map(kind::cast)
                 .findFirst()
@@ -156,7 +156,7 @@ class LedgerCommandsTest {
                 NODE    ID   OWNER            STATE  CPU  MEMORY  DEVICES  AGE  EXPIRES
                 node-a  a-1  name notebook-7  HELD   1    4Gi     1        1m   in 2m5s
                 """);
-        assertThat(asked(ListAllocationsRequest.class).getFilter().getStatesList())
+        assertThat(requested(ListAllocationsRequest.class).getFilter().getStatesList())
                 .containsExactly(AllocationState.ALLOCATION_STATE_HELD, AllocationState.ALLOCATION_STATE_RELEASING);
         assertThat(run("alloc", "list", "--state", "gone").err()).contains("expected: held, nominated");
     }
@@ -171,7 +171,7 @@ class LedgerCommandsTest {
                         .build());
 
         assertThat(run("alloc", "release", "notebook-7").out()).isEqualTo("notebook-7: 3 released at revision 9\n");
-        assertThat(asked(ReleaseAllocationsRequest.class).getHeader().getRequestId())
+        assertThat(requested(ReleaseAllocationsRequest.class).getHeader().getRequestId())
                 .isNotEmpty();
     }
 
@@ -240,7 +240,7 @@ class LedgerCommandsTest {
 
         assertThat(run.code()).as(run.err()).isZero();
         assertThat(run.out()).startsWith("committed at revision 50\n").contains("name notebook-7", "BOUND");
-        Plan plan = asked(CommitPlanRequest.class).getPlan();
+        Plan plan = requested(CommitPlanRequest.class).getPlan();
         assertThat(plan.getSeenRevision()).isEqualTo(41);
         assertThat(plan.getMode()).isEqualTo(PlanMode.PLAN_MODE_PER_GROUP);
         assertThat(plan.getGangs(0).getPlacements(0).getNodeEpoch()).isEqualTo(42);
@@ -291,7 +291,7 @@ class LedgerCommandsTest {
                 Map.of("SSCTL_SERVER", cluster.address()), PLAN, "plan", "hold", "-f", "-", "--ttl", "10m");
 
         assertThat(run.out()).isEqualTo("h-1\n");
-        assertThat(asked(HoldPlanRequest.class).getTtlMillis()).isEqualTo(600_000);
+        assertThat(requested(HoldPlanRequest.class).getTtlMillis()).isEqualTo(600_000);
     }
 
     @Test
@@ -307,17 +307,17 @@ class LedgerCommandsTest {
 
         assertThat(run("ledger", "history", "node-a/3").out())
                 .contains("2026-09-21 14:13:20", "RELEASED", "name notebook-7", "44", "40", "mine", "anonymous");
-        assertThat(asked(ListHistoryRequest.class).getDevice().getOrdinal()).isEqualTo(3);
-        cluster.asked.clear();
+        assertThat(requested(ListHistoryRequest.class).getDevice().getOrdinal()).isEqualTo(3);
+        cluster.requests.clear();
         run("ledger", "history", "node-a");
-        assertThat(asked(ListHistoryRequest.class).getNode()).isEqualTo("node-a");
-        cluster.asked.clear();
+        assertThat(requested(ListHistoryRequest.class).getNode()).isEqualTo("node-a");
+        cluster.requests.clear();
         run("ledger", "history", "00000000000000a3-000000");
-        assertThat(asked(ListHistoryRequest.class).getJobUid()).isEqualTo("00000000000000a3-000000");
-        cluster.asked.clear();
+        assertThat(requested(ListHistoryRequest.class).getJobUid()).isEqualTo("00000000000000a3-000000");
+        cluster.requests.clear();
         cluster.refusals.add(FakeCluster.refusal(ErrorCode.ERROR_CODE_NOT_FOUND, "job: none"));
         run("ledger", "history", "00000000000000a3-000001");
-        assertThat(asked(ListHistoryRequest.class).getAllocation()).isEqualTo("00000000000000a3-000001");
+        assertThat(requested(ListHistoryRequest.class).getAllocation()).isEqualTo("00000000000000a3-000001");
         assertThat(run("ledger", "history", "node-a/x").code()).isEqualTo(2);
         assertThat(run("ledger", "history", "").code()).isEqualTo(2);
     }
@@ -346,7 +346,7 @@ class LedgerCommandsTest {
 
         assertThat(run("request", "get", "r-1", "--seal").out())
                 .contains("State:     DONE\n", "Result:    job count-up, uid u\n");
-        assertThat(asked(GetOutcomeRequest.class).getSeal()).isTrue();
+        assertThat(requested(GetOutcomeRequest.class).getSeal()).isTrue();
     }
 
     @Test
@@ -359,11 +359,11 @@ class LedgerCommandsTest {
         assertThat(run("node", "fence", "node-a", "--powered-off", "--confirm", "node-b")
                         .code())
                 .isEqualTo(2);
-        assertThat(cluster.asked).noneMatch(FenceNodeRequest.class::isInstance);
+        assertThat(cluster.requests).noneMatch(FenceNodeRequest.class::isInstance);
         CommandRun typed = typing("node-a\n", "node", "fence", "node-a", "--powered-off");
         assertThat(typed.out()).isEqualTo("node-a fenced at revision 77\n");
         assertThat(typed.err()).contains("Type node-a to continue");
-        assertThat(asked(FenceNodeRequest.class).getPoweredOff()).isTrue();
+        assertThat(requested(FenceNodeRequest.class).getPoweredOff()).isTrue();
         assertThat(run("node", "fence", "node-a", "--powered-off", "--confirm", "node-a")
                         .code())
                 .isZero();
@@ -374,14 +374,14 @@ class LedgerCommandsTest {
         assertThat(run("node", "cordon", "node-a", "node-b", "--reason", "fan noise", "--request-id", "r")
                         .out())
                 .isEqualTo("node-a is cordoned, at revision 79\nnode-b is cordoned, at revision 79\n");
-        assertThat(asked(CordonNodeRequest.class).getReason()).isEqualTo("fan noise");
-        assertThat(cluster.asked.stream()
+        assertThat(requested(CordonNodeRequest.class).getReason()).isEqualTo("fan noise");
+        assertThat(cluster.requests.stream()
                         .filter(CordonNodeRequest.class::isInstance)
                         .map(request ->
                                 ((CordonNodeRequest) request).getHeader().getRequestId()))
                 .containsExactly("r", "r.1");
         assertThat(run("node", "uncordon", "node-a").out()).isEqualTo("node-a is no longer cordoned, at revision 80\n");
-        assertThat(asked(UncordonNodeRequest.class).getDrain()).isFalse();
+        assertThat(requested(UncordonNodeRequest.class).getDrain()).isFalse();
         assertThat(run("node", "cordon").code()).isEqualTo(2);
     }
 
@@ -413,8 +413,8 @@ class LedgerCommandsTest {
                         .out())
                 .isEqualTo("node-a is draining; 2 allocations are left: job train (tenant default), 2 allocations: "
                         + "no other place: group g: 0 of 2 tasks fit\n");
-        assertThat(asked(CordonNodeRequest.class).getDrain()).isTrue();
-        assertThat(asked(CordonNodeRequest.class).getDeadlineAfterMillis()).isEqualTo(7_200_000);
+        assertThat(requested(CordonNodeRequest.class).getDrain()).isTrue();
+        assertThat(requested(CordonNodeRequest.class).getDeadlineAfterMillis()).isEqualTo(7_200_000);
         assertThat(run("node", "get", "node-a").out())
                 .contains("State:         READY,DRAINING")
                 .contains("Draining:      for 5s, by ann: kernel upgrade; deadline in 2m5s\n")
@@ -445,7 +445,7 @@ class LedgerCommandsTest {
                         .build());
 
         assertThat(run("cluster", "freeze", "--for", "30m").out()).startsWith("frozen until 14:44:20.000 UTC");
-        assertThat(asked(FreezeRequest.class).getForMillis()).isEqualTo(1_800_000);
+        assertThat(requested(FreezeRequest.class).getForMillis()).isEqualTo(1_800_000);
         cluster.frozenUntilMillis = NOW + 90_000;
         assertThat(run("cluster", "status").out()).contains("Frozen:", "1m30s left");
         cluster.idleMillis = 90_000;
@@ -622,10 +622,10 @@ class LedgerCommandsTest {
                 .containsPattern("job +count-up +moved to history");
         assertThat(run.err()).contains("COMPACTED").contains("has been compacted");
         assertThat(run.code()).isEqualTo(1);
-        WatchRequest asked = asked(WatchRequest.class);
-        assertThat(asked.getInitialList()).isTrue();
-        assertThat(asked.getFilter().getJobs()).isTrue();
-        assertThat(asked.getFilter().getNode()).isEqualTo("node-a");
+        WatchRequest requested = requested(WatchRequest.class);
+        assertThat(requested.getInitialList()).isTrue();
+        assertThat(requested.getFilter().getJobs()).isTrue();
+        assertThat(requested.getFilter().getNode()).isEqualTo("node-a");
         assertThat(run("watch", "--list", "--from", "3").code()).isEqualTo(2);
     }
 

@@ -34,7 +34,7 @@ class SimulateLiveTest {
     private final FakeCluster cluster = new FakeCluster();
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private static Job job(String name, int tasks) {
         return Job.newBuilder()
@@ -92,7 +92,7 @@ class SimulateLiveTest {
 
     private String jobFile(int tasks) throws IOException {
         return Files.writeString(
-                        folder.resolve("job.yaml"),
+                        directory.resolve("job.yaml"),
                         "name: new\nscheduler: default\ngroups: [{name: rank, count: " + tasks
                                 + ", resources: {devices: [{kind: GPU, count: 1}]}, command: [train]}]\n")
                 .toString();
@@ -107,7 +107,7 @@ class SimulateLiveTest {
                 .containsPattern("new +4 +- +placed +n\\d x 2, n\\d x 2\n")
                 .contains("(a copy of the cluster at revision 60; nothing was changed)");
         assertThat(cluster.submitted).allMatch(request -> request.getHeader().getValidateOnly());
-        assertThat(cluster.asked).allMatch(WatchRequest.class::isInstance);
+        assertThat(cluster.requests).allMatch(WatchRequest.class::isInstance);
     }
 
     @Test
@@ -149,7 +149,8 @@ class SimulateLiveTest {
 
     @Test
     void playsAWorkloadBesideWhatRuns() throws IOException {
-        Path trace = Files.writeString(folder.resolve("a.csv"), "num_gpu,submit_time,duration\n4,0,10000\n5,0,10000\n");
+        Path trace =
+                Files.writeString(directory.resolve("a.csv"), "num_gpu,submit_time,duration\n4,0,10000\n5,0,10000\n");
 
         CommandRun run = run("simulate", "--live", "--workload", "philly:" + trace);
 
@@ -163,7 +164,7 @@ class SimulateLiveTest {
     @Test
     void refusesAJobWhoseNameIsTakenThere() throws IOException {
         String taken = Files.readString(Path.of(jobFile(1))).replace("name: new", "name: running");
-        Path file = Files.writeString(folder.resolve("taken.yaml"), "tenant: default\n" + taken);
+        Path file = Files.writeString(directory.resolve("taken.yaml"), "tenant: default\n" + taken);
 
         CommandRun run = run("simulate", "--live", "--job", file.toString());
 

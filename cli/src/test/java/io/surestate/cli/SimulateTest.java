@@ -33,14 +33,14 @@ class SimulateTest {
             """;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private static CommandRun run(String... args) {
         return CommandRun.of(Map.of(), "", args);
     }
 
     private String file(String name, String text) throws IOException {
-        return Files.writeString(folder.resolve(name), text).toString();
+        return Files.writeString(directory.resolve(name), text).toString();
     }
 
     private String log() throws IOException {
@@ -212,7 +212,7 @@ class SimulateTest {
 
     @Test
     void drawsTheCurvesIntoOneFile() throws IOException {
-        Path page = folder.resolve("curves.html");
+        Path page = directory.resolve("curves.html");
 
         CommandRun run = run("simulate", "--workload", log(), "--policy", "fcfs,sjf", "--plot", page.toString());
 
@@ -222,7 +222,7 @@ class SimulateTest {
 
     @Test
     void drawsTheCurvesAsAPicture() throws IOException {
-        Path picture = folder.resolve("curves.svg");
+        Path picture = directory.resolve("curves.svg");
 
         CommandRun run = run("simulate", "--workload", log(), "--policy", "fcfs,sjf", "--plot", picture.toString());
 

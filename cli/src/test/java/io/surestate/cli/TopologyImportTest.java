@@ -31,7 +31,7 @@ class TopologyImportTest {
             """;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private static CommandRun run(String input, String... args) {
         return CommandRun.of(Map.of(), input, args);
@@ -87,7 +87,7 @@ class TopologyImportTest {
 
     @Test
     void readsADescriptionByComputeUnits() throws IOException {
-        Path file = Files.writeString(folder.resolve("Big_Node.yaml"), DESCRIPTION);
+        Path file = Files.writeString(directory.resolve("Big_Node.yaml"), DESCRIPTION);
 
         CommandRun run =
                 run("", "topology", "import", "--format", "surestate", file.toString(), "--dry-run", "-o", "json");
@@ -147,11 +147,11 @@ class TopologyImportTest {
 
             assertThat(run.code()).isZero();
             assertThat(run.out()).contains("name: n1", "state: PLANNED");
-            assertThat(cluster.asked.stream().map(PlanNodeRequest.class::cast))
-                    .extracting(asked -> asked.getName() + " "
-                            + (asked.getHeader().getValidateOnly()
+            assertThat(cluster.requests.stream().map(PlanNodeRequest.class::cast))
+                    .extracting(requested -> requested.getName() + " "
+                            + (requested.getHeader().getValidateOnly()
                                     ? "checked"
-                                    : asked.getHeader().getRequestId()))
+                                    : requested.getHeader().getRequestId()))
                     .containsExactly("n1 checked", "n2 checked", "n1 r", "n2 r.1");
         }
     }
@@ -203,7 +203,7 @@ class TopologyImportTest {
 
     @Test
     void refusesMoreThanMayBeInAFile() throws IOException {
-        Path file = Files.writeString(folder.resolve("big.txt"), "x".repeat((16 << 20) + 1));
+        Path file = Files.writeString(directory.resolve("big.txt"), "x".repeat((16 << 20) + 1));
 
         CommandRun run = run("", "topology", "import", "--format", "slurm", file.toString(), "--dry-run");
 

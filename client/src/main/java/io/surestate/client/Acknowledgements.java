@@ -5,7 +5,7 @@ import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.ClientLimits;
 import io.surestate.api.v1.AcknowledgeOutcomesRequest;
 import io.surestate.api.v1.AcknowledgeOutcomesResponse;
 import io.surestate.api.v1.RequestsGrpc;
@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Acknowledges request outcomes to the servers in batches of {@link Limits#ACKNOWLEDGED_TOGETHER}. Best effort:
+ * Acknowledges request outcomes to the servers in batches of {@link ClientLimits#ACKNOWLEDGED_TOGETHER}. Best effort:
  * unacknowledged outcomes expire. Thread-safe; starts no thread.
  */
 final class Acknowledgements {
@@ -41,7 +41,7 @@ final class Acknowledgements {
     private synchronized Optional<AcknowledgeOutcomesRequest> add(String tenant, String requestId) {
         List<String> ids = answered.computeIfAbsent(tenant, none -> new ArrayList<>());
         ids.add(requestId);
-        if (ids.size() < Limits.ACKNOWLEDGED_TOGETHER) {
+        if (ids.size() < ClientLimits.ACKNOWLEDGED_TOGETHER) {
             return Optional.empty();
         }
         answered.remove(tenant);

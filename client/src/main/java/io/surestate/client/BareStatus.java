@@ -2,7 +2,7 @@ package io.surestate.client;
 
 import io.grpc.Status;
 import io.netty.handler.ssl.NotSslRecordException;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ErrorDetail;
 import java.net.ConnectException;
@@ -33,15 +33,15 @@ final class BareStatus {
     private static final String NO_ALPN = "Failed ALPN negotiation";
 
     private final Status status;
-    private final Endpoint asked;
+    private final Endpoint server;
 
-    private BareStatus(Status status, Endpoint asked) {
+    private BareStatus(Status status, Endpoint server) {
         this.status = status;
-        this.asked = asked;
+        this.server = server;
     }
 
-    static ErrorDetail explain(Status status, Endpoint asked) {
-        return new BareStatus(status, asked).detail();
+    static ErrorDetail explain(Status status, Endpoint server) {
+        return new BareStatus(status, server).detail();
     }
 
     private ErrorDetail detail() {
@@ -54,16 +54,16 @@ final class BareStatus {
         }
         if (text.contains(NOT_HTTP2)) {
             boolean http = text.contains(HTTP1_IN_HEX);
-            return told(
+            return failure(
                     ErrorCode.ERROR_CODE_UNSUPPORTED,
                     http ? "speaks HTTP, not gRPC" : "does not speak gRPC",
                     CLIENT_PORT + (http ? "; 7302 is for metrics" : ""));
         }
         if (text.contains(TOO_LARGE)) {
-            return told(
+            return failure(
                     ErrorCode.ERROR_CODE_TOO_LARGE,
                     "or this program got too large a message",
-                    "at most " + Limits.MESSAGE_BYTES_MAX + " bytes");
+                    "at most " + ApiLimits.MESSAGE_BYTES_MAX + " bytes");
         }
         if ((status.getCode() == Status.Code.UNKNOWN && description().equals(CLOSED))
                 || causes().anyMatch(SSLException.class::isInstance)) {
@@ -72,26 +72,26 @@ final class BareStatus {
         return switch (status.getCode()) {
             case UNAVAILABLE -> unavailable();
             case DEADLINE_EXCEEDED ->
-                told(
+                failure(
                         ErrorCode.ERROR_CODE_DEADLINE_EXCEEDED,
                         "did not answer in time",
                         "a server that has a quorum; or more time");
             case CANCELLED ->
                 causes().anyMatch(InterruptedException.class::isInstance)
-                        ? told(
+                        ? failure(
                                 ErrorCode.ERROR_CODE_UNAVAILABLE,
                                 "was asked by a thread that was interrupted",
                                 "one that waits")
-                        : told(
+                        : failure(
                                 ErrorCode.ERROR_CODE_UNAVAILABLE,
                                 "closed the call before it answered",
                                 "a server that goes on running");
             case UNIMPLEMENTED ->
-                told(
+                failure(
                         ErrorCode.ERROR_CODE_UNSUPPORTED,
                         "does not know this request",
                         CLIENT_PORT + ", of a server that is as new as this program");
-            default -> told(code(), "answered " + status.getCode() + firstLine(), "a reason; its log may have it");
+            default -> failure(code(), "answered " + status.getCode() + firstLine(), "a reason; its log may have it");
         };
     }
 
@@ -110,7 +110,7 @@ final class BareStatus {
                             "does not use TLS (expected: a server with a tls section; or no CA certificate here, as in ssctl --plaintext)"));
         }
         if (text.contains(NO_ALPN)) {
-            return Optional.of(told(ErrorCode.ERROR_CODE_UNSUPPORTED, "speaks TLS, but not gRPC", CLIENT_PORT));
+            return Optional.of(failure(ErrorCode.ERROR_CODE_UNSUPPORTED, "speaks TLS, but not gRPC", CLIENT_PORT));
         }
         // Netty's subclasses stand for timeouts and closed connections.
         return causes().filter(cause -> cause.getClass() == SSLHandshakeException.class)
@@ -120,14 +120,14 @@ final class BareStatus {
 
     /** Retryable, because the fault may lie with this server's certificate or clock alone. */
     private ErrorDetail handshakeFailed(String what) {
-        return ErrorDetails.local(ErrorCode.ERROR_CODE_UNAUTHENTICATED, "server " + asked + " " + what).toBuilder()
+        return ErrorDetails.local(ErrorCode.ERROR_CODE_UNAUTHENTICATED, "server " + server + " " + what).toBuilder()
                 .setRetryable(true)
                 .build();
     }
 
     private ErrorDetail unavailable() {
         if (causes().anyMatch(UnknownHostException.class::isInstance)) {
-            return told(
+            return failure(
                     ErrorCode.ERROR_CODE_UNAVAILABLE,
                     "has a host name that does not resolve",
                     "a host that this one can look up");
@@ -136,18 +136,18 @@ final class BareStatus {
                 .reduce((outer, inner) -> inner)
                 .map(Throwable::getMessage);
         return noConnection
-                .map(why -> told(
+                .map(why -> failure(
                         ErrorCode.ERROR_CODE_UNAVAILABLE,
                         "cannot be reached: " + lowerCase(why),
                         "a running server, and " + CLIENT_PORT))
-                .orElseGet(() -> told(
+                .orElseGet(() -> failure(
                         ErrorCode.ERROR_CODE_UNAVAILABLE,
                         "closed the connection",
                         "a server that goes on running, and " + CLIENT_PORT));
     }
 
-    private ErrorDetail told(ErrorCode code, String what, String expected) {
-        return ErrorDetails.local(code, "server " + asked + " " + what + " (expected: " + expected + ")");
+    private ErrorDetail failure(ErrorCode code, String what, String expected) {
+        return ErrorDetails.local(code, "server " + server + " " + what + " (expected: " + expected + ")");
     }
 
     private Stream<Throwable> causes() {

@@ -9,7 +9,8 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.ApiLimits;
+import io.surestate.api.limits.ClientLimits;
 import io.surestate.tls.TlsStore;
 import java.security.cert.X509Certificate;
 import java.util.HashMap;
@@ -80,12 +81,12 @@ final class Channels implements AutoCloseable {
                 .eventLoopGroup(eventLoop)
                 .channelType(NioSocketChannel.class)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS_MAX)
-                .keepAliveTime(Limits.KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
-                .keepAliveTimeout(Limits.KEEP_ALIVE_ANSWER_SECONDS_MAX, TimeUnit.SECONDS)
+                .keepAliveTime(ClientLimits.KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
+                .keepAliveTimeout(ClientLimits.KEEP_ALIVE_ANSWER_SECONDS_MAX, TimeUnit.SECONDS)
                 .directExecutor()
                 .disableRetry()
                 .disableServiceConfigLookUp()
-                .maxInboundMessageSize(Limits.MESSAGE_BYTES_MAX)
+                .maxInboundMessageSize(ApiLimits.MESSAGE_BYTES_MAX)
                 .build();
     }
 

@@ -2,7 +2,7 @@ package io.surestate.client;
 
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.ClientLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ErrorDetail;
 import io.surestate.api.v1.ExecStart;
@@ -137,7 +137,7 @@ public final class ClusterClient implements AutoCloseable {
                 ? UNAVAILABLE_ROUNDS_PER_DOUBLING * endpoints.listed().size()
                 : 1;
         int doublings = Math.min(Math.max(attempt - 1, 0) / perDoubling, 10);
-        long full = Math.min(Limits.CALL_BACKOFF_MILLIS_MAX, Limits.CALL_BACKOFF_MILLIS_MIN << doublings);
+        long full = Math.min(ClientLimits.CALL_BACKOFF_MILLIS_MAX, ClientLimits.CALL_BACKOFF_MILLIS_MIN << doublings);
         return Math.max(full / 2 + random.nextLong(full / 2 + 1), detail.getRetryAfterMillis());
     }
 

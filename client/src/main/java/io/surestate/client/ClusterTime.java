@@ -16,8 +16,8 @@ public final class ClusterTime {
 
     private final ClientClock clock;
     private boolean known;
-    private long toldMillis;
-    private long toldNanos;
+    private long observedMillis;
+    private long observedNanos;
 
     ClusterTime(ClientClock clock) {
         this.clock = clock;
@@ -34,24 +34,24 @@ public final class ClusterTime {
     }
 
     private long carriedOn() {
-        return toldMillis + (clock.nanos() - toldNanos) / NANOS_PER_MILLI;
+        return observedMillis + (clock.nanos() - observedNanos) / NANOS_PER_MILLI;
     }
 
     /** Cluster time at the responding server, or of its last entry if it does not report one. */
-    public static long of(GetStatusResponse told) {
-        return told.getTimeMillis() == 0 ? told.getMeta().getTimeMillis() : told.getTimeMillis();
+    public static long of(GetStatusResponse response) {
+        return response.getTimeMillis() == 0 ? response.getMeta().getTimeMillis() : response.getTimeMillis();
     }
 
     /** Updates the estimate from a response that carries cluster time. */
     void learn(Object reply) {
-        if (reply instanceof WatchResponse told) {
-            learn(told.getTimeMillis());
-        } else if (reply instanceof GetStatusResponse told) {
-            learn(of(told));
-        } else if (reply instanceof FreezeResponse told) {
-            learn(told.getMeta());
-        } else if (reply instanceof UnfreezeResponse told) {
-            learn(told.getMeta());
+        if (reply instanceof WatchResponse response) {
+            learn(response.getTimeMillis());
+        } else if (reply instanceof GetStatusResponse response) {
+            learn(of(response));
+        } else if (reply instanceof FreezeResponse response) {
+            learn(response.getMeta());
+        } else if (reply instanceof UnfreezeResponse response) {
+            learn(response.getMeta());
         }
     }
 
@@ -62,8 +62,8 @@ public final class ClusterTime {
     private synchronized void learn(long millis) {
         if (millis > 0 && (!known || millis > carriedOn())) {
             known = true;
-            toldMillis = millis;
-            toldNanos = clock.nanos();
+            observedMillis = millis;
+            observedNanos = clock.nanos();
         }
     }
 }

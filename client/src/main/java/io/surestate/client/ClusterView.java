@@ -1,6 +1,6 @@
 package io.surestate.client;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.ClientLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.WatchFilter;
 import io.surestate.api.v1.WatchRequest;
@@ -39,7 +39,7 @@ public final class ClusterView implements AutoCloseable {
         this.heardNanos = clock.nanos();
         WatchRequest request =
                 WatchRequest.newBuilder().setFilter(filter).setInitialList(true).build();
-        this.watch = new ResumingWatch(client, request, Duration.ofMillis(Limits.WATCH_PATIENCE_MILLIS));
+        this.watch = new ResumingWatch(client, request, Duration.ofMillis(ClientLimits.WATCH_PATIENCE_MILLIS));
     }
 
     /**

@@ -33,20 +33,20 @@ public final class Endpoints {
     }
 
     /**
-     * Fails over from {@code asked}: to its leader hint, unless that names the unresponsive server, else to the next in
+     * Fails over from {@code server}: to its leader hint, unless that names the unresponsive server, else to the next in
      * the list.
      *
      * @return whether a hint is followed
      */
-    public synchronized boolean moveOn(Endpoint asked, ErrorDetail why) {
+    public synchronized boolean moveOn(Endpoint server, ErrorDetail why) {
         if (why.getCode() != ErrorCode.ERROR_CODE_NOT_LEADER) {
-            silent = Optional.of(asked);
+            silent = Optional.of(server);
         }
         boolean back = silent.isPresent() && silent.equals(Endpoint.read(why.getLeaderHint()));
         if (!back && hint(why.getLeaderHint())) {
             return true;
         }
-        failed(asked);
+        failed(server);
         if (silent.equals(Optional.of(current()))) {
             // Its turn in the list has come again: it may be back.
             silent = Optional.empty();

@@ -13,9 +13,9 @@ import java.util.Optional;
 public final class ErrorDetails {
     private ErrorDetails() {}
 
-    /** What went wrong with a call to {@code asked} that ended by {@code failure}. */
-    public static ErrorDetail of(Throwable failure, Endpoint asked) {
-        return attached(failure).orElseGet(() -> BareStatus.explain(Status.fromThrowable(failure), asked));
+    /** What went wrong with a call to {@code server} that ended by {@code failure}. */
+    public static ErrorDetail of(Throwable failure, Endpoint server) {
+        return attached(failure).orElseGet(() -> BareStatus.explain(Status.fromThrowable(failure), server));
     }
 
     /** The error detail sent by the server, if any. */

@@ -40,7 +40,7 @@ public final class ExecCall implements AutoCloseable {
             if (!why.getRetryable() || !retries.again(stream.endpoint, why)) {
                 // The earlier error is more useful than the timeout.
                 boolean late = why.getCode() == ErrorCode.ERROR_CODE_DEADLINE_EXCEEDED;
-                throw (late ? before.orElse(failure.get()) : failure.get()).told();
+                throw (late ? before.orElse(failure.get()) : failure.get()).exception();
             }
             before = failure;
             stream = open();
@@ -77,15 +77,15 @@ public final class ExecCall implements AutoCloseable {
 
     /** Why a stream ended. */
     private record Failure(ErrorDetail detail, Throwable cause) {
-        static Failure of(Throwable broken, Endpoint asked) {
-            return new Failure(ErrorDetails.of(broken, asked), broken);
+        static Failure of(Throwable broken, Endpoint server) {
+            return new Failure(ErrorDetails.of(broken, server), broken);
         }
 
         static Failure local(ErrorCode code, String message) {
             return new Failure(ErrorDetails.local(code, message), new IllegalStateException(message));
         }
 
-        SurestateException told() {
+        SurestateException exception() {
             return new SurestateException(detail, "", cause);
         }
     }
@@ -150,10 +150,10 @@ public final class ExecCall implements AutoCloseable {
                     wait();
                 }
             } catch (InterruptedException e) {
-                throw interrupted().told();
+                throw interrupted().exception();
             }
             if (answers.isEmpty()) {
-                throw failure.orElseThrow().told();
+                throw failure.orElseThrow().exception();
             }
             call.orElseThrow().request(1);
             return answers.remove();

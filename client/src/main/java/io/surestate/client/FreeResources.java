@@ -108,7 +108,7 @@ public final class FreeResources implements FreeAmounts {
 
     @Override
     public long countable(String name) {
-        return amount(ResourceKey.countable(name));
+        return amount(ResourceKey.consumable(name));
     }
 
     private long amount(ResourceKey key) {

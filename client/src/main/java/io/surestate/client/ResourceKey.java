@@ -16,7 +16,7 @@ record ResourceKey(Kind kind, String name) {
         NIC,
         LINK,
         STORAGE,
-        COUNTABLE
+        CONSUMABLE
     }
 
     static ResourceKey core(int id) {
@@ -39,8 +39,8 @@ record ResourceKey(Kind kind, String name) {
         return new ResourceKey(Kind.STORAGE, name);
     }
 
-    static ResourceKey countable(String name) {
-        return new ResourceKey(Kind.COUNTABLE, name);
+    static ResourceKey consumable(String name) {
+        return new ResourceKey(Kind.CONSUMABLE, name);
     }
 
     /** Visits what a node has. */
@@ -52,7 +52,7 @@ record ResourceKey(Kind kind, String name) {
         spec.getLinksList()
                 .forEach(it -> amount.accept(link(it.getFromOrdinal(), it.getToOrdinal()), it.getBitsPerSecond()));
         spec.getStorageList().forEach(it -> amount.accept(storage(it.getName()), it.getCapacityBytes()));
-        spec.getCountablesList().forEach(it -> amount.accept(countable(it.getName()), it.getAmount()));
+        spec.getCountablesList().forEach(it -> amount.accept(consumable(it.getName()), it.getAmount()));
     }
 
     /** Visits what a claim takes of its node. */
@@ -64,6 +64,6 @@ record ResourceKey(Kind kind, String name) {
         claim.getLinksList()
                 .forEach(it -> amount.accept(link(it.getFromOrdinal(), it.getToOrdinal()), it.getBitsPerSecond()));
         claim.getStorageList().forEach(it -> amount.accept(storage(it.getStorage()), it.getBytes()));
-        claim.getCountablesList().forEach(it -> amount.accept(countable(it.getName()), it.getAmount()));
+        claim.getCountablesList().forEach(it -> amount.accept(consumable(it.getName()), it.getAmount()));
     }
 }

@@ -1,6 +1,7 @@
 package io.surestate.client;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.ClientLimits;
+import io.surestate.api.limits.WatchLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ErrorDetail;
 import io.surestate.api.v1.WatchEvent;
@@ -95,7 +96,7 @@ public final class ResumingWatch implements AutoCloseable {
         }
         Optional<WatchCall.Item> item = running.poll(POLL_MILLIS);
         if (item.isEmpty()) {
-            if (millisSince(heardNanos) >= Limits.WATCH_SILENCE_MILLIS_MAX && !closed) {
+            if (millisSince(heardNanos) >= ClientLimits.WATCH_SILENCE_MILLIS_MAX && !closed) {
                 broken(running, silence(), new TimeoutException("silent"));
             }
         } else if (item.get() instanceof WatchCall.Received received) {
@@ -173,7 +174,7 @@ public final class ResumingWatch implements AutoCloseable {
             failingNanos = now;
             throw new SurestateException(why, "", cause);
         }
-        if (!hinted || failures > Limits.LEADER_HINTS_FOLLOWED_MAX) {
+        if (!hinted || failures > ClientLimits.LEADER_HINTS_FOLLOWED_MAX) {
             client.clock().sleepMillis(client.backoffMillis(failures, why));
         }
     }
@@ -181,8 +182,8 @@ public final class ResumingWatch implements AutoCloseable {
     private static ErrorDetail silence() {
         return ErrorDetails.local(
                 ErrorCode.ERROR_CODE_UNAVAILABLE,
-                "watch: silent for " + Limits.WATCH_SILENCE_MILLIS_MAX / 1_000 + " s (expected: a mark every "
-                        + Limits.WATCH_MARK_MILLIS / 1_000 + " s)");
+                "watch: silent for " + ClientLimits.WATCH_SILENCE_MILLIS_MAX / 1_000 + " s (expected: a mark every "
+                        + WatchLimits.WATCH_MARK_MILLIS / 1_000 + " s)");
     }
 
     private void drop() {

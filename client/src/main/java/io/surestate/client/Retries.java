@@ -1,6 +1,6 @@
 package io.surestate.client;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.ClientLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ErrorDetail;
 import java.time.Duration;
@@ -38,12 +38,12 @@ final class Retries {
     boolean again(Endpoint endpoint, ErrorDetail detail) {
         attempts++;
         boolean hinted = client.endpoints().moveOn(endpoint, detail);
-        if (attempts >= Limits.CALL_ATTEMPTS_MAX || millisLeft() == 0 || noHandshakeSucceeds(endpoint, detail)) {
+        if (attempts >= ClientLimits.CALL_ATTEMPTS_MAX || millisLeft() == 0 || noHandshakeSucceeds(endpoint, detail)) {
             return false;
         }
         if (hinted
                 && detail.getCode() == ErrorCode.ERROR_CODE_NOT_LEADER
-                && hintsFollowed++ < Limits.LEADER_HINTS_FOLLOWED_MAX) {
+                && hintsFollowed++ < ClientLimits.LEADER_HINTS_FOLLOWED_MAX) {
             return true;
         }
         hintsFollowed = 0;

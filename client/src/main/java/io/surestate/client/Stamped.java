@@ -2,7 +2,7 @@ package io.surestate.client;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.RequestHeader;
 
 /**
@@ -26,7 +26,7 @@ record Stamped<Q>(Q request, String tenant, String ownId) {
             complete.setRequestId(ids.next());
         }
         if (header.getExpiresMillis() == 0) {
-            time.nowMillis().ifPresent(now -> complete.setExpiresMillis(now + Limits.REQUEST_TTL_MILLIS_DEFAULT));
+            time.nowMillis().ifPresent(now -> complete.setExpiresMillis(now + ApiLimits.REQUEST_TTL_MILLIS_DEFAULT));
         }
         @SuppressWarnings("unchecked") // A message's builder builds the same message.
         Q stamped = (Q) message.toBuilder().setField(field, complete.build()).build();

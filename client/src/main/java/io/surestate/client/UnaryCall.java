@@ -42,7 +42,7 @@ final class UnaryCall<Q, R> {
 
     private boolean mayHaveTakenEffect;
     /** The last error returned by a server. */
-    private Optional<ErrorDetail> told = Optional.empty();
+    private Optional<ErrorDetail> reported = Optional.empty();
     /** The last transport error other than a timeout. */
     private Optional<ErrorDetail> seen = Optional.empty();
 
@@ -98,8 +98,8 @@ final class UnaryCall<Q, R> {
     }
 
     /** A bare UNKNOWN or INTERNAL is no verdict on a mutation: a connection broke, here or at a proxy or follower. */
-    private ErrorDetail detail(Throwable failure, Endpoint asked, boolean sent) {
-        ErrorDetail detail = ErrorDetails.of(failure, asked);
+    private ErrorDetail detail(Throwable failure, Endpoint server, boolean sent) {
+        ErrorDetail detail = ErrorDetails.of(failure, server);
         return kind.mutation()
                         && sent
                         && detail.getCode() == ErrorCode.ERROR_CODE_INTERNAL
@@ -121,7 +121,7 @@ final class UnaryCall<Q, R> {
 
     private void heard(Endpoint endpoint, Optional<ErrorDetail> word, ErrorDetail detail) {
         if (word.isPresent()) {
-            told = word;
+            reported = word;
             silent.remove(endpoint);
         } else {
             silent.add(endpoint);
@@ -138,7 +138,7 @@ final class UnaryCall<Q, R> {
         // Prefer a server's error over a transport error, and either over a timeout.
         boolean bare = silent.contains(last);
         ErrorDetail reason = bare && detail.getRetryable()
-                ? told.or(() -> isLate(detail) ? seen : Optional.empty()).orElse(detail)
+                ? reported.or(() -> isLate(detail) ? seen : Optional.empty()).orElse(detail)
                 : detail;
         String others = silent.stream()
                 .filter(endpoint -> !reason.getMessage().startsWith("server " + endpoint + " "))

@@ -6,7 +6,7 @@ import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.ClientLimits;
 import io.surestate.api.v1.WatchGrpc;
 import io.surestate.api.v1.WatchRequest;
 import io.surestate.api.v1.WatchResponse;
@@ -30,7 +30,7 @@ final class WatchCall {
     private final Endpoint endpoint;
     private final ClientCall<WatchRequest, WatchResponse> call;
     /** The messages that were asked for, and the end. */
-    private final BlockingQueue<Item> arrived = new ArrayBlockingQueue<>(Limits.WATCH_MESSAGES_AHEAD_MAX + 1);
+    private final BlockingQueue<Item> arrived = new ArrayBlockingQueue<>(ClientLimits.WATCH_MESSAGES_AHEAD_MAX + 1);
 
     private WatchCall(Endpoint endpoint, ClientCall<WatchRequest, WatchResponse> call) {
         this.endpoint = endpoint;
@@ -53,7 +53,7 @@ final class WatchCall {
 
     private void begin(WatchRequest request) {
         call.start(new Arrivals(), new Metadata());
-        call.request(Limits.WATCH_MESSAGES_AHEAD_MAX);
+        call.request(ClientLimits.WATCH_MESSAGES_AHEAD_MAX);
         call.sendMessage(request);
         call.halfClose();
     }

@@ -89,8 +89,8 @@ class ClusterClientTest {
         assertThat(refused("r1", Duration.ofSeconds(2)).detail().getMessage())
                 .startsWith("scripted")
                 .satisfiesAnyOf(
-                        told -> assertThat(told).isEqualTo("scripted"),
-                        told -> assertThat(told).endsWith("; no answer from " + gone));
+                        reported -> assertThat(reported).isEqualTo("scripted"),
+                        reported -> assertThat(reported).endsWith("; no answer from " + gone));
     }
 
     @Test

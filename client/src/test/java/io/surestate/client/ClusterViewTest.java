@@ -34,16 +34,16 @@ class ClusterViewTest {
     private final FakeWatch server = new FakeWatch();
     private final ClusterClient client = new ClusterClient(List.of(server.endpoint()), new Random(1));
     private final ExecutorService threads = Executors.newCachedThreadPool();
-    private final List<String> told = Collections.synchronizedList(new ArrayList<>());
+    private final List<String> reported = Collections.synchronizedList(new ArrayList<>());
     private final ViewListener listener = new ViewListener() {
         @Override
         public void changed(ClusterPicture now, List<WatchEvent> events) {
-            told.add("changed " + now.revision());
+            reported.add("changed " + now.revision());
         }
 
         @Override
         public void listed(ClusterPicture now) {
-            told.add("listed " + now.revision());
+            reported.add("listed " + now.revision());
         }
     };
 
@@ -74,7 +74,7 @@ class ClusterViewTest {
             ClusterPicture picture = view.awaitRevision(7, LONG).orElseThrow();
             assertThat(uids(picture)).containsExactly("a", "b", "c", "d");
             assertThat(picture.timeMillis()).isEqualTo(7_000);
-            assertThat(told).containsExactly("listed 5", "changed 6");
+            assertThat(reported).containsExactly("listed 5", "changed 6");
             assertThat(view.staleness().connected()).isTrue();
             assertThat(view.staleness().revision()).isEqualTo(7);
         }
@@ -86,8 +86,8 @@ class ClusterViewTest {
         try (ClusterView view = open()) {
             assertThat(uids(view.awaitRevision(6, LONG).orElseThrow())).containsExactly("a", "b");
         }
-        assertThat(server.asked).hasSize(2);
-        assertThat(server.asked.get(1).getResumeToken()).isEqualTo("after-5");
+        assertThat(server.requests).hasSize(2);
+        assertThat(server.requests.get(1).getResumeToken()).isEqualTo("after-5");
     }
 
     @Test
@@ -98,9 +98,9 @@ class ClusterViewTest {
         try (ClusterView view = open()) {
             assertThat(uids(view.awaitRevision(90, LONG).orElseThrow())).containsExactly("b", "c");
             // Listeners are told after the picture is there for those who wait for it.
-            await().atMost(LONG).until(() -> told.equals(List.of("listed 5", "listed 90")));
+            await().atMost(LONG).until(() -> reported.equals(List.of("listed 5", "listed 90")));
         }
-        assertThat(server.asked.get(2).getInitialList()).isTrue();
+        assertThat(server.requests.get(2).getInitialList()).isTrue();
     }
 
     @Test
@@ -125,7 +125,7 @@ class ClusterViewTest {
                     catchThrowableOfType(SurestateException.class, () -> view.awaitRevision(1, LONG));
             assertThat(refused.code()).isEqualTo(ErrorCode.ERROR_CODE_PERMISSION_DENIED);
         }
-        assertThat(server.asked).hasSize(1);
+        assertThat(server.requests).hasSize(1);
     }
 
     @Test

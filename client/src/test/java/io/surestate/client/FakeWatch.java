@@ -23,7 +23,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A server on a real port that tells each watch what stands next in its script, then ends it or leaves it open. */
 final class FakeWatch extends WatchGrpc.WatchImplBase implements AutoCloseable {
-    final List<WatchRequest> asked = new CopyOnWriteArrayList<>();
+    final List<WatchRequest> requests = new CopyOnWriteArrayList<>();
     private final Queue<Scene> script = new ConcurrentLinkedQueue<>();
     private final Server server;
 
@@ -94,7 +94,7 @@ final class FakeWatch extends WatchGrpc.WatchImplBase implements AutoCloseable {
 
     @Override
     public void watchChanges(WatchRequest request, StreamObserver<WatchResponse> caller) {
-        asked.add(request);
+        requests.add(request);
         Scene scene = script.poll();
         if (scene != null) {
             scene.messages.forEach(caller::onNext);

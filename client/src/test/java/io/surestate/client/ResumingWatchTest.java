@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.grpc.Context;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.ClientLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.WatchEvent;
 import io.surestate.api.v1.WatchFilter;
@@ -71,15 +71,15 @@ class ResumingWatchTest {
             assertThat(jobs(watch.next().orElseThrow())).containsExactly("b", "c", "d");
             assertThat(jobs(watch.next().orElseThrow())).containsExactly("e");
         }
-        assertThat(first.asked.get(0).getFromRevision()).isEqualTo(4);
-        assertThat(second.asked.get(0).getResumeToken()).isEqualTo("after-5");
-        assertThat(second.asked.get(0).getFromRevision()).isZero();
-        assertThat(second.asked.get(0).getFilter()).isEqualTo(JOBS);
+        assertThat(first.requests.get(0).getFromRevision()).isEqualTo(4);
+        assertThat(second.requests.get(0).getResumeToken()).isEqualTo("after-5");
+        assertThat(second.requests.get(0).getFromRevision()).isZero();
+        assertThat(second.requests.get(0).getFilter()).isEqualTo(JOBS);
     }
 
     @Test
     void goesOnAfterTheRequestDuringWhichItWasOpened() throws Exception {
-        WatchResponse[] revisions = LongStream.rangeClosed(5, 5 + 3 * Limits.WATCH_MESSAGES_AHEAD_MAX)
+        WatchResponse[] revisions = LongStream.rangeClosed(5, 5 + 3 * ClientLimits.WATCH_MESSAGES_AHEAD_MAX)
                 .mapToObj(revision -> FakeWatch.revision(revision, "job"))
                 .toArray(WatchResponse[]::new);
         first.thenStays(revisions);
@@ -91,8 +91,8 @@ class ResumingWatchTest {
                 assertThat(watch.next().orElseThrow().revision()).isEqualTo(5 + next);
             }
         }
-        assertThat(first.asked).hasSize(1);
-        assertThat(second.asked).isEmpty();
+        assertThat(first.requests).hasSize(1);
+        assertThat(second.requests).isEmpty();
     }
 
     @Test
@@ -107,7 +107,7 @@ class ResumingWatchTest {
             assertThat(watch.next().orElseThrow().kind()).isEqualTo(WatchBatch.Kind.LIST_ENDS);
             assertThat(watch.next().orElseThrow().kind()).isEqualTo(WatchBatch.Kind.CHANGES);
         }
-        assertThat(second.asked.get(0).getInitialList()).isTrue();
+        assertThat(second.requests.get(0).getInitialList()).isTrue();
     }
 
     @Test
@@ -122,7 +122,7 @@ class ResumingWatchTest {
             watch.next();
             watch.next();
         }
-        assertThat(second.asked.get(0).getResumeToken()).isEqualTo("cut-here");
+        assertThat(second.requests.get(0).getResumeToken()).isEqualTo("cut-here");
     }
 
     @Test
@@ -132,8 +132,8 @@ class ResumingWatchTest {
             SurestateException refused = catchThrowableOfType(SurestateException.class, watch::next);
             assertThat(refused.code()).isEqualTo(ErrorCode.ERROR_CODE_COMPACTED);
         }
-        assertThat(first.asked).hasSize(1);
-        assertThat(second.asked).isEmpty();
+        assertThat(first.requests).hasSize(1);
+        assertThat(second.requests).isEmpty();
     }
 
     @Test

@@ -34,7 +34,7 @@ public final class Program {
     /**
      * Search path and limits.
      *
-     * @param searchPath folders, separated by colons
+     * @param searchPath directories, separated by colons
      * @param timeLimit of one run
      * @param bytesMax of its output
      */
@@ -134,8 +134,8 @@ public final class Program {
             return Optional.of(Path.of(name)).filter(Files::isExecutable);
         }
         return List.of(bounds.searchPath().split(":", -1)).stream()
-                .filter(folder -> folder.startsWith("/"))
-                .map(folder -> Path.of(folder, name))
+                .filter(directory -> directory.startsWith("/"))
+                .map(directory -> Path.of(directory, name))
                 .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file))
                 .findFirst();
     }

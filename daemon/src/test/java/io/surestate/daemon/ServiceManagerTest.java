@@ -19,13 +19,13 @@ class ServiceManagerTest {
     private final AtomicLong nanos = new AtomicLong();
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private Path said;
 
     @BeforeEach
     void nothingSaid() throws IOException {
-        said = Files.createFile(folder.resolve("said"));
+        said = Files.createFile(directory.resolve("said"));
     }
 
     private ServiceManager manager(Map<String, String> environment) {
@@ -71,13 +71,13 @@ class ServiceManagerTest {
     }
 
     @Test
-    void aFolderIsTakenOnce() throws IOException {
-        Path own = folder.resolve("own");
-        try (FolderLock first = FolderLock.take(own, "lock").orElseThrow()) {
+    void aDirectoryIsTakenOnce() throws IOException {
+        Path own = directory.resolve("own");
+        try (DirectoryLock first = DirectoryLock.take(own, "lock").orElseThrow()) {
             assertThat(first).isNotNull();
-            assertThat(FolderLock.take(own, "lock")).isEmpty();
-            assertThat(FolderLock.take(own, "another")).isPresent();
+            assertThat(DirectoryLock.take(own, "lock")).isEmpty();
+            assertThat(DirectoryLock.take(own, "another")).isPresent();
         }
-        assertThat(FolderLock.take(own, "lock")).isPresent();
+        assertThat(DirectoryLock.take(own, "lock")).isPresent();
     }
 }

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs every step of docs/backup.md on three servers and a node. Each host is a folder of this machine; the test stands in for systemd,
+ * Runs every step of docs/backup.md on three servers and a node. Each host is a directory of this machine; the test stands in for systemd,
  * the editor and the account {@code surestate}.
  */
 @Tag("packaging")
@@ -43,7 +43,7 @@ class BackupDocumentIT {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final Map<String, String> addresses = new HashMap<>();
     private final Map<String, Shell.Running> services = new HashMap<>();
@@ -53,7 +53,7 @@ class BackupDocumentIT {
     void startTheOldCluster() throws Exception {
         chooseAddresses();
         shell = new Shell(
-                folder,
+                directory,
                 Map.of(
                         "PATH",
                         Shell.source().resolve("dist/target/surestate/bin").toAbsolutePath() + ":"
@@ -61,7 +61,7 @@ class BackupDocumentIT {
                         "SURESTATED_OPTS",
                         "-XX:TieredStopAtLevel=1",
                         "SSCTL_CONFIG",
-                        folder + "/surestate-cluster/ssctl.yaml",
+                        directory + "/surestate-cluster/ssctl.yaml",
                         "SSCTL_SERVER",
                         addresses.get("server-1:7300")));
         type(
@@ -82,7 +82,7 @@ class BackupDocumentIT {
         start(NODE);
     }
 
-    /** Installs the host's folder, and returns the text of one of its files. */
+    /** Installs the host's directory, and returns the text of one of its files. */
     private String install(String host, String config) throws IOException {
         type(host, "sh surestate-cluster/hosts/" + host + "/install.sh all /etc/surestate $(id -g)");
         return Files.readString(Path.of(on(host, config)));
@@ -136,7 +136,7 @@ class BackupDocumentIT {
         Shell.Result noQuorum = shell.run(rescue + "ssctl backup none.backup --timeout 3s", PATIENCE.toSeconds());
         assertThat(noQuorum.exit()).isEqualTo(3);
         assertThat(noQuorum.output()).contains("before you restart it");
-        assertThat(folder).isDirectoryNotContaining("glob:**backup*");
+        assertThat(directory).isDirectoryNotContaining("glob:**backup*");
         assertThat(type(NODE, rescue + "ssctl backup --stale last.backup")).contains("Saved cluster supernode-2");
     }
 
@@ -219,11 +219,11 @@ class BackupDocumentIT {
         String local = Pattern.compile("server-\\d:730\\d")
                 .matcher(text)
                 .replaceAll(address -> addresses.get(address.group()));
-        return local.replaceAll("/(etc|var)/", folder.resolve(host) + "/$1/");
+        return local.replaceAll("/(etc|var)/", directory.resolve(host) + "/$1/");
     }
 
     private String tokenHash() throws IOException {
-        return Tokens.sha256Hex(Files.readString(folder.resolve("surestate-cluster/admin.token"))
+        return Tokens.sha256Hex(Files.readString(directory.resolve("surestate-cluster/admin.token"))
                 .strip());
     }
 

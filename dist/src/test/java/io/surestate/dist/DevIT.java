@@ -28,7 +28,7 @@ class DevIT {
     private static final Duration SOON = Duration.ofMinutes(3);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final List<Shell.Running> started = new ArrayList<>();
 
@@ -61,7 +61,7 @@ class DevIT {
     void keepsItsStateOverARestartAndStopsCleanly() throws IOException, InterruptedException {
         int port = freePort();
         Shell shell = new Shell(Map.of("SSCTL_SERVER", "127.0.0.1:" + port));
-        String arguments = "--port " + port + " --data-dir " + folder.resolve("dev");
+        String arguments = "--port " + port + " --data-dir " + directory.resolve("dev");
 
         Shell.Running first = startDev(shell, arguments, "is ready");
         Shell.Result ran = shell.run("./ssctl job run --name once --follow -- echo it ran", 60);
@@ -93,7 +93,7 @@ class DevIT {
         Matcher example = Pattern.compile("(?s)```python\n(.*?)```")
                 .matcher(Files.readString(Shell.source().resolve("docs/python.md")));
         assertThat(url.find() && example.find()).isTrue();
-        Path program = Files.writeString(folder.resolve("example.py"), example.group(1));
+        Path program = Files.writeString(directory.resolve("example.py"), example.group(1));
         Shell.Result ran = shell.run(
                 "env SURESTATE_URL=" + url.group(1) + " PYTHONPATH=$(ls dist/target/surestate/python/*.whl) python3 -S "
                         + program,

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 record Document(List<String> blocks) {
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```\\w*\\n(.*?)^```$");
 
-    /** @param files below the source folder; read as one document */
+    /** @param files below the source directory; read as one document */
     static Document of(String... files) {
         try {
             StringBuilder text = new StringBuilder();

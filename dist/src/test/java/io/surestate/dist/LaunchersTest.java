@@ -21,8 +21,8 @@ class LaunchersTest {
     private Path home;
 
     @BeforeEach
-    void install(@TempDir Path folder) throws IOException {
-        home = folder.toRealPath().resolve("R&D  tools #[2] \\new");
+    void install(@TempDir Path directory) throws IOException {
+        home = directory.toRealPath().resolve("R&D  tools #[2] \\new");
         Files.createDirectories(home.resolve("bin"));
         Files.createDirectories(home.resolve("lib"));
         for (String script : List.of("ssctl", "surestated", "surestate-agent", "surestate-java")) {

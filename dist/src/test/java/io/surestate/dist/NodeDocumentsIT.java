@@ -44,7 +44,7 @@ class NodeDocumentsIT {
     private static final String SCRIPT_SUBMIT = "ssctl job submit train.sh -- --epochs 90";
 
     @TempDir
-    private static Path folder;
+    private static Path directory;
 
     private final List<Shell.Running> running = new ArrayList<>();
     private Optional<Shell> opened = Optional.empty();
@@ -56,14 +56,14 @@ class NodeDocumentsIT {
                 .resolve("dist/target/surestate/bin")
                 .toAbsolutePath()
                 .normalize();
-        Path tools = Files.createDirectories(folder.resolve("bin"));
+        Path tools = Files.createDirectories(directory.resolve("bin"));
         program(tools.resolve("nvidia-smi"), "#!/bin/sh\necho a GPU\n");
         program(tools.resolve("qpus"), "#!/bin/sh\ncat <<'END'\n" + JOBS.block("{\n  \"devices\"") + "END\n");
-        Files.writeString(folder.resolve("greet.yaml"), JOBS.block("name: greet"));
-        Files.writeString(folder.resolve("train.sh"), JOBS.block("#!/bin/bash"));
-        Files.writeString(Files.createDirectories(folder.resolve("src")).resolve("train.py"), "pass\n");
+        Files.writeString(directory.resolve("greet.yaml"), JOBS.block("name: greet"));
+        Files.writeString(directory.resolve("train.sh"), JOBS.block("#!/bin/bash"));
+        Files.writeString(Files.createDirectories(directory.resolve("src")).resolve("train.py"), "pass\n");
         opened = Optional.of(new Shell(
-                folder,
+                directory,
                 Map.of(
                         "PATH", installed + ":" + tools + ":" + System.getenv("PATH"),
                         "SSCTL_SERVER", "127.0.0.1:" + port)));
@@ -93,15 +93,15 @@ class NodeDocumentsIT {
     }
 
     private static Path agent(String name, int port, Path tools) throws IOException {
-        return Files.writeString(
-                folder.resolve(name + ".yaml"), """
+        return Files.writeString(directory.resolve(name + ".yaml"), """
                 clusterId: dev
                 nodeName: %s
                 servers: ["127.0.0.1:%d"]
                 dataDir: %s
                 resources: {cores: "0", memory: 1Gi}
                 discovery: {plugins: [%s]}
-                """.formatted(name, port, folder.resolve(name), tools.resolve("qpus")));
+                """.formatted(
+                        name, port, directory.resolve(name), tools.resolve("qpus")));
     }
 
     private static int freePort() throws IOException {
@@ -181,7 +181,7 @@ class NodeDocumentsIT {
     @Test
     void whatIsShownOfAJobIsTaken() throws IOException {
         Files.writeString(
-                folder.resolve("shown.yaml"),
+                directory.resolve("shown.yaml"),
                 "name: shown\n" + JOBS.block("groups:") + NODES.block("checkpoint:") + NODES.block("retry:"));
         assertThat(run("ssctl job submit -f shown.yaml")).contains("shown");
     }

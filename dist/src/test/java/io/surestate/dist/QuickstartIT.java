@@ -11,11 +11,11 @@ import org.junit.jupiter.api.io.TempDir;
 /** The README's first command, for real. */
 class QuickstartIT {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void survivesItsLeaderAndItsNodeAndLeavesNothingBehind() {
-        Shell.Result result = new Shell(Map.of()).run("./ssctl quickstart --dir " + folder.resolve("q"), 400);
+        Shell.Result result = new Shell(Map.of()).run("./ssctl quickstart --dir " + directory.resolve("q"), 400);
         assertThat(result.exit()).as(result.output()).isZero();
         assertThat(result.output()).contains("SUCCEEDED");
         for (String program : List.of("ssctl", "surestated", "surestate-agent")) {
@@ -25,7 +25,7 @@ class QuickstartIT {
         }
         assertThat(ProcessHandle.allProcesses()
                         .map(process -> process.info().commandLine().orElse(""))
-                        .filter(line -> line.contains(folder.toString())))
+                        .filter(line -> line.contains(directory.toString())))
                 .isEmpty();
     }
 }

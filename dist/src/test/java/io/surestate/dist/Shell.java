@@ -9,20 +9,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Runs commands in a folder, as somebody in front of a terminal would. */
+/** Runs commands in a directory, as somebody in front of a terminal would. */
 final class Shell {
     private static final Path SOURCE = Path.of(System.getProperty("surestate.source", ".."));
 
-    private final Path folder;
+    private final Path directory;
     private final Map<String, String> environment;
 
-    /** In the source folder. */
+    /** In the source directory. */
     Shell(Map<String, String> environment) {
         this(SOURCE, environment);
     }
 
-    Shell(Path folder, Map<String, String> environment) {
-        this.folder = folder;
+    Shell(Path directory, Map<String, String> environment) {
+        this.directory = directory;
         this.environment = environment;
     }
 
@@ -66,7 +66,7 @@ final class Shell {
             // A build in the background of a shell ignores Ctrl-C, and so would all that it starts.
             ProcessBuilder builder = new ProcessBuilder(
                             List.of("env", "--default-signal=INT", "bash", "-c", "exec " + command))
-                    .directory(folder.toFile())
+                    .directory(directory.toFile())
                     .redirectErrorStream(true)
                     .redirectOutput(output.toFile());
             builder.environment().putAll(environment);

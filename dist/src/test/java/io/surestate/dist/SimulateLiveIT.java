@@ -23,14 +23,14 @@ class SimulateLiveIT {
     private static final Duration SOON = Duration.ofSeconds(60);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void answersFromARunningClusterAndLeavesItAsItIs() throws IOException, InterruptedException {
         int port = freePort();
         Shell shell = new Shell(Map.of("SSCTL_SERVER", "127.0.0.1:" + port));
         Shell.Running dev = shell.start(
-                "./ssctl dev --port " + port + " --data-dir " + folder.resolve("dev") + " --fake-nodes 4x8");
+                "./ssctl dev --port " + port + " --data-dir " + directory.resolve("dev") + " --fake-nodes 4x8");
         await().atMost(SOON).until(() -> {
             assertThat(dev.process().isAlive()).as(dev.text()).isTrue();
             return dev.text().contains("simulated nodes are ready");
@@ -42,7 +42,7 @@ class SimulateLiveIT {
         String before = run(shell, "alloc list -o json");
 
         Path job = Files.writeString(
-                folder.resolve("job.yaml"),
+                directory.resolve("job.yaml"),
                 "name: asks\ngroups: [{name: rank, count: 3, resources: {devices: [{kind: GPU, count: 8}]}, command: [train]}]\n");
         assertThat(run(shell, "simulate --live --job " + job))
                 .contains("asks", "waits", "group rank: 2 of 3 tasks fit", "nothing was changed");
@@ -54,7 +54,7 @@ class SimulateLiveIT {
                 .doesNotContain(held.group(1) + " x");
 
         Path trace =
-                Files.writeString(folder.resolve("t.csv"), "num_gpu,submit_time,duration\n16,0,60000\n8,1,60000\n");
+                Files.writeString(directory.resolve("t.csv"), "num_gpu,submit_time,duration\n16,0,60000\n8,1,60000\n");
         assertThat(run(shell, "simulate --live --workload philly:" + trace))
                 .containsPattern("fcfs +easy +2 ")
                 .contains("(2 current allocations are kept for the whole replay");

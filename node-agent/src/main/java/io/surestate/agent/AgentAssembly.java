@@ -39,7 +39,7 @@ import io.surestate.agent.launch.TaskArchive;
 import io.surestate.agent.launch.TaskExec;
 import io.surestate.agent.net.GrpcAgentLink;
 import io.surestate.agent.net.ProcUptime;
-import io.surestate.agent.oci.AllowedFolders;
+import io.surestate.agent.oci.AllowedDirectories;
 import io.surestate.agent.oci.ImageStore;
 import io.surestate.agent.output.ArchiveStreams;
 import io.surestate.agent.output.ExecSessions;
@@ -51,9 +51,9 @@ import io.surestate.agent.supervision.ProcessDriver;
 import io.surestate.agent.telemetry.DiskSpaceCheck;
 import io.surestate.agent.telemetry.MachineTelemetry;
 import io.surestate.agent.watchdog.ProcessWatchdog;
-import io.surestate.api.Limits;
 import io.surestate.api.Names;
 import io.surestate.api.PortRange;
+import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.DeviceTelemetry;
 import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.NodeSpec;
@@ -157,12 +157,12 @@ final class AgentAssembly {
         threads.repeat(
                 "disk",
                 () -> devices.setCondition(Names.DISK_CONDITION, diskSpace.shortage()),
-                Limits.DEVICE_LOOK_MILLIS);
+                AgentLimits.DEVICE_LOOK_MILLIS);
         XidLog xids = new XidLog(new Program("dmesg", programBounds()));
         threads.repeat(
                 "kernel-log",
                 () -> devices.setFaults(xids.faults(devices.snapshot().spec())),
-                Limits.DEVICE_LOOK_MILLIS);
+                AgentLimits.DEVICE_LOOK_MILLIS);
         NvlinkWatch nvlinks = new NvlinkWatch(new Program("nvidia-smi", programBounds()), System::nanoTime);
         threads.repeatPoll(
                 "nvlinks",
@@ -221,10 +221,10 @@ final class AgentAssembly {
         threads.repeatPoll(
                 "checkpoints",
                 () -> devices.setCondition("checkpoints", mounts.problem(settings.checkpointDir())),
-                Limits.DEVICE_LOOK_MILLIS);
+                AgentLimits.DEVICE_LOOK_MILLIS);
         settings.mps()
                 .ifPresent(mps -> threads.repeatPoll(
-                        "mps", () -> devices.setCondition("mps", mps.problem()), Limits.DEVICE_LOOK_MILLIS));
+                        "mps", () -> devices.setCondition("mps", mps.problem()), AgentLimits.DEVICE_LOOK_MILLIS));
     }
 
     private static List<DeviceTelemetry> readings(DeviceWatch devices, Optional<MpsDaemon> mps) {
@@ -263,7 +263,7 @@ final class AgentAssembly {
                                 polled.countDown();
                             },
                             0,
-                            Limits.DEVICE_LOOK_MILLIS,
+                            AgentLimits.DEVICE_LOOK_MILLIS,
                             TimeUnit.MILLISECONDS);
         }
         try {
@@ -295,8 +295,9 @@ final class AgentAssembly {
             throws IOException {
         Tools found = Tools.find();
         if (!found.missing().isEmpty()) {
-            throw new IllegalStateException("programs missing: " + String.join(", ", found.missing())
-                    + " (expected: in the system's program folders; Debian: coreutils, util-linux, grep, perl-base)");
+            throw new IllegalStateException(
+                    "programs missing: " + String.join(", ", found.missing())
+                            + " (expected: in the system's program directories; Debian: coreutils, util-linux, grep, perl-base)");
         }
         AgentConfig.Drivers drivers = set(config.drivers());
         Accounts accounts = new Accounts(set(drivers.user()), set(drivers.users()));
@@ -363,8 +364,8 @@ final class AgentAssembly {
                         new Containers(store, found, dataDir.path().resolve("containers"), allowed(drivers.mounts())));
     }
 
-    private static AllowedFolders allowed(@Nullable List<String> folders) {
-        return new AllowedFolders(set(folders).stream().map(Path::of).toList());
+    private static AllowedDirectories allowed(@Nullable List<String> directories) {
+        return new AllowedDirectories(set(directories).stream().map(Path::of).toList());
     }
 
     private Isolation isolation(AgentConfig.Drivers drivers, String nodeId, Supplier<NodeSpec> node)

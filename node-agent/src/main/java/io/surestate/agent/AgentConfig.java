@@ -4,9 +4,11 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.surestate.agent.discovery.CpuList;
 import io.surestate.agent.fake.FakeNodes;
 import io.surestate.agent.launch.RetentionPolicy;
-import io.surestate.api.Limits;
 import io.surestate.api.Names;
 import io.surestate.api.PortRange;
+import io.surestate.api.limits.AgentLimits;
+import io.surestate.api.limits.ApiLimits;
+import io.surestate.api.limits.JobLimits;
 import io.surestate.client.Endpoint;
 import io.surestate.manifest.Quantity;
 import io.surestate.tls.TlsFiles;
@@ -68,7 +70,7 @@ public record AgentConfig(
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable TlsFiles tls,
         @Nullable Retention retention) {
     private static final String MASTER_PORTS_DEFAULT = "20000-29999";
-    private static final Duration STOP_GRACE_MAX = Duration.ofMillis(Limits.STOP_GRACE_MILLIS_MAX);
+    private static final Duration STOP_GRACE_MAX = Duration.ofMillis(JobLimits.STOP_GRACE_MILLIS_MAX);
 
     /**
      * One topology domain that contains the node.
@@ -119,8 +121,8 @@ public record AgentConfig(
         public Retention {
             age = age == null ? Duration.ofDays(7) : age;
             logSize = size("logSize", logSize == null ? "4Gi" : logSize, 0);
-            streamSize =
-                    size("streamSize", streamSize == null ? "128Mi" : streamSize, 2 * Limits.OUTPUT_FILE_BYTES_MAX);
+            streamSize = size(
+                    "streamSize", streamSize == null ? "128Mi" : streamSize, 2 * AgentLimits.OUTPUT_FILE_BYTES_MAX);
             fileSize = size("fileSize", fileSize == null ? "50Gi" : fileSize, 0);
         }
 
@@ -257,9 +259,9 @@ public record AgentConfig(
 
         public Discovery {
             plugins = plugins == null ? List.of() : List.copyOf(plugins);
-            if (plugins.size() > Limits.PLUGINS_MAX) {
+            if (plugins.size() > AgentLimits.PLUGINS_MAX) {
                 throw new IllegalArgumentException(Names.message(
-                        "discovery.plugins", plugins.size() + " plug-ins", "at most " + Limits.PLUGINS_MAX));
+                        "discovery.plugins", plugins.size() + " plug-ins", "at most " + AgentLimits.PLUGINS_MAX));
             }
             Set<String> names = new HashSet<>();
             for (String plugin : plugins) {
@@ -303,7 +305,7 @@ public record AgentConfig(
         domains = domains == null ? List.of() : List.copyOf(domains);
         resources = resources == null ? new Offered("", "") : resources;
         drivers = drivers == null ? Drivers.ordinary() : drivers;
-        stopGrace = grace("stopGrace", stopGrace == null ? Duration.ofMillis(Limits.STOP_GRACE_MILLIS) : stopGrace);
+        stopGrace = grace("stopGrace", stopGrace == null ? Duration.ofMillis(JobLimits.STOP_GRACE_MILLIS) : stopGrace);
         stopGraceMax = grace("stopGraceMax", stopGraceMax == null ? STOP_GRACE_MAX : stopGraceMax);
         fakeNodes = orEmpty(fakeNodes);
         if (!fakeNodes.isEmpty()) {
@@ -316,7 +318,7 @@ public record AgentConfig(
         discovery = discovery == null ? new Discovery(null, null, null) : discovery;
         retention = retention == null ? new Retention(null, null, null, null) : retention;
         address = orEmpty(address);
-        if (!address.matches("[A-Za-z0-9._:-]{0," + Limits.NAME_CHARS_MAX + "}")) {
+        if (!address.matches("[A-Za-z0-9._:-]{0," + ApiLimits.NAME_CHARS_MAX + "}")) {
             throw new IllegalArgumentException(Names.message("address", address, "a host name or an IP address"));
         }
         masterPorts = masterPorts == null ? MASTER_PORTS_DEFAULT : masterPorts;
@@ -330,11 +332,11 @@ public record AgentConfig(
         return value;
     }
 
-    private static List<String> absolute(String field, @Nullable List<String> folders) {
-        List<String> all = folders == null ? List.of() : List.copyOf(folders);
-        for (String folder : all) {
-            if (!folder.startsWith("/")) {
-                throw new IllegalArgumentException(Names.message(field, folder, "an absolute path"));
+    private static List<String> absolute(String field, @Nullable List<String> directories) {
+        List<String> all = directories == null ? List.of() : List.copyOf(directories);
+        for (String directory : all) {
+            if (!directory.startsWith("/")) {
+                throw new IllegalArgumentException(Names.message(field, directory, "an absolute path"));
             }
         }
         return all;

@@ -49,7 +49,7 @@ public final class AgentMain implements Callable<Integer> {
 
     @Option(
             names = "--sysfs-root",
-            paramLabel = "FOLDER",
+            paramLabel = "DIRECTORY",
             description = "Mount point of sysfs; overrides the configuration's sysfsRoot")
     private String sysfsRoot = "";
 
@@ -64,7 +64,7 @@ public final class AgentMain implements Callable<Integer> {
 
     /** Runs until a signal ends it; SIGTERM leaves the tasks running and exits with 0. */
     public static void main(String[] args) {
-        // Several programs may share one folder of jars, so the file has a name of its own.
+        // Several programs may share one directory of jars, so the file has a name of its own.
         if (System.getProperty("logback.configurationFile") == null) {
             System.setProperty("logback.configurationFile", "logback-agent.xml");
         }

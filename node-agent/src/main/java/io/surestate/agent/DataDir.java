@@ -3,7 +3,7 @@ package io.surestate.agent;
 import com.google.protobuf.ByteString;
 import io.surestate.agent.host.DurableFiles;
 import io.surestate.api.JobTokens;
-import io.surestate.daemon.FolderLock;
+import io.surestate.daemon.DirectoryLock;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,9 +14,9 @@ import java.util.random.RandomGenerator;
 /** The agent's data directory, locked by one process. Thread-safe. */
 public final class DataDir implements AutoCloseable {
     private final Path path;
-    private final FolderLock lock;
+    private final DirectoryLock lock;
 
-    private DataDir(Path path, FolderLock lock) {
+    private DataDir(Path path, DirectoryLock lock) {
         this.path = path;
         this.lock = lock;
     }
@@ -27,9 +27,9 @@ public final class DataDir implements AutoCloseable {
      * @throws IllegalStateException if another process holds it
      */
     public static DataDir open(Path path) throws IOException {
-        FolderLock lock = FolderLock.take(path, "agent.lock")
+        DirectoryLock lock = DirectoryLock.take(path, "agent.lock")
                 .orElseThrow(() -> new IllegalStateException(
-                        "dataDir: " + path + " is held by another agent (expected: a folder of this agent's own)"));
+                        "dataDir: " + path + " is held by another agent (expected: a directory of this agent's own)"));
         return new DataDir(path.toAbsolutePath(), lock);
     }
 
@@ -48,7 +48,7 @@ public final class DataDir implements AutoCloseable {
     /**
      * Made at the first start and kept forever.
      *
-     * @throws IllegalStateException if the folder is a copy: its node id belongs to the agent of the folder that it was copied from
+     * @throws IllegalStateException if the directory is a copy: its node id belongs to the agent of the directory that it was copied from
      */
     public String nodeId(RandomGenerator random) throws IOException {
         Path file = path.resolve("node-id");
@@ -57,10 +57,10 @@ public final class DataDir implements AutoCloseable {
         if (Files.exists(file)) {
             String made = Files.exists(home)
                     ? Files.readString(home, StandardCharsets.UTF_8).strip()
-                    : "another folder";
+                    : "another directory";
             if (!made.equals(here)) {
                 throw new IllegalStateException("dataDir: " + here + " holds the node id of " + made
-                        + " (expected: that folder, or one without a node id; remove node-id, made-at, tasks and keeper to make "
+                        + " (expected: that directory, or one without a node id; remove node-id, made-at, tasks and keeper to make "
                         + "this a node of its own)");
             }
         } else {

@@ -183,7 +183,7 @@ class AgentProcessTest {
 
     @Test
     @Tag("agent")
-    void aSecondAgentOnTheSameFolderIsRefused() throws InterruptedException {
+    void aSecondAgentOnTheSameDirectoryIsRefused() throws InterruptedException {
         start();
         await("hello", () -> leader.hellos.size() == 1);
         Process second = start();

@@ -10,10 +10,10 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One folder, one agent, one node id. An agent under another's node id would take that one's tasks for its own and end them. */
+/** One directory, one agent, one node id. An agent under another's node id would take that one's tasks for its own and end them. */
 class DataDirTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private static String nodeId(Path path) throws IOException {
         try (DataDir dataDir = DataDir.open(path)) {
@@ -28,14 +28,14 @@ class DataDirTest {
 
     @Test
     void theNodeIdStaysTheSame() throws IOException {
-        Path home = folder.resolve("home");
+        Path home = directory.resolve("home");
         assertThat(nodeId(home)).isEqualTo(nodeId(home));
     }
 
     @Test
-    void aCopyOfAFolderIsRefusedAndSaysWhatToDo() throws IOException {
-        Path home = folder.resolve("home");
-        Path copy = folder.resolve("copy");
+    void aCopyOfADirectoryIsRefusedAndSaysWhatToDo() throws IOException {
+        Path home = directory.resolve("home");
+        Path copy = directory.resolve("copy");
         nodeId(home);
         copy(home, copy, "node-id");
         copy(home, copy, "made-at");
@@ -48,19 +48,19 @@ class DataDirTest {
 
     @Test
     void aNodeIdAloneIsACopyToo() throws IOException {
-        Path home = folder.resolve("home");
-        Path copy = folder.resolve("copy");
+        Path home = directory.resolve("home");
+        Path copy = directory.resolve("copy");
         nodeId(home);
         copy(home, copy, "node-id");
-        assertThatIllegalStateException().isThrownBy(() -> nodeId(copy)).withMessageContaining("another folder");
+        assertThatIllegalStateException().isThrownBy(() -> nodeId(copy)).withMessageContaining("another directory");
     }
 
     @Test
-    void twoAgentsCannotShareAFolder() throws IOException {
-        try (DataDir held = DataDir.open(folder)) {
+    void twoAgentsCannotShareADirectory() throws IOException {
+        try (DataDir held = DataDir.open(directory)) {
             assertThat(held.path()).isAbsolute();
             assertThatIllegalStateException()
-                    .isThrownBy(() -> DataDir.open(folder))
+                    .isThrownBy(() -> DataDir.open(directory))
                     .withMessageContaining("held by another agent");
         }
     }

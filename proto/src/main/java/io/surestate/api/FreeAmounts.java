@@ -16,5 +16,11 @@ public interface FreeAmounts {
     /** In bytes. */
     long storage(String name);
 
+    /** Of a consumable resource, such as a license. */
+    default long consumable(String name) {
+        return countable(name);
+    }
+
+    /** The released name of {@link #consumable}. */
     long countable(String name);
 }

@@ -1,5 +1,6 @@
 package io.surestate.api;
 
+import io.surestate.api.limits.JobLimits;
 import java.util.Arrays;
 import java.util.StringJoiner;
 import java.util.regex.Matcher;
@@ -39,9 +40,12 @@ public final class IndexSet {
             int last = range.group(2) == null ? first : Integer.parseInt(range.group(2));
             int step = range.group(3) == null ? 1 : Integer.parseInt(range.group(3));
             require(first <= last && step > 0, part, "an ascending range with a step of at least 1");
-            require(last <= Limits.ARRAY_INDEX_MAX, part, "indices up to " + Limits.ARRAY_INDEX_MAX);
+            require(last <= JobLimits.ARRAY_INDEX_MAX, part, "indices up to " + JobLimits.ARRAY_INDEX_MAX);
             count += (last - first) / step + 1;
-            require(count <= Limits.ARRAY_ELEMENTS_MAX, text, "at most " + Limits.ARRAY_ELEMENTS_MAX + " elements");
+            require(
+                    count <= JobLimits.ARRAY_ELEMENTS_MAX,
+                    text,
+                    "at most " + JobLimits.ARRAY_ELEMENTS_MAX + " elements");
             for (int index = first; index <= last; index += step) {
                 indices.add(index);
             }

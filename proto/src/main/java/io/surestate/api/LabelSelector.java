@@ -1,5 +1,6 @@
 package io.surestate.api;
 
+import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Label;
 import io.surestate.api.v1.NodeSpec;
@@ -61,10 +62,10 @@ public record LabelSelector(List<List<Term>> conditions) {
     /** Why these conditions are invalid; empty if they are valid. */
     public static Optional<String> problem(String field, List<String> conditions) {
         long chars = conditions.stream().mapToLong(String::length).sum();
-        if (conditions.size() > Limits.SELECTOR_CONDITIONS_MAX || chars > Limits.SELECTOR_CHARS_MAX) {
+        if (conditions.size() > JobLimits.SELECTOR_CONDITIONS_MAX || chars > JobLimits.SELECTOR_CHARS_MAX) {
             return Optional.of(field + ": " + Words.counted(conditions.size(), "condition") + " with " + chars
-                    + " characters (expected: at most " + Limits.SELECTOR_CONDITIONS_MAX + " with "
-                    + Limits.SELECTOR_CHARS_MAX + ")");
+                    + " characters (expected: at most " + JobLimits.SELECTOR_CONDITIONS_MAX + " with "
+                    + JobLimits.SELECTOR_CHARS_MAX + ")");
         }
         return conditions.stream()
                 .filter(condition -> terms(condition).anyMatch(Optional::isEmpty))

@@ -1,5 +1,6 @@
 package io.surestate.api;
 
+import io.surestate.api.limits.ApiLimits;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -17,10 +18,11 @@ public final class Names {
     private static final String LABEL = "[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?";
     private static final Pattern DNS_LABEL = Pattern.compile(LABEL);
     private static final Pattern DNS_SUBDOMAIN = Pattern.compile(LABEL + "(\\." + LABEL + ")*");
-    private static final Pattern REQUEST_ID = Pattern.compile("[A-Za-z0-9._-]{1," + Limits.REQUEST_ID_CHARS_MAX + "}");
+    private static final Pattern REQUEST_ID =
+            Pattern.compile("[A-Za-z0-9._-]{1," + ApiLimits.REQUEST_ID_CHARS_MAX + "}");
     private static final Pattern ACCOUNT = Pattern.compile("[A-Za-z_][A-Za-z0-9._-]{0,31}");
     private static final Pattern ENV_NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,255}");
-    private static final Pattern COUNTABLE = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._/-]{0,127}");
+    private static final Pattern CONSUMABLE = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._/-]{0,127}");
     private static final Pattern VISIBLE = Pattern.compile("[ \\p{L}\\p{M}\\p{N}\\p{P}\\p{S}]");
     private static final int SHOWN_CHARS_MAX = 64;
 
@@ -28,7 +30,7 @@ public final class Names {
 
     /** Jobs, tenants and nodes: a DNS subdomain of at most 253 characters. */
     public static Optional<String> subdomainProblem(String field, String value) {
-        boolean fits = value.length() <= Limits.NAME_CHARS_MAX
+        boolean fits = value.length() <= ApiLimits.NAME_CHARS_MAX
                 && DNS_SUBDOMAIN.matcher(value).matches();
         return fits
                 ? Optional.empty()
@@ -65,8 +67,8 @@ public final class Names {
     }
 
     /** Countables: {@code licenses/ansys}. */
-    public static Optional<String> countableProblem(String field, String value) {
-        return COUNTABLE.matcher(value).matches()
+    public static Optional<String> consumableProblem(String field, String value) {
+        return CONSUMABLE.matcher(value).matches()
                 ? Optional.empty()
                 : problem(field, value, "letters, digits, '.', '_', '/' and '-', 1-128 characters");
     }

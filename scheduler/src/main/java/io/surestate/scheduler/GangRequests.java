@@ -9,7 +9,7 @@ import io.surestate.scheduler.gang.Arrangement;
 import io.surestate.scheduler.gang.GangRequest;
 import io.surestate.scheduler.gang.GroupRequest;
 import io.surestate.scheduler.gang.TaskPlacement;
-import io.surestate.scheduler.pool.ConsumableResources;
+import io.surestate.scheduler.pool.ClusterConsumables;
 import io.surestate.scheduler.pool.Shape;
 import io.surestate.scheduler.rule.Rule;
 import io.surestate.scheduler.rule.Weights;
@@ -20,7 +20,7 @@ final class GangRequests {
     private GangRequests() {}
 
     /** The requests of a pending gang, from the most preferred down to its minimum. */
-    static List<GangRequest> starts(JobSpec spec, ConsumableResources consumables, Weights weights) {
+    static List<GangRequest> starts(JobSpec spec, ClusterConsumables consumables, Weights weights) {
         boolean aligns = weights.counts(Rule.NUMA)
                 && spec.getGroupsList().stream()
                         .allMatch(group -> group.getResources().getCpuMillicores() > 0 && !group.getExclusive())
@@ -38,7 +38,7 @@ final class GangRequests {
         return aligned.build();
     }
 
-    private static GangRequest start(JobSpec spec, ConsumableResources consumables, Weights weights) {
+    private static GangRequest start(JobSpec spec, ClusterConsumables consumables, Weights weights) {
         List<GroupRequest> groups = spec.getGroupsList().stream()
                 .map(group -> new GroupRequest(
                         group.getName(),
@@ -67,10 +67,13 @@ final class GangRequests {
 
     /** Consumable resources are claimed as requested; the commit splits them into node-local and cluster-wide. */
     static Claim claim(JobSpec spec, TaskPlacement task, Claim ofNode) {
-        List<Countable> asked = group(spec, task).getResources().getCountablesList();
-        return asked.isEmpty()
+        List<Countable> requested = group(spec, task).getResources().getCountablesList();
+        return requested.isEmpty()
                 ? ofNode
-                : ofNode.toBuilder().clearCountables().addAllCountables(asked).build();
+                : ofNode.toBuilder()
+                        .clearCountables()
+                        .addAllCountables(requested)
+                        .build();
     }
 
     private static TaskGroup group(JobSpec spec, TaskPlacement task) {

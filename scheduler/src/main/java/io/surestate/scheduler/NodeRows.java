@@ -43,8 +43,8 @@ public final class NodeRows {
         for (Storage storage : spec.getStorageList()) {
             row.storage(storage.getName(), storage.getCapacityBytes(), free.storage(storage.getName()));
         }
-        for (Countable countable : spec.getCountablesList()) {
-            row.countable(countable.getName(), countable.getAmount(), free.countable(countable.getName()));
+        for (Countable consumable : spec.getCountablesList()) {
+            row.consumable(consumable.getName(), consumable.getAmount(), free.consumable(consumable.getName()));
         }
         for (PcieSwitch one : spec.getPcieSwitchesList()) {
             row.pcieSwitch(

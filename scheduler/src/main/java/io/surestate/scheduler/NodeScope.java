@@ -34,7 +34,7 @@ public final class NodeScope {
             return this;
         }
         Set<String> names = new TreeSet<>(withheld);
-        names.addAll(reserved.countables());
+        names.addAll(reserved.consumables());
         return new NodeScope(nodes.and(node -> !reserved.nodes().contains(node)), names);
     }
 }

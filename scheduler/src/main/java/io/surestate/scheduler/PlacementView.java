@@ -2,7 +2,7 @@ package io.surestate.scheduler;
 
 import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.Telemetry;
-import io.surestate.scheduler.pool.ConsumableResources;
+import io.surestate.scheduler.pool.ClusterConsumables;
 import io.surestate.scheduler.pool.NodeRow;
 import io.surestate.scheduler.rule.Rules;
 import java.util.Collections;
@@ -20,14 +20,14 @@ import java.util.function.Supplier;
  * @param rules default placement rules per job type
  */
 public record PlacementView(
-        long revision, List<NodeOffer> nodes, ConsumableResources consumables, Reserved reserved, Rules rules) {
+        long revision, List<NodeOffer> nodes, ClusterConsumables consumables, Reserved reserved, Rules rules) {
     /** The nodes and resources of a backfill reservation, by name. Immutable. */
-    public record Reserved(Set<String> nodes, Set<String> countables) {
+    public record Reserved(Set<String> nodes, Set<String> consumables) {
         public static final Reserved NOTHING = new Reserved(Set.of(), Set.of());
 
         public Reserved {
             nodes = Collections.unmodifiableSet(new TreeSet<>(nodes));
-            countables = Collections.unmodifiableSet(new TreeSet<>(countables));
+            consumables = Collections.unmodifiableSet(new TreeSet<>(consumables));
         }
     }
 
@@ -37,7 +37,7 @@ public record PlacementView(
 
     /** A view without a reservation or cluster-wide resources. */
     public PlacementView(long revision, List<NodeOffer> nodes) {
-        this(revision, nodes, ConsumableResources.NONE, Reserved.NOTHING, Rules.STANDARD);
+        this(revision, nodes, ClusterConsumables.NONE, Reserved.NOTHING, Rules.STANDARD);
     }
 
     /**

@@ -13,7 +13,7 @@ import io.surestate.scheduler.gang.GrowthSearch;
 import io.surestate.scheduler.gang.TaskPlacement;
 import io.surestate.scheduler.policy.Policy;
 import io.surestate.scheduler.policy.PolicyFactory;
-import io.surestate.scheduler.pool.ConsumableResources;
+import io.surestate.scheduler.pool.ClusterConsumables;
 import io.surestate.scheduler.pool.NodeRow;
 import io.surestate.scheduler.pool.NodeSet;
 import io.surestate.scheduler.pool.Placer;
@@ -51,7 +51,7 @@ final class PoolCache {
     private final Map<NodeScope, NodeSet> scopes = new LinkedHashMap<>();
 
     /** Cluster-wide resources, minus those used by the plan. */
-    private ConsumableResources consumables = ConsumableResources.NONE;
+    private ClusterConsumables consumables = ClusterConsumables.NONE;
 
     private Rules rules = Rules.STANDARD;
 
@@ -178,7 +178,7 @@ final class PoolCache {
     }
 
     /** Returns what these tasks took. */
-    void undo(List<TaskPlacement> tasks, ConsumableResources before) {
+    void undo(List<TaskPlacement> tasks, ClusterConsumables before) {
         tasks.forEach(task -> pool.release(task.place().node(), task.place().fit()));
         consumables = before;
     }
@@ -191,7 +191,7 @@ final class PoolCache {
         }
     }
 
-    ConsumableResources consumables() {
+    ClusterConsumables consumables() {
         return consumables;
     }
 
@@ -200,7 +200,7 @@ final class PoolCache {
         return rules.of(spec.getType());
     }
 
-    private ConsumableResources consumables(NodeScope scope) {
+    private ClusterConsumables consumables(NodeScope scope) {
         return consumables.without(scope.withheld());
     }
 

@@ -11,7 +11,7 @@ import io.surestate.scheduler.gang.GangRequest;
 import io.surestate.scheduler.gang.TaskPlacement;
 import io.surestate.scheduler.policy.Policies;
 import io.surestate.scheduler.policy.PolicyFactory;
-import io.surestate.scheduler.pool.ConsumableResources;
+import io.surestate.scheduler.pool.ClusterConsumables;
 import io.surestate.scheduler.pool.NodeRow;
 import io.surestate.scheduler.pool.Shape;
 import java.util.LinkedHashMap;
@@ -28,7 +28,7 @@ public final class PoolScheduler implements Scheduler {
     private final String name;
     private final PoolCache rows;
     private List<TaskPlacement> lastTasks = List.of();
-    private ConsumableResources consumablesBeforeLast = ConsumableResources.NONE;
+    private ClusterConsumables consumablesBeforeLast = ClusterConsumables.NONE;
 
     /**
      * @param name the scheduler name that jobs ask for
@@ -137,7 +137,7 @@ public final class PoolScheduler implements Scheduler {
     private List<TaskPlacement> grow(PendingGang gang, JobSpec variant, NodeScope scope) {
         GrowthRequests requests = new GrowthRequests(
                 variant,
-                asked -> Shape.of(asked, rows.consumables()).withPressureWeights(rows.weights(variant)),
+                requested -> Shape.of(requested, rows.consumables()).withPressureWeights(rows.weights(variant)),
                 gang.joined(),
                 rows::indexOf);
         return requests.all().stream()

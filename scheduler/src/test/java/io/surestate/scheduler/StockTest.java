@@ -12,7 +12,7 @@ import io.surestate.scheduler.PendingGang.Joined;
 import io.surestate.scheduler.PlacementView.NodeOffer;
 import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.policy.Policies;
-import io.surestate.scheduler.pool.ConsumableResources;
+import io.surestate.scheduler.pool.ClusterConsumables;
 import io.surestate.scheduler.pool.NodeRow;
 import io.surestate.scheduler.pool.NodeRowBuilder;
 import io.surestate.scheduler.rule.Rules;
@@ -21,7 +21,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** What the whole cluster has of countable things bounds what is placed, wherever it is placed. */
+/** What the whole cluster has of consumable things bounds what is placed, wherever it is placed. */
 class StockTest {
     private static final String ANSYS = "licenses/ansys";
 
@@ -107,7 +107,7 @@ class StockTest {
 
     private static PlacementView view(long free, Reserved kept) {
         List<NodeOffer> nodes = List.of(node("n0"), node("n1"));
-        ConsumableResources consumables = ConsumableResources.of(List.of(CountableUse.newBuilder()
+        ClusterConsumables consumables = ClusterConsumables.of(List.of(CountableUse.newBuilder()
                 .setName(ANSYS)
                 .setTotal(20)
                 .setHeld(20 - free)

@@ -1,6 +1,6 @@
 package io.surestate.server;
 
-import io.surestate.daemon.FolderLock;
+import io.surestate.daemon.DirectoryLock;
 import io.surestate.manifest.config.ConfigException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -14,58 +14,58 @@ import java.util.stream.Stream;
  * directory has forgotten its votes, so an empty one needs --bootstrap or --join.
  */
 final class DataDir implements AutoCloseable {
-    /** The folder in which a restore works. */
+    /** The directory in which a restore works. */
     static final String RESTORING = "restore.partial";
 
     private static final long FREE_BYTES_MIN = 64L << 20;
 
-    private final Path folder;
-    private final FolderLock lock;
-    private volatile FolderIdentity identity;
+    private final Path directory;
+    private final DirectoryLock lock;
+    private volatile DirectoryIdentity identity;
 
-    private DataDir(Path folder, FolderLock lock, FolderIdentity identity) {
-        this.folder = folder;
+    private DataDir(Path directory, DirectoryLock lock, DirectoryIdentity identity) {
+        this.directory = directory;
         this.lock = lock;
         this.identity = identity;
     }
 
-    /** Locks the folder and checks whose it is; {@link ConfigException} says what to do otherwise. */
+    /** Locks the directory and checks whose it is; {@link ConfigException} says what to do otherwise. */
     static DataDir open(ServerConfig config, FirstStart first) {
-        Path folder = config.dataDir().toAbsolutePath();
+        Path directory = config.dataDir().toAbsolutePath();
         try {
-            FolderLock lock = lock(folder);
+            DirectoryLock lock = lock(directory);
             try {
-                return new DataDir(folder, lock, claim(folder, config, first));
+                return new DataDir(directory, lock, claim(directory, config, first));
             } catch (ConfigException refused) {
                 lock.close();
                 throw refused;
             }
         } catch (IOException unusable) {
-            throw new ConfigException(Diagnosis.explain(unusable, folder));
+            throw new ConfigException(Diagnosis.explain(unusable, directory));
         }
     }
 
-    static boolean restoreIsIncomplete(Path folder) throws IOException {
-        return Files.exists(folder.resolve(RESTORING))
-                && FolderIdentity.read(folder).isEmpty();
+    static boolean restoreIsIncomplete(Path directory) throws IOException {
+        return Files.exists(directory.resolve(RESTORING))
+                && DirectoryIdentity.read(directory).isEmpty();
     }
 
-    static FolderLock lock(Path folder) throws IOException {
-        return FolderLock.take(folder, "lock")
-                .orElseThrow(() -> new ConfigException(
-                        "dataDir: " + folder + " is in use by another process (expected: one server per folder)"));
+    static DirectoryLock lock(Path directory) throws IOException {
+        return DirectoryLock.take(directory, "lock")
+                .orElseThrow(() -> new ConfigException("dataDir: " + directory
+                        + " is in use by another process (expected: one server per directory)"));
     }
 
-    private static FolderIdentity claim(Path folder, ServerConfig config, FirstStart first) throws IOException {
-        if (restoreIsIncomplete(folder)) {
+    private static DirectoryIdentity claim(Path directory, ServerConfig config, FirstStart first) throws IOException {
+        if (restoreIsIncomplete(directory)) {
             throw new ConfigException(
-                    "dataDir: " + folder + " holds an interrupted restore (expected: surestated restore once more)");
+                    "dataDir: " + directory + " holds an interrupted restore (expected: surestated restore once more)");
         }
         String mine = config.clusterId() + "/" + config.serverId();
-        Optional<FolderIdentity> found = FolderIdentity.read(folder);
+        Optional<DirectoryIdentity> found = DirectoryIdentity.read(directory);
         if (found.isPresent()) {
-            requireMine(folder, found.get(), mine, first);
-            if (!found.get().joins() && !holdsLog(folder)) {
+            requireMine(directory, found.get(), mine, first);
+            if (!found.get().joins() && !holdsLog(directory)) {
                 requireBootstrapSettings(config);
             }
             return found.get();
@@ -74,14 +74,14 @@ final class DataDir implements AutoCloseable {
             if (first == FirstStart.BOOTSTRAP) {
                 requireBootstrapSettings(config);
             }
-            FolderIdentity fresh = new FolderIdentity(mine, first == FirstStart.JOIN, false, false);
-            fresh.write(folder);
+            DirectoryIdentity fresh = new DirectoryIdentity(mine, first == FirstStart.JOIN, false, false);
+            fresh.write(directory);
             return fresh;
         }
-        throw new ConfigException("dataDir: " + folder + " is empty"
+        throw new ConfigException("dataDir: " + directory + " is empty"
                 + (config.initialized()
-                        ? ", but initialized is true (expected: the folder that " + mine + " used. "
-                        : " (expected: --bootstrap for the first start of a new cluster, or the folder that " + mine
+                        ? ", but initialized is true (expected: the directory that " + mine + " used. "
+                        : " (expected: --bootstrap for the first start of a new cluster, or the directory that " + mine
                                 + " used before. ")
                 + wayBack(config.serverId()) + ")");
     }
@@ -92,26 +92,26 @@ final class DataDir implements AutoCloseable {
         });
     }
 
-    private static void requireMine(Path folder, FolderIdentity found, String mine, FirstStart first)
+    private static void requireMine(Path directory, DirectoryIdentity found, String mine, FirstStart first)
             throws IOException {
         if (!found.owner().equals(mine)) {
-            throw new ConfigException("dataDir: " + folder + " belongs to " + found.owner() + " (expected: " + mine
-                    + ", or another folder)");
+            throw new ConfigException("dataDir: " + directory + " belongs to " + found.owner() + " (expected: " + mine
+                    + ", or another directory)");
         }
         if (first != FirstStart.REFUSED) {
             String option = first == FirstStart.JOIN ? "--join" : "--bootstrap";
-            throw new ConfigException(option + ": " + folder + " already holds " + mine + " (expected: start without "
-                    + option + ", or an empty folder)");
+            throw new ConfigException(option + ": " + directory + " already holds " + mine
+                    + " (expected: start without " + option + ", or an empty directory)");
         }
-        if (found.used() && !holdsLog(folder)) {
-            throw new ConfigException("dataDir: " + folder + " has lost the log of " + mine
-                    + " (expected: the folder as the server left it. "
+        if (found.used() && !holdsLog(directory)) {
+            throw new ConfigException("dataDir: " + directory + " has lost the log of " + mine
+                    + " (expected: the directory as the server left it. "
                     + wayBack(mine.substring(mine.indexOf('/') + 1)) + ")");
         }
     }
 
-    private static boolean holdsLog(Path folder) throws IOException {
-        Path logs = folder.resolve("raft/log");
+    private static boolean holdsLog(Path directory) throws IOException {
+        Path logs = directory.resolve("raft/log");
         if (!Files.isDirectory(logs)) {
             return false;
         }
@@ -124,7 +124,7 @@ final class DataDir implements AutoCloseable {
     /** Recovery advice for a server that must not restart by itself. */
     static String wayBack(String server) {
         return "Such a server has lost its votes and acknowledged entries: ssctl server remove " + server
-                + ", then start it on an empty folder with --join, then ssctl server add its client address";
+                + ", then start it on an empty directory with --join, then ssctl server add its client address";
     }
 
     /** Whether the server was started with --join. */
@@ -137,9 +137,9 @@ final class DataDir implements AutoCloseable {
         return identity.joins() && !identity.used();
     }
 
-    /** From now on the folder holds a log that must not get lost. */
+    /** From now on the directory holds a log that must not get lost. */
     void used() {
-        become(new FolderIdentity(identity.owner(), identity.joins(), true, identity.voted()));
+        become(new DirectoryIdentity(identity.owner(), identity.joins(), true, identity.voted()));
     }
 
     /** Whether the server is a voter, or was until it was removed. */
@@ -149,13 +149,13 @@ final class DataDir implements AutoCloseable {
 
     /** Records that the joining server became a voter. */
     void voted() {
-        become(new FolderIdentity(identity.owner(), identity.joins(), identity.used(), true));
+        become(new DirectoryIdentity(identity.owner(), identity.joins(), identity.used(), true));
     }
 
-    private synchronized void become(FolderIdentity next) {
+    private synchronized void become(DirectoryIdentity next) {
         if (!next.equals(identity)) {
             try {
-                next.write(folder);
+                next.write(directory);
             } catch (IOException failed) {
                 throw new UncheckedIOException(failed);
             }
@@ -166,18 +166,18 @@ final class DataDir implements AutoCloseable {
     /** An error if there is too little free disk space to start. */
     Optional<String> diskSpaceProblem() {
         try {
-            long free = Files.getFileStore(folder).getUsableSpace();
+            long free = Files.getFileStore(directory).getUsableSpace();
             return free >= FREE_BYTES_MIN
                     ? Optional.empty()
-                    : Optional.of("dataDir: " + folder + " has room for " + (free >> 20) + "Mi (expected: at least "
+                    : Optional.of("dataDir: " + directory + " has room for " + (free >> 20) + "Mi (expected: at least "
                             + (FREE_BYTES_MIN >> 20) + "Mi)");
         } catch (IOException unusable) {
-            return Optional.of(Diagnosis.explain(unusable, folder));
+            return Optional.of(Diagnosis.explain(unusable, directory));
         }
     }
 
-    Path folder() {
-        return folder;
+    Path directory() {
+        return directory;
     }
 
     @Override

@@ -39,7 +39,7 @@ final class Diagnosis {
                 .orElseGet(() -> explain(failure, dataDir));
     }
 
-    /** {@code REASON (expected: …)}; {@code dataDir} is the folder of the server. */
+    /** {@code REASON (expected: …)}; {@code dataDir} is the directory of the server. */
     static String explain(Throwable failure, Path dataDir) {
         return causes(failure)
                 .flatMap(cause -> known(cause).stream())

@@ -4,7 +4,7 @@ import io.grpc.Server;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.ApiLimits;
 import io.surestate.server.api.LeaderCalls;
 import io.surestate.server.api.MalformedRequests;
 import io.surestate.server.oidc.OidcVerifier;
@@ -35,7 +35,7 @@ final class GrpcEndpoint {
                 .executor(requests)
                 .flowControlWindow(MessageMemoryLimit.WINDOW_BYTES)
                 .addStreamTracerFactory(messages)
-                .maxInboundMessageSize(Limits.MESSAGE_BYTES_MAX)
+                .maxInboundMessageSize(ApiLimits.MESSAGE_BYTES_MAX)
                 .maxInboundMetadataSize(2 * OidcVerifier.TOKEN_CHARS_MAX)
                 .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
                 .permitKeepAliveTime(KEEP_ALIVE_SECONDS_MIN, TimeUnit.SECONDS)

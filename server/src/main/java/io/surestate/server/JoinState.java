@@ -102,7 +102,7 @@ final class JoinState implements ServerRegistry.Part {
             throw Refused.of(
                     ErrorCode.ERROR_CODE_ILLEGAL_STATE,
                     "server: " + config.serverId() + " joins another cluster of the name " + config.clusterId()
-                            + " (expected: a server with an empty folder, and a name for each cluster)");
+                            + " (expected: a server with an empty directory, and a name for each cluster)");
         }
         welcomedBy = history;
     }
@@ -118,7 +118,7 @@ final class JoinState implements ServerRegistry.Part {
                     + mine.clientAddress() + " (expected: peer " + known.get().peerAddress() + ", client "
                     + known.get().clientAddress() + ", as the others know it; to move it, ssctl server remove "
                     + mine.id()
-                    + ", then rejoin it with an empty folder)");
+                    + ", then rejoin it with an empty directory)");
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.surestate.server;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.LogLimits;
 import io.surestate.api.v1.HistoryLimits;
 import io.surestate.api.v1.Settings;
 import io.surestate.log.v1.InitCluster;
@@ -18,7 +18,7 @@ final class LogAssembly {
                 .setClusterId(config.clusterId())
                 .setHistoryId(UUID.randomUUID().toString())
                 .setFeatureLevel(FeatureLevels.NEWEST)
-                .setHistoryLimits(HistoryLimits.newBuilder().setBytes(Limits.HISTORY_BYTES_DEFAULT))
+                .setHistoryLimits(HistoryLimits.newBuilder().setBytes(LogLimits.HISTORY_BYTES_DEFAULT))
                 .setSettings(Settings.newBuilder()
                         .setLeaseMillis(config.lease().toMillis())
                         .setLeaseMarginMillis(config.leaseMargin().toMillis())
@@ -34,7 +34,7 @@ final class LogAssembly {
                 config.clusterId(),
                 config.servers().stream().map(ServerAddress::voter).toList(),
                 dataDir.joins(),
-                dataDir.folder().resolve("raft"),
+                dataDir.directory().resolve("raft"),
                 config.electionTimeout(),
                 config.snapshotEveryEntries(),
                 config.within(memory).logSegmentBytes());

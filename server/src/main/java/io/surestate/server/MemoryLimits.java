@@ -1,6 +1,6 @@
 package io.surestate.server;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.LogLimits;
 
 /**
  * How many bytes each part of a server may keep, as shares of its heap. Messages count as encoded, the state as objects.
@@ -30,6 +30,6 @@ public record MemoryLimits(
     public static MemoryLimits ofHeap(long heapBytes) {
         long part = heapBytes / 16;
         return new MemoryLimits(
-                part, Math.min(part, Limits.PENDING_BYTES_MAX), 2 * part, 8 * part, part, part, part / 2);
+                part, Math.min(part, LogLimits.PENDING_BYTES_MAX), 2 * part, 8 * part, part, part, part / 2);
     }
 }

@@ -22,13 +22,13 @@ final class RepairAssembly {
 
     /** Returns the revision that the server holds afterwards; {@link ConfigException} says why not. */
     static long repair(ServerConfig config) {
-        Path folder = config.dataDir().toAbsolutePath();
-        requireOwner(folder);
+        Path directory = config.dataDir().toAbsolutePath();
+        requireOwner(directory);
         Optional<ServerTls> tls =
                 Optional.ofNullable(config.tls()).map(files -> ServerTls.load(files, config.serverId()));
         try (DataDir dataDir = DataDir.open(config, FirstStart.REFUSED);
                 ServerChannels channels = new ServerChannels(List::of, tls.map(ServerTls::peers))) {
-            new StateDirectory(folder.resolve("state")).loadRocksDb();
+            new StateDirectory(directory.resolve("state")).loadRocksDb();
             CommitBarrier barrier = new CommitBarrier(channels, config.serverId());
             SnapshotSource peers = new PeerSnapshots(channels, config.clusterId(), config.serverId());
             return StorageRepair.run(
@@ -39,22 +39,22 @@ final class RepairAssembly {
         } catch (LogStoppedException noSnapshot) {
             throw new ConfigException(String.valueOf(noSnapshot.getMessage()));
         } catch (IOException | UncheckedIOException diskFailure) {
-            throw new ConfigException(Diagnosis.explain(diskFailure, folder));
+            throw new ConfigException(Diagnosis.explain(diskFailure, directory));
         }
     }
 
     /** The server could not delete files that another account wrote. */
-    private static void requireOwner(Path folder) {
+    private static void requireOwner(Path directory) {
         try {
-            String owner = Files.getOwner(folder).getName();
+            String owner = Files.getOwner(directory).getName();
             if (!owner.equals(System.getProperty("user.name"))) {
-                throw new ConfigException("dataDir: " + folder + " belongs to " + owner
+                throw new ConfigException("dataDir: " + directory + " belongs to " + owner
                         + " (expected: this command under that account: runuser -u " + owner
                         + " -- surestated repair ...)");
             }
         } catch (IOException missing) {
             throw new ConfigException(
-                    "dataDir: " + folder + " cannot be read (expected: the data directory of a server)");
+                    "dataDir: " + directory + " cannot be read (expected: the data directory of a server)");
         }
     }
 }

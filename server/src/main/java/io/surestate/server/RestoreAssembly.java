@@ -2,13 +2,13 @@ package io.surestate.server;
 
 import io.surestate.api.Names;
 import io.surestate.api.v1.BackupInfo;
-import io.surestate.daemon.FolderLock;
+import io.surestate.daemon.DirectoryLock;
 import io.surestate.log.v1.SnapshotManifest;
 import io.surestate.manifest.config.ConfigException;
 import io.surestate.server.apply.StateDirectory;
 import io.surestate.server.backup.BackupException;
 import io.surestate.server.backup.BackupFile;
-import io.surestate.server.disk.Folders;
+import io.surestate.server.disk.Directories;
 import io.surestate.server.log.LogConsumer.SnapshotPosition;
 import io.surestate.server.raft.RatisLog;
 import io.surestate.statemachine.StateEngine;
@@ -29,14 +29,14 @@ public final class RestoreAssembly {
     private static final Set<String> IGNORED = Set.of("lock", "lost+found");
 
     private final ServerConfig config;
-    private final Path folder;
+    private final Path directory;
 
     public RestoreAssembly(ServerConfig config) {
         this.config = config;
-        this.folder = config.dataDir().toAbsolutePath();
+        this.directory = config.dataDir().toAbsolutePath();
     }
 
-    /** Returns what the backup held; {@link ConfigException} says why not. The folder's identity is written last: no server starts on a part. */
+    /** Returns what the backup held; {@link ConfigException} says why not. The directory's identity is written last: no server starts on a part. */
     public BackupInfo restore(Path file) {
         if (!Files.isReadable(file) || Files.isDirectory(file)) {
             throw new ConfigException(file + ": cannot be read (expected: a backup file that this account may read)");
@@ -45,7 +45,7 @@ public final class RestoreAssembly {
             BackupInfo info = backup.readInfo();
             BackupFile.requireNotNewer(info, Version.current());
             requireNewCluster(info);
-            FolderLock lock = DataDir.lock(folder);
+            DirectoryLock lock = DataDir.lock(directory);
             try (lock) {
                 deleteIncomplete();
                 requireEmpty();
@@ -55,7 +55,7 @@ public final class RestoreAssembly {
         } catch (BackupException | CorruptStateException unusable) {
             throw new ConfigException(file + ": " + unusable.getMessage());
         } catch (IOException | UncheckedIOException | StoreException diskFailure) {
-            throw new ConfigException(Diagnosis.explain(diskFailure, folder));
+            throw new ConfigException(Diagnosis.explain(diskFailure, directory));
         }
     }
 
@@ -74,38 +74,38 @@ public final class RestoreAssembly {
 
     /** What a restore left that failed or was killed. */
     private void deleteIncomplete() throws IOException {
-        if (DataDir.restoreIsIncomplete(folder)) {
-            Folders.delete(folder.resolve("raft"));
-            Folders.delete(folder.resolve(DataDir.RESTORING));
+        if (DataDir.restoreIsIncomplete(directory)) {
+            Directories.delete(directory.resolve("raft"));
+            Directories.delete(directory.resolve(DataDir.RESTORING));
         }
     }
 
     private void requireEmpty() throws IOException {
-        try (Stream<Path> children = Files.list(folder)) {
+        try (Stream<Path> children = Files.list(directory)) {
             if (children.anyMatch(child -> !IGNORED.contains(child.getFileName().toString()))) {
-                throw new ConfigException(
-                        "dataDir: " + folder + " is not empty (expected: an empty folder; move the old one aside)");
+                throw new ConfigException("dataDir: " + directory
+                        + " is not empty (expected: an empty directory; move the old one aside)");
             }
         }
     }
 
     private void fill(BackupFile backup) throws IOException {
-        Path scratch = folder.resolve(DataDir.RESTORING);
+        Path scratch = directory.resolve(DataDir.RESTORING);
         Path unpacked = scratch.resolve("unpacked");
         Path snapshot = scratch.resolve("snapshot");
         try {
-            StateDirectory directory = new StateDirectory(scratch);
-            directory.loadRocksDb();
+            StateDirectory stateDirectory = new StateDirectory(scratch);
+            stateDirectory.loadRocksDb();
             long revision = Restore.firstRevision(backup.unpack(unpacked).getIndex(), System.currentTimeMillis());
-            try (StateEngine state = directory.open(Optional.of(unpacked))) {
+            try (StateEngine state = stateDirectory.open(Optional.of(unpacked))) {
                 state.restoreAs(
                         new Restore(config.clusterId(), UUID.randomUUID().toString(), revision));
                 SnapshotManifest first = state.checkpoint(snapshot);
                 RatisLog.beginWith(
-                        folder.resolve("raft"), snapshot, new SnapshotPosition(first.getTerm(), first.getIndex()));
+                        directory.resolve("raft"), snapshot, new SnapshotPosition(first.getTerm(), first.getIndex()));
             }
-            new FolderIdentity(config.clusterId() + "/" + config.serverId(), false, false, false).write(folder);
-            Folders.delete(scratch);
+            new DirectoryIdentity(config.clusterId() + "/" + config.serverId(), false, false, false).write(directory);
+            Directories.delete(scratch);
         } finally {
             deleteIncomplete();
         }

@@ -130,7 +130,7 @@ public final class ServerAssembly implements AutoCloseable {
             1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(QueueQueries.WAITING_MAX), named("surestate-forecast"));
     private final Server grpc;
     private final HttpEndpoint http;
-    private final AtomicBoolean pollAsked = new AtomicBoolean();
+    private final AtomicBoolean pollPending = new AtomicBoolean();
     /** Apply thread only. */
     private long notedNanos = System.nanoTime();
 
@@ -160,7 +160,7 @@ public final class ServerAssembly implements AutoCloseable {
                 named("surestate-request"));
         requests.allowCoreThreadTimeOut(true);
         channels = new ServerChannels(() -> log().voters(), tls.map(ServerTls::peers));
-        StateDirectory stateDirectory = new StateDirectory(dataDir.folder().resolve("state"));
+        StateDirectory stateDirectory = new StateDirectory(dataDir.directory().resolve("state"));
         core = new ServerCore(
                 new ServerCore.Environment(
                         config.serverId(),
@@ -213,7 +213,7 @@ public final class ServerAssembly implements AutoCloseable {
                 reads,
                 core.log(),
                 ratis()::newestSnapshot,
-                dataDir.folder().resolve("state/checkpoints.tmp"),
+                dataDir.directory().resolve("state/checkpoints.tmp"),
                 Version.current());
         List<ServerServiceDefinition> services = services();
         grpc = GrpcEndpoint.create(
@@ -420,11 +420,11 @@ public final class ServerAssembly implements AutoCloseable {
         }
     }
 
-    /** One waiting poll is enough, however much was applied; followers have no duties. */
+    /** One waiting poll is enough, however much was applied; followers have no controllers. */
     private void askPoll() {
-        if (!stopping && log().leadership().leading() && pollAsked.compareAndSet(false, true)) {
+        if (!stopping && log().leadership().leading() && pollPending.compareAndSet(false, true)) {
             onLeaderLoop(() -> {
-                pollAsked.set(false);
+                pollPending.set(false);
                 core.poll();
             });
         }
@@ -435,13 +435,13 @@ public final class ServerAssembly implements AutoCloseable {
             try {
                 core.applyLoop().awaitWork(APPLY_WAIT_MILLIS);
                 noteReached();
-            } catch (InterruptedException asked) {
+            } catch (InterruptedException interrupted) {
                 return;
             }
         }
     }
 
-    /** Here, because the leader's duties must not wait for a disk. */
+    /** Here, because the leader's controllers must not wait for a disk. */
     private void noteReached() {
         long now = System.nanoTime();
         if (joinState.begun() && now - notedNanos >= NOTE_NANOS) {

@@ -3,8 +3,9 @@ package io.surestate.server;
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.surestate.api.HostPort;
-import io.surestate.api.Limits;
 import io.surestate.api.Names;
+import io.surestate.api.limits.NodeLimits;
+import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.manifest.Quantity;
 import io.surestate.manifest.config.NotEmpty;
 import io.surestate.server.auth.AuthConfig;
@@ -131,11 +132,11 @@ public record ServerConfig(
         this.initialized = initialized;
         this.http = http == null ? HTTP_DEFAULT : http;
         this.electionTimeout = or(electionTimeout, ELECTION_TIMEOUT_DEFAULT);
-        this.lease = or(lease, Duration.ofMillis(Limits.LEASE_MILLIS_DEFAULT));
-        this.leaseMargin = or(leaseMargin, Duration.ofMillis(Limits.LEASE_MARGIN_MILLIS_DEFAULT));
-        this.heartbeat = or(heartbeat, Duration.ofMillis(Limits.HEARTBEAT_MILLIS_DEFAULT));
-        this.reserveAfter = or(reserveAfter, Duration.ofMillis(Limits.KEEP_ROOM_AFTER_MILLIS_DEFAULT));
-        this.holdDown = or(holdDown, Duration.ofMillis(Limits.HOLD_DOWN_MILLIS_DEFAULT));
+        this.lease = or(lease, Duration.ofMillis(NodeLimits.LEASE_MILLIS_DEFAULT));
+        this.leaseMargin = or(leaseMargin, Duration.ofMillis(NodeLimits.LEASE_MARGIN_MILLIS_DEFAULT));
+        this.heartbeat = or(heartbeat, Duration.ofMillis(NodeLimits.HEARTBEAT_MILLIS_DEFAULT));
+        this.reserveAfter = or(reserveAfter, Duration.ofMillis(SchedulingLimits.RESERVE_AFTER_MILLIS_DEFAULT));
+        this.holdDown = or(holdDown, Duration.ofMillis(NodeLimits.HOLD_DOWN_MILLIS_DEFAULT));
         this.snapshotEveryEntries = snapshotEveryEntries == 0 ? SNAPSHOT_EVERY_ENTRIES_DEFAULT : snapshotEveryEntries;
         this.logSegment = logSegment == null ? LOG_SEGMENT_DEFAULT : logSegment;
         this.backup = backup == null ? BackupConfig.NONE : backup;
@@ -157,7 +158,7 @@ public record ServerConfig(
             throw new IllegalArgumentException(Names.message("serverId", serverId, "the id of one of servers"));
         }
         if (dataDir.toString().isEmpty()) {
-            throw new IllegalArgumentException("dataDir: absent (expected: a folder of this server's own)");
+            throw new IllegalArgumentException("dataDir: absent (expected: a directory of this server's own)");
         }
         if (auth != null && tls == null) {
             throw new IllegalArgumentException(
@@ -165,15 +166,19 @@ public record ServerConfig(
         }
         hostPort("http", http);
         range("electionTimeout", electionTimeout, 100, 60_000);
-        range("lease", lease, Limits.LEASE_MILLIS_MIN, Limits.LEASE_MILLIS_MAX);
+        range("lease", lease, NodeLimits.LEASE_MILLIS_MIN, NodeLimits.LEASE_MILLIS_MAX);
         if (lease.compareTo(electionTimeout.multipliedBy(LEASE_ELECTIONS_MIN)) < 0) {
             throw new IllegalArgumentException("lease: " + lease.toMillis() + "ms (expected: at least "
                     + LEASE_ELECTIONS_MIN + " times electionTimeout, so that it outlasts an election)");
         }
         range("leaseMargin", leaseMargin, 100, 60_000);
         range("heartbeat", heartbeat, 100, 60_000);
-        range("reserveAfter", reserveAfter, Limits.KEEP_ROOM_AFTER_MILLIS_MIN, Limits.KEEP_ROOM_AFTER_MILLIS_MAX);
-        range("holdDown", holdDown, Limits.HOLD_DOWN_MILLIS_MIN, Limits.HOLD_DOWN_MILLIS_MAX);
+        range(
+                "reserveAfter",
+                reserveAfter,
+                SchedulingLimits.RESERVE_AFTER_MILLIS_MIN,
+                SchedulingLimits.RESERVE_AFTER_MILLIS_MAX);
+        range("holdDown", holdDown, NodeLimits.HOLD_DOWN_MILLIS_MIN, NodeLimits.HOLD_DOWN_MILLIS_MAX);
         if (snapshotEveryEntries < 100) {
             throw new IllegalArgumentException(
                     "snapshotEveryEntries: " + snapshotEveryEntries + " (expected: 100 or more)");

@@ -11,10 +11,10 @@ import io.surestate.server.batch.JobController;
 import io.surestate.server.commit.ClusterClock;
 import io.surestate.server.commit.GroupCommit;
 import io.surestate.server.leader.ClusterInit;
+import io.surestate.server.leader.ControllerContext;
+import io.surestate.server.leader.ControllerManager;
 import io.surestate.server.leader.Deadlines;
 import io.surestate.server.leader.HistoryRetention;
-import io.surestate.server.leader.LeaderDuties;
-import io.surestate.server.leader.LeaderEnvironment;
 import io.surestate.server.leader.Proposals;
 import io.surestate.server.log.LogConsumer;
 import io.surestate.server.log.ReadIndexRounds;
@@ -49,7 +49,7 @@ public final class ServerCore {
      * @param monotonicNanos a clock that only goes forward
      * @param leaderLoop runs one thing at a time, in order
      * @param historyReader runs what may wait for the disk on behalf of the leader
-     * @param engineOpener opens the state from a snapshot folder, or empty
+     * @param engineOpener opens the state from a snapshot directory, or empty
      * @param memory how many bytes its parts may keep
      * @param applied sees every applied entry, beside the core's own parts
      * @param notLeader the error that a follower returns to agents
@@ -77,7 +77,7 @@ public final class ServerCore {
     private final AgentHub agents;
     private final SchedulingLoop scheduling;
     private final MigrationLoop migration;
-    private final LeaderDuties duties;
+    private final ControllerManager controllers;
 
     /** {@code openLog} gets the consumer of the log and gives back the log, not started yet. */
     public ServerCore(Environment at, Function<LogConsumer, ReplicatedLog> openLog) {
@@ -97,7 +97,7 @@ public final class ServerCore {
         Views views = applyLoop.views();
         commit = new GroupCommit(
                 log, clock, () -> views.newest().state().meta(), at.memory().pendingCommands());
-        LeaderEnvironment leading = new LeaderEnvironment(
+        ControllerContext leading = new ControllerContext(
                 views, clock, new Proposals(commit, at.leaderLoop()), readIndex, at.leaderLoop(), at.monotonicNanos());
         agents = new AgentHub(
                 leading,
@@ -107,10 +107,10 @@ public final class ServerCore {
                 at.memory().desiredStates());
         scheduling = new SchedulingLoop(leading, jobsToSchedule, at.historyReader(), agents.telemetry());
         migration = new MigrationLoop(leading, PoolScheduler.probing(), scheduling, agents.telemetry());
-        duties = new LeaderDuties(
+        controllers = new ControllerManager(
                 leading,
                 List.of(
-                        leading.proposals().duty(),
+                        leading.proposals().controller(),
                         new ClusterInit(leading, at.init()),
                         agents,
                         new FailureDetector(leading, agents),
@@ -125,7 +125,7 @@ public final class ServerCore {
                         new HistoryRetention(leading, at.historyReader())),
                 at.onFault());
         applyLoop.onLeadership(leadership -> clock.lead(leadership.leading()));
-        applyLoop.onLeadership(duties::leadershipChanged);
+        applyLoop.onLeadership(controllers::leadershipChanged);
     }
 
     /** Checks whether a job could ever run on this cluster. */
@@ -133,9 +133,9 @@ public final class ServerCore {
         return new Feasibility(PoolScheduler.probing());
     }
 
-    /** Lets the leader duties see that time passed or something was applied. On the leader loop. */
+    /** Lets the controllers see that time passed or something was applied. On the leader loop. */
     public void poll() {
-        duties.poll();
+        controllers.poll();
     }
 
     public ApplyLoop applyLoop() {

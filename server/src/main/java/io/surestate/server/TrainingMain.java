@@ -65,20 +65,20 @@ public final class TrainingMain {
         ServerMain.main(args);
     }
 
-    private static List<TlsFiles> certificates(Path folder) throws IOException {
+    private static List<TlsFiles> certificates(Path directory) throws IOException {
         Files.createDirectories(
-                folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+                directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         CertificateAuthority.Validity validity = CertificateAuthority.Validity.from(Instant.now(), Duration.ofDays(1));
         CertificateAuthority authority = CertificateAuthority.create(validity);
         Path ca = Files.writeString(
-                folder.resolve("ca.pem"), Pem.encode(authority.signer().chain()));
+                directory.resolve("ca.pem"), Pem.encode(authority.signer().chain()));
         List<TlsFiles> files = new ArrayList<>();
         for (int i = 0; i < SERVERS; i++) {
             CertifiedKey key = authority.issue("CN=s" + i + ",O=server", List.of(host(i)), validity);
             files.add(new TlsFiles(
                     ca,
-                    Files.writeString(folder.resolve(i + ".pem"), Pem.encode(key.chain())),
-                    Files.writeString(folder.resolve(i + ".key"), Pem.encode(key.key()))));
+                    Files.writeString(directory.resolve(i + ".pem"), Pem.encode(key.chain())),
+                    Files.writeString(directory.resolve(i + ".key"), Pem.encode(key.key()))));
         }
         return files;
     }

@@ -1,4 +1,4 @@
-/** surestated: wires the replicated log, the apply loop, leader duties and the API into one process. */
+/** surestated: wires the replicated log, the apply loop, controllers and the API into one process. */
 @NullMarked
 package io.surestate.server;
 

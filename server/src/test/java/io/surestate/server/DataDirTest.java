@@ -13,10 +13,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 class DataDirTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private ServerConfig config(String cluster, String server, boolean initialized) {
-        return ServerConfigTest.config(cluster, server, folder.resolve("data"), initialized);
+        return ServerConfigTest.config(cluster, server, directory.resolve("data"), initialized);
     }
 
     private void bootstrapped() {
@@ -31,24 +31,24 @@ class DataDirTest {
     }
 
     @Test
-    void aNewFolderIsTakenOnlyWhenThatIsSaid() {
+    void aNewDirectoryIsTakenOnlyWhenThatIsSaid() {
         expectRefused(config("c1", "s1", false), FirstStart.REFUSED, "is empty");
         bootstrapped();
         try (DataDir again = DataDir.open(config("c1", "s1", false), FirstStart.REFUSED)) {
-            assertThat(again.folder()).isDirectory();
+            assertThat(again.directory()).isDirectory();
         }
     }
 
     @Test
-    void aFolderInUseIsRefused() {
+    void aDirectoryInUseIsRefused() {
         try (DataDir held = DataDir.open(config("c1", "s1", false), FirstStart.BOOTSTRAP)) {
             expectRefused(config("c1", "s1", false), FirstStart.REFUSED, "in use");
-            assertThat(held.folder()).isDirectory();
+            assertThat(held.directory()).isDirectory();
         }
     }
 
     @Test
-    void theFolderOfAnotherClusterOrServerIsNeverOpened() {
+    void theDirectoryOfAnotherClusterOrServerIsNeverOpened() {
         bootstrapped();
         expectRefused(config("c2", "s1", false), FirstStart.REFUSED, "belongs to c1/s1");
         expectRefused(config("c1", "s2", false), FirstStart.REFUSED, "belongs to c1/s1");
@@ -56,7 +56,7 @@ class DataDirTest {
     }
 
     @Test
-    void aUsedFolderIsNotBootstrappedAgain() {
+    void aUsedDirectoryIsNotBootstrappedAgain() {
         bootstrapped();
         expectRefused(config("c1", "s1", false), FirstStart.BOOTSTRAP, "already holds");
     }
@@ -81,9 +81,9 @@ class DataDirTest {
     }
 
     @Test
-    void aRefusalLeavesTheFolderUnlockedAndUnclaimed() {
+    void aRefusalLeavesTheDirectoryUnlockedAndUnclaimed() {
         expectRefused(config("c1", "s1", false), FirstStart.REFUSED, "is empty");
-        assertThat(Files.exists(folder.resolve("data/identity"))).isFalse();
+        assertThat(Files.exists(directory.resolve("data/identity"))).isFalse();
         bootstrapped();
     }
 
@@ -110,7 +110,7 @@ class DataDirTest {
     @Test
     void aServerWithALogIgnoresItsHeartbeat() throws IOException {
         bootstrapped();
-        Path log = Files.createDirectories(folder.resolve("data/raft/log/group/current"));
+        Path log = Files.createDirectories(directory.resolve("data/raft/log/group/current"));
         Files.writeString(log.resolve("raft-meta"), "term=1");
         DataDir.open(withHeartbeat("21s"), FirstStart.REFUSED).close();
     }

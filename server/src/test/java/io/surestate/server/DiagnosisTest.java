@@ -15,7 +15,7 @@ class DiagnosisTest {
     }
 
     @Test
-    void onlyADamagedFolderIsToBeRestored() {
+    void onlyADamagedDirectoryIsToBeRestored() {
         assertThat(explain(new BindException("Address already in use")))
                 .contains("free ports")
                 .doesNotContain("ssctl server remove");
@@ -23,7 +23,7 @@ class DiagnosisTest {
     }
 
     @Test
-    void whatTheDiskRefusesIsSaidWithTheFolder() {
+    void whatTheDiskRefusesIsSaidWithTheDirectory() {
         IOException full = new IOException("While appending: /data/000012.log: No space left on device");
         assertThat(explain(full))
                 .isEqualTo("dataDir: /data: No space left on device"

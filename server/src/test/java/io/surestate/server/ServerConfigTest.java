@@ -36,7 +36,7 @@ class ServerConfigTest {
             """;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     static ServerConfig config(String cluster, String server, Path dataDir, boolean initialized) {
         return new ServerConfig(
@@ -60,7 +60,7 @@ class ServerConfigTest {
     }
 
     private ServerConfig read(String yaml) throws IOException {
-        Path file = folder.resolve("surestated.yaml");
+        Path file = directory.resolve("surestated.yaml");
         Files.writeString(file, yaml);
         return ConfigFile.read(file, ServerConfig.class);
     }
@@ -153,7 +153,7 @@ class ServerConfigTest {
     }
 
     @Test
-    void aBackupScheduleNeedsAFolderAndKeepsAtLeastOneFile() throws IOException {
+    void aBackupScheduleNeedsADirectoryAndKeepsAtLeastOneFile() throws IOException {
         assertThat(read(WHOLE + "backup: {dir: /b}").backup())
                 .isEqualTo(new BackupConfig("/b", Duration.ofHours(6), 8));
         assertThatThrownBy(() -> read(WHOLE + "backup: {every: 1h}")).hasMessageContaining("backup.dir");

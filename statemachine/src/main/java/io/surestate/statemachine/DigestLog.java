@@ -1,7 +1,7 @@
 package io.surestate.statemachine;
 
 import com.google.protobuf.ByteString;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.LogLimits;
 import java.util.Optional;
 import java.util.SortedMap;
 import org.pcollections.TreePMap;
@@ -14,7 +14,7 @@ record DigestLog(TreePMap<Long, ByteString> byRevision) {
 
     DigestLog plus(long revision, ByteString digest) {
         TreePMap<Long, ByteString> more = byRevision.plus(revision, digest);
-        return new DigestLog(more.size() > Limits.DIGESTS_KEPT ? more.minusFirstEntry() : more);
+        return new DigestLog(more.size() > LogLimits.DIGESTS_KEPT ? more.minusFirstEntry() : more);
     }
 
     Optional<ByteString> at(long revision) {

@@ -10,7 +10,7 @@ import io.surestate.statemachine.cluster.QueueSettingsHandler;
 import io.surestate.statemachine.cluster.RaiseFeatureLevelHandler;
 import io.surestate.statemachine.cluster.ReservationHandler;
 import io.surestate.statemachine.cluster.SetAcceleratorHandler;
-import io.surestate.statemachine.cluster.SetCountableHandler;
+import io.surestate.statemachine.cluster.SetConsumableHandler;
 import io.surestate.statemachine.cluster.SetRulesHandler;
 import io.surestate.statemachine.cluster.TenantHandler;
 import io.surestate.statemachine.cluster.TickHandler;
@@ -54,7 +54,7 @@ final class StandardHandlers implements CommandHandlers {
     private final ClearNodeHandler clearNode = new ClearNodeHandler();
     private final LoseNodeHandler loseNode = new LoseNodeHandler();
     private final SetAcceleratorHandler setAccelerator = new SetAcceleratorHandler();
-    private final SetCountableHandler setCountable = new SetCountableHandler();
+    private final SetConsumableHandler setCountable = new SetConsumableHandler();
     private final SetRulesHandler setRules = new SetRulesHandler();
     private final HistoryHandler history = new HistoryHandler();
     private final RaiseFeatureLevelHandler raiseFeatureLevel = new RaiseFeatureLevelHandler();

@@ -14,7 +14,7 @@ import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.Conservation;
 import io.surestate.statemachine.state.Invariants;
 import io.surestate.statemachine.store.Family;
-import io.surestate.statemachine.store.SnapshotFolder;
+import io.surestate.statemachine.store.SnapshotDirectory;
 import io.surestate.statemachine.store.StateStore;
 import io.surestate.statemachine.store.StoreBatch;
 import java.nio.file.Path;
@@ -160,21 +160,21 @@ public final class StateEngine implements AutoCloseable {
         return published.digests().oldest();
     }
 
-    /** Makes a whole snapshot in a folder that is not there yet; the manifest is written last, everything is forced to disk. */
-    public SnapshotManifest checkpoint(Path targetFolder) {
-        return SnapshotFolder.seal(
-                targetFolder, beginCheckpoint(targetFolder).get().orElseThrow());
+    /** Makes a whole snapshot in a directory that is not there yet; the manifest is written last, everything is forced to disk. */
+    public SnapshotManifest checkpoint(Path targetDirectory) {
+        return SnapshotDirectory.seal(
+                targetDirectory, beginCheckpoint(targetDirectory).get().orElseThrow());
     }
 
     /**
      * The quick first part of {@link #checkpoint}. The rest may run on any thread while entries are applied: the result makes
-     * the files and returns the manifest's head, for {@link SnapshotFolder#seal}. It is empty where {@link
+     * the files and returns the manifest's head, for {@link SnapshotDirectory#seal}. It is empty where {@link
      * StateStore.PendingCheckpoint#finish} fails.
      */
-    public Supplier<Optional<SnapshotManifest>> beginCheckpoint(Path targetFolder) {
+    public Supplier<Optional<SnapshotManifest>> beginCheckpoint(Path targetDirectory) {
         StateView view = published.view();
         flush(view.state());
-        StateStore.PendingCheckpoint files = store.beginCheckpoint(targetFolder);
+        StateStore.PendingCheckpoint files = store.beginCheckpoint(targetDirectory);
         SnapshotManifest head = SnapshotManifest.newBuilder()
                 .setTerm(view.term())
                 .setIndex(view.revision())

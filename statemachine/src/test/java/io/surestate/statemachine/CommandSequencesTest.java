@@ -14,7 +14,7 @@ import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.Conservation;
 import io.surestate.statemachine.store.InMemoryStateStore;
 import io.surestate.statemachine.store.RocksStateStore;
-import io.surestate.statemachine.store.SnapshotFolder;
+import io.surestate.statemachine.store.SnapshotDirectory;
 import io.surestate.statemachine.store.StateStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -51,12 +51,12 @@ class CommandSequencesTest {
 
     private static void check(List<Integer> numbers, Function<Path, StateStore> stores, int restartEvery)
             throws IOException {
-        Path folder = Files.createTempDirectory("sequences");
+        Path directory = Files.createTempDirectory("sequences");
         FaultListener noFaults = (index, command, fault) -> {
             throw new AssertionError("entry " + index + " " + command, fault);
         };
         try (StateEngine steady = StateEngine.open(new InMemoryStateStore(), noFaults);
-                Follower follower = new Follower(folder, stores)) {
+                Follower follower = new Follower(directory, stores)) {
             RandomCommands commands = new RandomCommands();
             run(steady, follower, commands, List.of(Commands.init()));
             for (int i = 0; i < 3; i++) {
@@ -88,7 +88,7 @@ class CommandSequencesTest {
             follower.catchUp();
             assertThat(follower.engine.digest(0)).isEqualTo(steady.digest(0));
         } finally {
-            delete(folder);
+            delete(directory);
         }
     }
 
@@ -135,8 +135,8 @@ class CommandSequencesTest {
         }
     }
 
-    private static void delete(Path folder) throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
+    private static void delete(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
             }
@@ -145,16 +145,16 @@ class CommandSequencesTest {
 
     /** A replica that lags, and starts from its newest checkpoint again and again. */
     private static final class Follower implements AutoCloseable {
-        private final Path folder;
+        private final Path directory;
         private final Function<Path, StateStore> stores;
         private final List<CommittedEntry> log = new ArrayList<>();
         private int restarts;
         private StateEngine engine;
 
-        Follower(Path folder, Function<Path, StateStore> stores) throws IOException {
-            this.folder = folder;
+        Follower(Path directory, Function<Path, StateStore> stores) throws IOException {
+            this.directory = directory;
             this.stores = stores;
-            this.engine = StateEngine.open(stores.apply(Files.createDirectory(folder.resolve("live-0"))));
+            this.engine = StateEngine.open(stores.apply(Files.createDirectory(directory.resolve("live-0"))));
         }
 
         void take(CommittedEntry entry) {
@@ -169,13 +169,13 @@ class CommandSequencesTest {
 
         void restart() {
             restarts++;
-            Path snapshot = folder.resolve("snapshot-" + restarts);
-            Path live = folder.resolve("live-" + restarts);
+            Path snapshot = directory.resolve("snapshot-" + restarts);
+            Path live = directory.resolve("live-" + restarts);
             engine.checkpoint(snapshot);
             engine.apply(log);
             engine.close();
-            assertThat(SnapshotFolder.verify(snapshot)).isPresent();
-            SnapshotFolder.link(snapshot, live);
+            assertThat(SnapshotDirectory.verify(snapshot)).isPresent();
+            SnapshotDirectory.link(snapshot, live);
             engine = StateEngine.open(stores.apply(live));
             assertThat(Conservation.problems(engine.view().state())).isEmpty();
         }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.LogLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEvent;
@@ -21,7 +21,7 @@ import io.surestate.statemachine.row.CorruptStateException;
 import io.surestate.statemachine.store.Family;
 import io.surestate.statemachine.store.InMemoryStateStore;
 import io.surestate.statemachine.store.RocksStateStore;
-import io.surestate.statemachine.store.SnapshotFolder;
+import io.surestate.statemachine.store.SnapshotDirectory;
 import io.surestate.statemachine.store.StateStore;
 import io.surestate.statemachine.store.StoreBatch;
 import java.nio.file.Path;
@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class StateEngineTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void entriesAppliedBeforeAreSkippedAndTellNoOutcome() {
@@ -67,17 +67,17 @@ class StateEngineTest {
     @Test
     void aReplicaRestoredFromACheckpointGoesOnWithEqualDigests() {
         try (TestCluster cluster = TestCluster.with("n1", "n2")) {
-            Path snapshot = folder.resolve("snapshot");
-            Path live = folder.resolve("live");
-            try (StateEngine engine = StateEngine.open(RocksStateStore.open(folder.resolve("first")))) {
+            Path snapshot = directory.resolve("snapshot");
+            Path live = directory.resolve("live");
+            try (StateEngine engine = StateEngine.open(RocksStateStore.open(directory.resolve("first")))) {
                 run(cluster);
                 engine.apply(cluster.log());
                 SnapshotManifest manifest = engine.checkpoint(snapshot);
                 assertThat(manifest.getIndex()).isEqualTo(cluster.log().size());
                 assertThat(manifest.getClusterId()).isEqualTo(Commands.CLUSTER);
-                assertThat(SnapshotFolder.verify(snapshot)).contains(manifest);
+                assertThat(SnapshotDirectory.verify(snapshot)).contains(manifest);
             }
-            SnapshotFolder.link(snapshot, live);
+            SnapshotDirectory.link(snapshot, live);
             try (StateEngine engine = StateEngine.open(RocksStateStore.open(live))) {
                 cluster.start("later", Commands.checkpointed(2));
                 engine.apply(cluster.log());
@@ -105,7 +105,7 @@ class StateEngineTest {
         InMemoryStateStore store = new InMemoryStateStore();
         StateEngine engine = StateEngine.open(store);
         engine.apply(List.of(entry(1, Commands.init()), entry(2, Commands.submit("train", Commands.gang(1)))));
-        engine.checkpoint(folder.resolve("snapshot"));
+        engine.checkpoint(directory.resolve("snapshot"));
         assertThat(StateEngine.open(store).digest(0)).isEqualTo(engine.digest(0));
         StoreBatch batch = new StoreBatch();
         store.scan(Family.LIVE, ByteString.EMPTY, ByteString.EMPTY, (key, value) -> {
@@ -130,7 +130,7 @@ class StateEngineTest {
         for (int i = 0; i < 40; i += 2) {
             engine.apply(List.of(entry(++index, Commands.cancel("job-" + i))));
         }
-        engine.checkpoint(folder.resolve("snapshot"));
+        engine.checkpoint(directory.resolve("snapshot"));
         assertThat(liveRows(store)).as("metadata, jobs and tasks").isEqualTo(1 + 20 + 20_000);
         assertThat(StateEngine.open(store).digest(0)).isEqualTo(engine.digest(0));
     }
@@ -152,7 +152,7 @@ class StateEngineTest {
                     entry(++index, Commands.submit("job-" + i, Commands.gang(2))),
                     entry(++index, Commands.cancel("job-" + i))));
         }
-        first.checkpoint(folder.resolve("snapshot"));
+        first.checkpoint(directory.resolve("snapshot"));
         NoHistoryReads guarded = new NoHistoryReads(store);
         StateEngine second = StateEngine.open(guarded);
         assertThat(second.view().state().counts().liveJobs()).isZero();
@@ -264,7 +264,7 @@ class StateEngineTest {
                     .build();
             assertThatThrownBy(() -> engine.apply(List.of(cancel, CommittedEntry.of(1, 4, tooNew))))
                     .isInstanceOf(UpgradeRequiredException.class);
-            assertThatThrownBy(() -> engine.checkpoint(folder.resolve("snapshot")))
+            assertThatThrownBy(() -> engine.checkpoint(directory.resolve("snapshot")))
                     .hasMessageContaining("after a failure");
             assertThatThrownBy(() -> engine.apply(List.of(cancel))).hasMessageContaining("after a failure");
         }
@@ -277,7 +277,7 @@ class StateEngineTest {
         init.getInitClusterBuilder().setFeatureLevel(FeatureLevels.NEWEST + 1);
         StateEngine newer = StateEngine.open(store);
         newer.apply(List.of(entry(1, init.build())));
-        newer.checkpoint(folder.resolve("snapshot"));
+        newer.checkpoint(directory.resolve("snapshot"));
 
         assertThatThrownBy(() -> StateEngine.open(store))
                 .isInstanceOf(UpgradeRequiredException.class)
@@ -289,7 +289,7 @@ class StateEngineTest {
         InMemoryStateStore store = new InMemoryStateStore();
         StateEngine engine = StateEngine.open(store);
         List<CommittedEntry> entries = new ArrayList<>();
-        for (int i = 1; i <= Limits.DIGESTS_KEPT + 10; i++) {
+        for (int i = 1; i <= LogLimits.DIGESTS_KEPT + 10; i++) {
             entries.add(CommittedEntry.empty(1, i));
         }
         engine.apply(entries);

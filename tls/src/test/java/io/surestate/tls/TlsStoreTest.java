@@ -34,7 +34,7 @@ class TlsStoreTest {
     private static final String SERVER = "CN=s1,O=server";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private TlsFiles files;
     private TlsStore store;
@@ -46,7 +46,7 @@ class TlsStoreTest {
 
     @BeforeEach
     void load() throws IOException {
-        files = new TlsFiles(folder.resolve("ca"), folder.resolve("cert"), folder.resolve("key"));
+        files = new TlsFiles(directory.resolve("ca"), directory.resolve("cert"), directory.resolve("key"));
         Files.writeString(files.ca(), "\uFEFF" + Pem.encode(ca.signer().chain()).replace("\n", "\r\n"));
         write(first);
         store = TlsStore.ofServer(files, "s1");
@@ -105,7 +105,7 @@ class TlsStoreTest {
         String script =
                 "openssl " + generate + " >key && openssl req -x509 -key key -subj /O=server/CN=s1 >cert && cp cert ca";
         assertThat(new ProcessBuilder("sh", "-c", script)
-                        .directory(folder.toFile())
+                        .directory(directory.toFile())
                         .start()
                         .waitFor())
                 .isZero();

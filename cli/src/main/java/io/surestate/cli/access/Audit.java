@@ -1,8 +1,8 @@
 package io.surestate.cli.access;
 
 import io.surestate.api.ErrorCodes;
-import io.surestate.api.Limits;
 import io.surestate.api.Names;
+import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.AccessGrpc;
 import io.surestate.api.v1.AuditRecord;
 import io.surestate.api.v1.ErrorCode;
@@ -47,7 +47,7 @@ public final class Audit extends ClusterCommand {
     private boolean refused;
 
     @Option(names = "--limit", paramLabel = "N", description = "Show the newest N records, 1 to 5000. Default: 500.")
-    private int limit = Limits.PAGE_SIZE_DEFAULT;
+    private int limit = ApiLimits.PAGE_SIZE_DEFAULT;
 
     @Mixin
     private final OutputOption output = new OutputOption();
@@ -58,8 +58,8 @@ public final class Audit extends ClusterCommand {
 
     @Override
     protected int execute(Session session) {
-        if (limit < 1 || limit > Limits.PAGE_SIZE_MAX) {
-            throw CliException.usage("--limit: " + limit + " (expected: 1-" + Limits.PAGE_SIZE_MAX + ")");
+        if (limit < 1 || limit > ApiLimits.PAGE_SIZE_MAX) {
+            throw CliException.usage("--limit: " + limit + " (expected: 1-" + ApiLimits.PAGE_SIZE_MAX + ")");
         }
         long now = Ages.of(session.status()).nowMillis();
         long from = time("--since", since, now);

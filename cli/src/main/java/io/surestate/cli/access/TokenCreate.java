@@ -1,9 +1,9 @@
 package io.surestate.cli.access;
 
-import io.surestate.api.Limits;
 import io.surestate.api.Names;
 import io.surestate.api.Roles;
 import io.surestate.api.Tokens;
+import io.surestate.api.limits.AccessLimits;
 import io.surestate.api.v1.AccessGrpc;
 import io.surestate.api.v1.CreateTokenRequest;
 import io.surestate.api.v1.Role;
@@ -66,7 +66,7 @@ public final class TokenCreate extends ClusterCommand {
             throw CliException.usage(problem);
         });
         long ttlMillis = Durations.of("--ttl", ttl).toMillis();
-        if (ttlMillis < Limits.TOKEN_TTL_MILLIS_MIN || ttlMillis > Limits.TOKEN_TTL_MILLIS_MAX) {
+        if (ttlMillis < AccessLimits.TOKEN_TTL_MILLIS_MIN || ttlMillis > AccessLimits.TOKEN_TTL_MILLIS_MAX) {
             throw CliException.usage(Names.message("--ttl", ttl, "1s to 3650d"));
         }
         String secret = Tokens.generate();

@@ -70,7 +70,7 @@ public final class TokenRevoke extends ClusterCommand {
         if (certificate != null) {
             context.err()
                     .println(
-                            "Delete its folder in the cluster directory too, or ssctl cluster renew --all issues a new certificate.");
+                            "Delete its directory in the cluster directory too, or ssctl cluster renew --all issues a new certificate.");
         }
         return ExitCode.DONE;
     }

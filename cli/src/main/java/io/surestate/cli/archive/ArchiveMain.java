@@ -73,12 +73,12 @@ public final class ArchiveMain {
     }
 
     /** Runs one job; stopping the cluster waits for the archives. */
-    private static void runCluster(Installation installation, Path folder) {
+    private static void runCluster(Installation installation, Path directory) {
         List<Integer> ports = FreePorts.take(3);
-        LocalServer server = new LocalServer("a", ports.get(0), ports.get(1), ports.get(2), folder.resolve("a"));
-        LocalNode node = new LocalNode("b", folder.resolve("b"), "", "", "");
+        LocalServer server = new LocalServer("a", ports.get(0), ports.get(1), ports.get(2), directory.resolve("a"));
+        LocalNode node = new LocalNode("b", directory.resolve("b"), "", "", "");
         LocalCluster.Plan plan = new LocalCluster.Plan(
-                        "archive", folder, List.of(server), List.of(node), Timeouts.ordinary(), "")
+                        "archive", directory, List.of(server), List.of(node), Timeouts.ordinary(), "")
                 .secured(InstantSource.system());
         try (LocalCluster cluster = new LocalCluster(installation, plan)) {
             cluster.start();

@@ -1,6 +1,6 @@
 package io.surestate.cli.batch;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.JobType;
@@ -144,8 +144,8 @@ public final class SbatchJob {
         if (!text.matches("[-+]?[0-9]{1,10}")) {
             throw Values.bad(option, text, "a whole number");
         }
-        return (int)
-                Math.max(-Limits.PRIORITY_ABSOLUTE_MAX, Math.min(Limits.PRIORITY_ABSOLUTE_MAX, Long.parseLong(text)));
+        return (int) Math.max(
+                -JobLimits.PRIORITY_ABSOLUTE_MAX, Math.min(JobLimits.PRIORITY_ABSOLUTE_MAX, Long.parseLong(text)));
     }
 
     private Map<String, String> annotations(NodeShare share) {

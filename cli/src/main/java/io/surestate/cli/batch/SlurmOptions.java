@@ -1,6 +1,6 @@
 package io.surestate.cli.batch;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.manifest.hardware.HardwareException;
 import io.surestate.manifest.hardware.HostList;
 import java.io.IOException;
@@ -162,7 +162,7 @@ public final class SlurmOptions {
                     ? List.of()
                     : HostList.expand(text.strip().replaceAll("[,\\s]+", ",").replaceAll(",$", ""));
         } catch (HardwareException malformed) {
-            throw Values.bad(option, text, "at most " + Limits.NODES_MAX + " names, such as node[01-16,20],login1");
+            throw Values.bad(option, text, "at most " + NodeLimits.NODES_MAX + " names, such as node[01-16,20],login1");
         }
     }
 }

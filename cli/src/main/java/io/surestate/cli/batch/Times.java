@@ -1,6 +1,6 @@
 package io.surestate.cli.batch;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.JobLimits;
 import io.surestate.manifest.Quantity;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -69,7 +69,7 @@ public final class Times {
     public static long graceMillis(String option, String text) {
         try {
             long millis = Quantity.durationMillis(option, text.matches("[0-9]+") ? text + "s" : text);
-            if (millis >= Limits.STOP_GRACE_MILLIS_MIN && millis <= Limits.STOP_GRACE_MILLIS_MAX) {
+            if (millis >= JobLimits.STOP_GRACE_MILLIS_MIN && millis <= JobLimits.STOP_GRACE_MILLIS_MAX) {
                 return millis;
             }
         } catch (IllegalArgumentException malformed) {

@@ -91,17 +91,17 @@ public final class Backup extends ClusterCommand {
     }
 
     private BackupInfo save(Session session, Path target) throws IOException {
-        Path folder = target.resolveSibling(".");
-        if (!Files.isDirectory(folder) || !Files.isWritable(folder)) {
+        Path directory = target.resolveSibling(".");
+        if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
             throw CliException.usage(Names.message("FILE", file.toString(), "in an existing, writable directory"));
         }
-        Path partial = Files.createTempFile(folder, ".backup", ".partial");
+        Path partial = Files.createTempFile(directory, ".backup", ".partial");
         partial.toFile().deleteOnExit();
         try {
             BackupInfo info = download(session, partial);
             sync(partial);
             Files.move(partial, target, StandardCopyOption.ATOMIC_MOVE);
-            sync(folder);
+            sync(directory);
             return info;
         } finally {
             Files.deleteIfExists(partial);

@@ -1,7 +1,7 @@
 package io.surestate.cli.cluster;
 
-import io.surestate.api.Limits;
 import io.surestate.api.Names;
+import io.surestate.api.limits.LogLimits;
 import io.surestate.api.v1.ClusterGrpc;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.GetStatusRequest;
@@ -92,7 +92,7 @@ public final class History extends ClusterCommand {
 
     private static long millis(String typed) {
         long millis = Durations.of("--max-age", typed).toMillis();
-        if (millis < Limits.HISTORY_AGE_MILLIS_MIN || millis > Limits.HISTORY_AGE_MILLIS_MAX) {
+        if (millis < LogLimits.HISTORY_AGE_MILLIS_MIN || millis > LogLimits.HISTORY_AGE_MILLIS_MAX) {
             throw CliException.usage(Names.message("--max-age", typed, "1h to 100 years, or none"));
         }
         return millis;
@@ -101,7 +101,7 @@ public final class History extends ClusterCommand {
     private static long bytes(String typed) {
         try {
             long bytes = Quantity.bytes("--max-size", typed);
-            if (bytes != 0 && bytes < Limits.HISTORY_BYTES_MIN) {
+            if (bytes != 0 && bytes < LogLimits.HISTORY_BYTES_MIN) {
                 throw CliException.usage(Names.message("--max-size", typed, "1Mi or more, or none"));
             }
             return bytes;

@@ -1,7 +1,7 @@
 package io.surestate.cli.connect;
 
 import io.grpc.MethodDescriptor;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.ClientLimits;
 import io.surestate.api.v1.ClusterGrpc;
 import io.surestate.api.v1.ExecStart;
 import io.surestate.api.v1.GetStatusRequest;
@@ -115,10 +115,10 @@ public final class Session implements AutoCloseable {
 
     /**
      * Opens a watch that resumes on other servers, and throws when none serves it for {@link
-     * Limits#WATCH_PATIENCE_MILLIS}.
+     * ClientLimits#WATCH_PATIENCE_MILLIS}.
      */
     public ResumingWatch watch(WatchRequest request) {
-        return new ResumingWatch(client, request, Duration.ofMillis(Limits.WATCH_PATIENCE_MILLIS));
+        return new ResumingWatch(client, request, Duration.ofMillis(ClientLimits.WATCH_PATIENCE_MILLIS));
     }
 
     /** Returns the timeout of each call. */

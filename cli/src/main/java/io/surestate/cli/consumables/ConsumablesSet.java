@@ -39,9 +39,9 @@ public final class ConsumablesSet extends ClusterCommand {
 
     @Override
     protected int execute(Session session) {
-        Countable countable =
+        Countable consumable =
                 Countable.newBuilder().setName(name).setAmount(amount).build();
-        new ConsumablesTable(session).set(countable, mutation.requestId());
+        new ConsumablesTable(session).set(consumable, mutation.requestId());
         context.out().println(name + " set");
         return ExitCode.DONE;
     }

@@ -21,8 +21,8 @@ final class ConsumablesTable {
                 .getCountablesList();
     }
 
-    void set(Countable countable, String requestId) {
-        send(SetCountableRequest.newBuilder().setCountable(countable), requestId);
+    void set(Countable consumable, String requestId) {
+        send(SetCountableRequest.newBuilder().setCountable(consumable), requestId);
     }
 
     void remove(String name, String requestId) {

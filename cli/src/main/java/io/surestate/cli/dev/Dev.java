@@ -86,23 +86,23 @@ public final class Dev implements Callable<Integer> {
             throw CliException.usage(Names.message("--fake-nodes", fakeNodes, "nodes x devices, such as 1000x8"));
         }
         boolean temporary = dataDir.isEmpty();
-        Path folder = folder();
-        LocalServer server = new LocalServer(SERVER, port, port + 1, port + 2, folder.resolve(SERVER));
+        Path directory = directory();
+        LocalServer server = new LocalServer(SERVER, port, port + 1, port + 2, directory.resolve(SERVER));
         LocalCluster cluster = new LocalCluster(
                 installation,
-                new LocalCluster.Plan("dev", folder, List.of(server), nodes(folder), Timeouts.ordinary(), ""));
+                new LocalCluster.Plan("dev", directory, List.of(server), nodes(directory), Timeouts.ordinary(), ""));
         ShutdownHook shutdown = new ShutdownHook(() -> {
             context.out().println("Stopping.");
             context.out().flush();
             cluster.close();
             if (temporary) {
-                LocalCluster.deleteDirectory(folder);
+                LocalCluster.deleteDirectory(directory);
             }
         });
         shutdown.onSignal(ExitCode.DONE, () -> {});
         try {
             cluster.start();
-            announce(cluster, server, folder, begun);
+            announce(cluster, server, directory, begun);
             return stay(cluster, shutdown);
         } finally {
             shutdown.run();
@@ -118,47 +118,47 @@ public final class Dev implements Callable<Integer> {
         }
     }
 
-    private Path folder() {
+    private Path directory() {
         try {
             if (dataDir.isEmpty()) {
                 return Files.createTempDirectory("surestate-dev-");
             }
-            Path folder = Path.of(dataDir).toAbsolutePath();
-            return Files.createDirectories(folder);
+            Path directory = Path.of(dataDir).toAbsolutePath();
+            return Files.createDirectories(directory);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private List<LocalNode> nodes(Path folder) {
+    private List<LocalNode> nodes(Path directory) {
         List<LocalNode> nodes = new ArrayList<>();
         // Sorts before the simulated nodes, so that tasks run on the real node while they fit.
-        nodes.add(new LocalNode("dev", folder.resolve("node"), "", "", ""));
+        nodes.add(new LocalNode("dev", directory.resolve("node"), "", "", ""));
         if (!fakeNodes.isEmpty()) {
-            nodes.add(new LocalNode("fake", folder.resolve("fake-nodes"), "", "", fakeNodes));
+            nodes.add(new LocalNode("fake", directory.resolve("fake-nodes"), "", "", fakeNodes));
         }
         return nodes;
     }
 
-    private void announce(LocalCluster cluster, LocalServer server, Path folder, long begun) {
+    private void announce(LocalCluster cluster, LocalServer server, Path directory, long begun) {
         Poller until = new Poller(context, () -> checkAlive(cluster));
         try (Session session = connection.open(List.of(server.endpoint()), ANSWER_MAX, Credentials.plaintext())) {
             until.found("a ready node", READY_MAX, () -> status(session).filter(seen -> seen.getNodesReady() > 0));
             String seconds = String.format(Locale.ROOT, "%.1f", (context.time().millis() - begun) / 1000.0);
-            String asked = connection.commandFor(server.endpoint());
+            String command = connection.commandFor(server.endpoint());
             context.out().println("Surestate is ready after " + seconds + " s: one server, one node.");
             context.out().println();
             context.out().println("  clients   " + server.endpoint());
             context.out().println("  console   http://127.0.0.1:" + server.httpPort() + "/ui");
             context.out().println("  HTTP API  http://127.0.0.1:" + server.httpPort());
             context.out().println("  metrics   http://127.0.0.1:" + server.httpPort() + "/metrics");
-            context.out().println("  data      " + folder + (dataDir.isEmpty() ? " (removed at the end)" : ""));
+            context.out().println("  data      " + directory + (dataDir.isEmpty() ? " (removed at the end)" : ""));
             context.out().println("  logs      " + cluster.logs());
             context.out().println();
             String first = fakeNodes.isEmpty()
                     ? " job run --follow -- echo hello"
                     : " job run --count 4 --gpus 1 --wait -- true    (simulated tasks write nothing)";
-            context.out().println("Try in another terminal:  " + asked + first);
+            context.out().println("Try in another terminal:  " + command + first);
             context.out().println("Ctrl-C stops everything.");
             context.out().flush();
             if (!fakeNodes.isEmpty()) {

@@ -1,7 +1,7 @@
 package io.surestate.cli.input;
 
-import io.surestate.api.Limits;
 import io.surestate.api.Text;
+import io.surestate.api.limits.FileLimits;
 import io.surestate.api.v1.Plan;
 import io.surestate.cli.CliException;
 import io.surestate.manifest.dialect.ManifestException;
@@ -56,10 +56,10 @@ public final class ManifestFiles {
 
     private static <T> T parse(String source, InputStream in, String what, Parser<T> parser) {
         try {
-            byte[] bytes = in.readNBytes(Limits.MANIFEST_BYTES_MAX + 1);
-            if (bytes.length > Limits.MANIFEST_BYTES_MAX) {
+            byte[] bytes = in.readNBytes(FileLimits.MANIFEST_BYTES_MAX + 1);
+            if (bytes.length > FileLimits.MANIFEST_BYTES_MAX) {
                 throw new ManifestException(
-                        source + ": too large (expected: at most " + Limits.MANIFEST_BYTES_MAX + " bytes)");
+                        source + ": too large (expected: at most " + FileLimits.MANIFEST_BYTES_MAX + " bytes)");
             }
             return parseText(source, Text.decode(bytes), parser);
         } catch (CharacterCodingException notText) {

@@ -1,7 +1,7 @@
 package io.surestate.cli.job;
 
 import com.google.protobuf.ByteString;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.ExecResponse;
 import io.surestate.api.v1.ExecStart;
 import io.surestate.api.v1.Terminal;
@@ -120,7 +120,7 @@ public final class JobExec extends ClusterCommand {
 
     /** Forwards input until EOF or until the command closes it. */
     private void feed(ExecCall call) {
-        byte[] buffer = new byte[Limits.EXEC_CHUNK_BYTES_MAX];
+        byte[] buffer = new byte[AgentLimits.EXEC_CHUNK_BYTES_MAX];
         try {
             int read = context.in().read(buffer);
             while (read >= 0 && call.input(ByteString.copyFrom(buffer, 0, read))) {

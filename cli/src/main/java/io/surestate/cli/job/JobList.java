@@ -77,7 +77,7 @@ public final class JobList extends ClusterCommand {
         phases.forEach(phase -> filter.addPhases(phase(phase)));
         filter.setTenant(session.tenant());
         Printer printer = printer(output);
-        if (watch.asked()) {
+        if (watch.enabled()) {
             follow(session, list(session, filter.build(), all), filter.build(), printer);
         } else if (output.format() == OutputFormat.TABLE || output.format() == OutputFormat.NAME) {
             printEachPage(session, filter.build(), printer);

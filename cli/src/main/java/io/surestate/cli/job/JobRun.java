@@ -63,12 +63,12 @@ public final class JobRun extends ClusterCommand {
     @Override
     protected int execute(Session session) {
         Submitter submitter = Submitter.of(context, "ssctl");
-        Job.Builder asked = JobOptions.newJob(GeneratedName.of(command.get(0), context.random()), command);
-        options.applyTo(asked, submitter);
+        Job.Builder request = JobOptions.newJob(GeneratedName.of(command.get(0), context.random()), command);
+        options.applyTo(request, submitter);
         RequestHeader header = session.header(mutation.requestId()).toBuilder()
                 .setValidateOnly(dryRun)
                 .build();
-        Job job = new Submission(asked.build(), !options.hasMemory()).send(session, header, allowFuture, submitter);
+        Job job = new Submission(request.build(), !options.hasMemory()).send(session, header, allowFuture, submitter);
         if (dryRun) {
             return Submission.printDryRun(context, session, List.of(job), options.format());
         }

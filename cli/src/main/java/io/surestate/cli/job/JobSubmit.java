@@ -96,11 +96,11 @@ public final class JobSubmit extends ClusterCommand {
                     "FILE: " + (file.isEmpty() ? "missing" : "two") + " (expected: one job file or script)");
         }
         Submitter submitter = Submitter.of(context, "ssctl");
-        List<Submission> asked = new JobFiles(context, session, submitter, options, kubernetes, arguments)
+        List<Submission> requested = new JobFiles(context, session, submitter, options, kubernetes, arguments)
                 .read(file.isEmpty() ? script : file);
-        List<Job> jobs = asked.size() == 1
-                ? List.of(send(asked.get(0), validateOnly || dryRun, session, submitter))
-                : sendAll(asked, session, submitter);
+        List<Job> jobs = requested.size() == 1
+                ? List.of(send(requested.get(0), validateOnly || dryRun, session, submitter))
+                : sendAll(requested, session, submitter);
         if (dryRun) {
             return Submission.printDryRun(context, session, jobs, options.format());
         }
@@ -116,23 +116,23 @@ public final class JobSubmit extends ClusterCommand {
     }
 
     /** Has the server check all jobs first, so that a mistake in one submits none. */
-    private List<Job> sendAll(List<Submission> asked, Session session, Submitter submitter) {
+    private List<Job> sendAll(List<Submission> requested, Session session, Submitter submitter) {
         if (!mutation.requestId().isEmpty()) {
-            throw CliException.usage("--request-id: given for " + asked.size() + " jobs (expected: one job)");
+            throw CliException.usage("--request-id: given for " + requested.size() + " jobs (expected: one job)");
         }
         Set<String> names = new HashSet<>();
-        for (Submission each : asked) {
+        for (Submission each : requested) {
             if (!names.add(each.job().getName())) {
                 throw CliException.usage("name: " + each.job().getName() + " (expected: a different one for each job)");
             }
         }
-        List<Job> checked = sendEach(asked, true, session, submitter);
-        return validateOnly || dryRun ? checked : sendEach(asked, false, session, submitter);
+        List<Job> checked = sendEach(requested, true, session, submitter);
+        return validateOnly || dryRun ? checked : sendEach(requested, false, session, submitter);
     }
 
-    private List<Job> sendEach(List<Submission> asked, boolean checkOnly, Session session, Submitter submitter) {
+    private List<Job> sendEach(List<Submission> requested, boolean checkOnly, Session session, Submitter submitter) {
         List<Job> admitted = new ArrayList<>();
-        for (Submission each : asked) {
+        for (Submission each : requested) {
             try {
                 admitted.add(send(each, checkOnly, session, submitter));
             } catch (SurestateException failed) {
@@ -146,10 +146,10 @@ public final class JobSubmit extends ClusterCommand {
         return admitted;
     }
 
-    private Job send(Submission asked, boolean checkOnly, Session session, Submitter submitter) {
+    private Job send(Submission requested, boolean checkOnly, Session session, Submitter submitter) {
         RequestHeader header = session.header(mutation.requestId()).toBuilder()
                 .setValidateOnly(checkOnly)
                 .build();
-        return asked.send(session, header, allowFuture, submitter);
+        return requested.send(session, header, allowFuture, submitter);
     }
 }

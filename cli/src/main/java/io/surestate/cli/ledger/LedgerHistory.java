@@ -50,11 +50,11 @@ public final class LedgerHistory extends ClusterCommand {
 
     @Override
     protected int execute(Session session) {
-        ListHistoryRequest asked = HistorySubject.find(session, subject);
+        ListHistoryRequest request = HistorySubject.find(session, subject);
         Owners owners = new Owners();
-        List<Allocation> changes = changes(session, asked, owners);
-        if (changes.isEmpty() && asked.hasDevice()) {
-            HistorySubject.requireNode(session, asked.getDevice().getNode());
+        List<Allocation> changes = changes(session, request, owners);
+        if (changes.isEmpty() && request.hasDevice()) {
+            HistorySubject.requireNode(session, request.getDevice().getNode());
         }
         if (changes.isEmpty() && output.format() == OutputFormat.TABLE) {
             context.err().println("No allocation history for " + subject + ".");
@@ -64,11 +64,11 @@ public final class LedgerHistory extends ClusterCommand {
         return ExitCode.DONE;
     }
 
-    static List<Allocation> changes(Session session, ListHistoryRequest asked, Owners owners) {
+    static List<Allocation> changes(Session session, ListHistoryRequest request, Owners owners) {
         List<Allocation> changes = new ArrayList<>();
         for (ListHistoryResponse reply : session.pages(
                 LedgerGrpc.getListHistoryMethod(),
-                page -> asked.toBuilder().setPage(page).build(),
+                page -> request.toBuilder().setPage(page).build(),
                 ListHistoryResponse::getPage)) {
             changes.addAll(reply.getChangesList());
             owners.addAll(reply.getChangesList(), reply.getJobNamesList());

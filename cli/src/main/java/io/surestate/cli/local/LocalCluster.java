@@ -36,13 +36,13 @@ public final class LocalCluster implements AutoCloseable {
      * The layout of the cluster.
      *
      * @param clusterId equal on all servers and agents
-     * @param folder for logs and checkpoints
+     * @param directory for logs and checkpoints
      * @param machine name of this machine in the topology; empty = not shown
      * @param security certificates and admin token; empty = open to every local user
      */
     public record Plan(
             String clusterId,
-            Path folder,
+            Path directory,
             List<LocalServer> servers,
             List<LocalNode> nodes,
             Timeouts timing,
@@ -56,12 +56,12 @@ public final class LocalCluster implements AutoCloseable {
         /** Without TLS and authentication. */
         public Plan(
                 String clusterId,
-                Path folder,
+                Path directory,
                 List<LocalServer> servers,
                 List<LocalNode> nodes,
                 Timeouts timing,
                 String machine) {
-            this(clusterId, folder, servers, nodes, timing, machine, Optional.empty());
+            this(clusterId, directory, servers, nodes, timing, machine, Optional.empty());
         }
 
         /**
@@ -75,11 +75,11 @@ public final class LocalCluster implements AutoCloseable {
             List<HostSpec> hosts = servers.stream()
                     .map(server -> new HostSpec(server.id(), LocalServer.HOST, server.clientPort()))
                     .toList();
-            ClusterDirectory directory = ClusterDirectory.create(folder.resolve("cluster"), clusterId, hosts, time);
-            hosts.forEach(host -> directory.enrolServer(host, false, List.of(), ClusterDirectory.HOST_VALIDITY));
-            nodes.forEach(node -> directory.enrolAgent(
+            ClusterDirectory pki = ClusterDirectory.create(directory.resolve("cluster"), clusterId, hosts, time);
+            hosts.forEach(host -> pki.enrolServer(host, false, List.of(), ClusterDirectory.HOST_VALIDITY));
+            nodes.forEach(node -> pki.enrolAgent(
                     HostSpec.parse(node.name() + "=" + LocalServer.HOST), ClusterDirectory.HOST_VALIDITY));
-            return new Plan(clusterId, folder, servers, nodes, timing, machine, Optional.of(directory));
+            return new Plan(clusterId, directory, servers, nodes, timing, machine, Optional.of(pki));
         }
 
         /** The environment variable that points ssctl at this cluster. */
@@ -116,7 +116,7 @@ public final class LocalCluster implements AutoCloseable {
                 .orElseThrow();
         boolean used = Files.isDirectory(server.data());
         Path config = write(
-                server.folder().resolve("surestated.yaml"),
+                server.directory().resolve("surestated.yaml"),
                 LocalConfigs.server(plan.clusterId(), server, plan.servers(), plan.timing(), used)
                         + plan.security()
                                 .map(directory -> LocalConfigs.serverSecurity(directory, id))
@@ -131,12 +131,12 @@ public final class LocalCluster implements AutoCloseable {
 
     private synchronized void startAgent(LocalNode node) {
         Path config = write(
-                node.folder().resolve("surestate-agent.yaml"),
+                node.directory().resolve("surestate-agent.yaml"),
                 LocalConfigs.agent(
                                 plan.clusterId(),
                                 node,
                                 plan.servers(),
-                                plan.folder().resolve("checkpoints"),
+                                plan.directory().resolve("checkpoints"),
                                 plan.machine())
                         + plan.security()
                                 .map(directory -> LocalConfigs.agentSecurity(directory, node.name()))
@@ -158,7 +158,7 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     public Path logs() {
-        return plan.folder().resolve("logs");
+        return plan.directory().resolve("logs");
     }
 
     public synchronized ChildProcess child(String name) {
@@ -231,17 +231,17 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    private static void createDirectory(Path folder) {
+    private static void createDirectory(Path directory) {
         try {
-            Files.createDirectories(folder);
+            Files.createDirectories(directory);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     /** Deletes a directory recursively. */
-    public static void deleteDirectory(Path folder) {
-        try (Stream<Path> found = Files.walk(folder)) {
+    public static void deleteDirectory(Path directory) {
+        try (Stream<Path> found = Files.walk(directory)) {
             List<Path> paths = new ArrayList<>(found.toList());
             Collections.reverse(paths);
             for (Path path : paths) {

@@ -4,7 +4,7 @@ import io.surestate.client.Endpoint;
 import java.nio.file.Path;
 
 /** The directory and ports of one server in a local cluster. */
-public record LocalServer(String id, int clientPort, int peerPort, int httpPort, Path folder) {
+public record LocalServer(String id, int clientPort, int peerPort, int httpPort, Path directory) {
     static final String HOST = "127.0.0.1";
 
     public Endpoint endpoint() {
@@ -12,6 +12,6 @@ public record LocalServer(String id, int clientPort, int peerPort, int httpPort,
     }
 
     Path data() {
-        return folder.resolve("data");
+        return directory.resolve("data");
     }
 }

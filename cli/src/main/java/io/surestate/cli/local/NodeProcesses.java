@@ -82,9 +82,9 @@ final class NodeProcesses {
         if (!Files.isDirectory(tasks)) {
             return sessions;
         }
-        try (DirectoryStream<Path> folders = Files.newDirectoryStream(tasks)) {
-            for (Path folder : folders) {
-                read(folder.resolve("leader"))
+        try (DirectoryStream<Path> directories = Files.newDirectoryStream(tasks)) {
+            for (Path directory : directories) {
+                read(directory.resolve("leader"))
                         .flatMap(NodeProcesses::liveLeader)
                         .ifPresent(sessions::add);
             }

@@ -1,6 +1,6 @@
 package io.surestate.cli.node;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceTelemetry;
 import io.surestate.api.v1.Node;
@@ -21,7 +21,7 @@ final class DeviceShares {
             return "";
         }
         Optional<NodeTelemetry> recent = TelemetryView.of(session, node.getName()).stream()
-                .filter(telemetry -> telemetry.getAgeMillis() < Limits.TELEMETRY_WINDOW_MILLIS)
+                .filter(telemetry -> telemetry.getAgeMillis() < NodeLimits.TELEMETRY_WINDOW_MILLIS)
                 .findFirst();
         if (recent.isEmpty()) {
             return "not known to be enforced: no recent report from the agent";

@@ -1,8 +1,9 @@
 package io.surestate.cli.node;
 
-import io.surestate.api.Limits;
 import io.surestate.api.Names;
 import io.surestate.api.Text;
+import io.surestate.api.limits.ApiLimits;
+import io.surestate.api.limits.FileLimits;
 import io.surestate.api.v1.Node;
 import io.surestate.cli.CliException;
 import io.surestate.manifest.hardware.Hardware;
@@ -85,7 +86,7 @@ public record HardwareFile(String file, HardwareFormat format, String model, Str
         String plain = last == null ? "" : last.toString().replaceFirst("\\.[A-Za-z0-9]+$", "");
         String label =
                 plain.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-").replaceAll("^-+", "");
-        String cut = label.substring(0, Math.min(Limits.LABEL_CHARS_MAX, label.length()))
+        String cut = label.substring(0, Math.min(ApiLimits.LABEL_CHARS_MAX, label.length()))
                 .replaceAll("-+$", "");
         return cut.isEmpty() ? "node" : cut;
     }
@@ -105,10 +106,10 @@ public record HardwareFile(String file, HardwareFormat format, String model, Str
 
     private String decode(String source, InputStream in) {
         try {
-            byte[] bytes = in.readNBytes(Limits.HARDWARE_FILE_BYTES_MAX + 1);
-            if (bytes.length > Limits.HARDWARE_FILE_BYTES_MAX) {
+            byte[] bytes = in.readNBytes(FileLimits.HARDWARE_FILE_BYTES_MAX + 1);
+            if (bytes.length > FileLimits.HARDWARE_FILE_BYTES_MAX) {
                 throw new HardwareException(
-                        source + ": too large (expected: at most " + Limits.HARDWARE_FILE_BYTES_MAX + " bytes)");
+                        source + ": too large (expected: at most " + FileLimits.HARDWARE_FILE_BYTES_MAX + " bytes)");
             }
             return Text.decode(bytes);
         } catch (CharacterCodingException notText) {

@@ -154,7 +154,7 @@ public final class NodeGet extends ClusterCommand {
                 .forEach(storage ->
                         table.row("Storage:", storage.getName() + " " + Sizes.about(storage.getCapacityBytes())));
         spec.getCountablesList()
-                .forEach(countable -> table.row("Consumable:", countable.getName() + " " + countable.getAmount()));
+                .forEach(consumable -> table.row("Consumable:", consumable.getName() + " " + consumable.getAmount()));
     }
 
     private static String probation(Quarantine device, Ages ages) {

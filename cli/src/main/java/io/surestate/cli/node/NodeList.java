@@ -51,7 +51,7 @@ public final class NodeList extends ClusterCommand {
         NodeLists.Listed listed = NodeLists.listed(session);
         List<NodeLists.Entry> nodes = listed.nodes();
         Printer printer = printer(output);
-        if (watch.asked()) {
+        if (watch.enabled()) {
             follow(session, listed, printer);
         } else if (nodes.isEmpty() && output.format() == OutputFormat.TABLE) {
             context.err().println("No nodes: no agent has registered yet.");
@@ -61,7 +61,7 @@ public final class NodeList extends ClusterCommand {
                     nodes.stream().map(NodeLists.Entry::resource).toList(),
                     () -> table(nodes).toString());
         }
-        if (output.format() == OutputFormat.TABLE && !watch.asked()) {
+        if (output.format() == OutputFormat.TABLE && !watch.enabled()) {
             RefusedAgents.of(session)
                     .forEach(refused -> context.err()
                             .println("Refused as node " + refused.getNode() + ": " + RefusedAgents.summary(refused)));

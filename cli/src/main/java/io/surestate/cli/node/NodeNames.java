@@ -1,6 +1,6 @@
 package io.surestate.cli.node;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.NodesGrpc;
 import io.surestate.api.v1.UncordonNodeRequest;
 import io.surestate.api.v1.UncordonNodeResponse;
@@ -28,7 +28,7 @@ final class NodeNames {
     List<Target> each() {
         String first = mutation.requestId();
         String last = first + "." + (names.size() - 1);
-        if (!first.isEmpty() && names.size() > 1 && last.length() > Limits.REQUEST_ID_CHARS_MAX) {
+        if (!first.isEmpty() && names.size() > 1 && last.length() > ApiLimits.REQUEST_ID_CHARS_MAX) {
             throw CliException.usage("--request-id: " + first + " (expected: " + (last.length() - first.length())
                     + " characters less, each node's number is added)");
         }

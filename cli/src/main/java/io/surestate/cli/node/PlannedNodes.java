@@ -1,6 +1,6 @@
 package io.surestate.cli.node;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodesGrpc;
 import io.surestate.api.v1.PlanNodeRequest;
@@ -22,7 +22,7 @@ final class PlannedNodes {
      */
     static Hardware register(Session session, Hardware read, String requestId) {
         String last = requestId + "." + (read.nodes().size() - 1);
-        if (!requestId.isEmpty() && read.nodes().size() > 1 && last.length() > Limits.REQUEST_ID_CHARS_MAX) {
+        if (!requestId.isEmpty() && read.nodes().size() > 1 && last.length() > ApiLimits.REQUEST_ID_CHARS_MAX) {
             throw CliException.usage("--request-id: " + requestId + " (expected: "
                     + (last.length() - requestId.length()) + " characters less, each node's number is added)");
         }

@@ -1,7 +1,7 @@
 package io.surestate.cli.queue;
 
-import io.surestate.api.Limits;
 import io.surestate.api.Names;
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.AdvanceReservation;
 import io.surestate.api.v1.CreateReservationRequest;
 import io.surestate.api.v1.Recurrence;
@@ -122,7 +122,7 @@ public final class ReservationCreate extends ClusterCommand {
             return HostList.expand(nodes).stream().map(String::strip).toList();
         } catch (HardwareException bad) {
             throw CliException.usage(
-                    Names.message("--nodes", nodes, "up to " + Limits.NODES_MAX + " names, as in gpu[01-16],cpu7"));
+                    Names.message("--nodes", nodes, "up to " + NodeLimits.NODES_MAX + " names, as in gpu[01-16],cpu7"));
         }
     }
 }

@@ -17,13 +17,13 @@ final class JobFile {
 
     private JobFile() {}
 
-    /** Puts both into {@code folder} and reads the job as {@code job submit -f} would. */
-    static Job write(Path folder) {
+    /** Puts both into {@code directory} and reads the job as {@code job submit -f} would. */
+    static Job write(Path directory) {
         try {
-            Files.createDirectories(folder);
-            Files.writeString(folder.resolve(SCRIPT), resource(SCRIPT));
-            String text = resource(NAME).replace("@FOLDER@", folder.toString());
-            Files.writeString(folder.resolve(NAME), text);
+            Files.createDirectories(directory);
+            Files.writeString(directory.resolve(SCRIPT), resource(SCRIPT));
+            String text = resource(NAME).replace("@DIRECTORY@", directory.toString());
+            Files.writeString(directory.resolve(NAME), text);
             return new ManifestReader().readJob(NAME, text);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

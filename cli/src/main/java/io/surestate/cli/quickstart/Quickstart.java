@@ -59,78 +59,78 @@ public final class Quickstart implements Callable<Integer> {
     @Override
     public Integer call() {
         Installation installation = Installation.find(context.environment());
-        Path folder = folder();
+        Path directory = directory();
         LocalCluster.Plan plan =
-                plan(folder, HostResources.discover(Path.of("/proc"))).secured(context.time());
+                plan(directory, HostResources.discover(Path.of("/proc"))).secured(context.time());
         LocalCluster cluster = new LocalCluster(installation, plan);
         ShutdownHook shutdown = new ShutdownHook(cluster::close);
         StepPrinter steps = new StepPrinter(context.out(), context.time());
         shutdown.onSignal(ExitCode.REFUSED, () -> {
             steps.report("interrupted; everything is stopped");
-            removeTemporary(folder);
+            removeTemporary(directory);
         });
         try {
             new Scenario(context, connection, cluster, plan, steps).run();
             if (keep) {
                 shutdown.forget();
-                printEndpoints(cluster, plan, folder);
+                printEndpoints(cluster, plan, directory);
                 return ExitCode.DONE;
             }
             shutdown.run();
             steps.report("cluster stopped; all steps passed");
-            removeTemporary(folder);
+            removeTemporary(directory);
             return ExitCode.DONE;
         } catch (CliException unexpected) {
             throw new CliException(
                     unexpected.exitCode(),
-                    unexpected.getMessage() + "\nLogs and data: " + folder + " (logs in " + cluster.logs() + ")");
+                    unexpected.getMessage() + "\nLogs and data: " + directory + " (logs in " + cluster.logs() + ")");
         } finally {
             shutdown.run();
         }
     }
 
-    private void removeTemporary(Path folder) {
+    private void removeTemporary(Path directory) {
         if (dir.isEmpty()) {
-            LocalCluster.deleteDirectory(folder);
+            LocalCluster.deleteDirectory(directory);
         }
     }
 
-    private Path folder() {
+    private Path directory() {
         try {
             if (dir.isEmpty()) {
                 return Files.createTempDirectory("surestate-quickstart-");
             }
-            Path folder = Files.createDirectories(Path.of(dir).toAbsolutePath());
-            try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder)) {
+            Path directory = Files.createDirectories(Path.of(dir).toAbsolutePath());
+            try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
                 if (entries.iterator().hasNext()) {
                     throw CliException.usage(
-                            "--dir: " + folder + " is not empty (expected: an empty or new directory)");
+                            "--dir: " + directory + " is not empty (expected: an empty or new directory)");
                 }
             }
-            return folder;
+            return directory;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private static LocalCluster.Plan plan(Path folder, HostResources machine) {
+    private static LocalCluster.Plan plan(Path directory, HostResources machine) {
         List<Integer> ports = FreePorts.take(SERVERS * PORTS_PER_SERVER);
         List<LocalServer> servers = new ArrayList<>();
         for (int i = 0; i < SERVERS; i++) {
             String id = "server-" + (i + 1);
             int first = i * PORTS_PER_SERVER;
             servers.add(new LocalServer(
-                    id, ports.get(first), ports.get(first + 1), ports.get(first + 2), folder.resolve(id)));
+                    id, ports.get(first), ports.get(first + 1), ports.get(first + 2), directory.resolve(id)));
         }
         List<LocalNode> nodes = new ArrayList<>();
         for (int i = 0; i < NODES; i++) {
             String name = "node-" + (i + 1);
-            nodes.add(new LocalNode(name, folder.resolve(name), machine.coreHalf(i), machine.memoryHalf(), ""));
+            nodes.add(new LocalNode(name, directory.resolve(name), machine.coreHalf(i), machine.memoryHalf(), ""));
         }
-        return new LocalCluster.Plan("quickstart", folder, servers, nodes, Timeouts.quick(), machine.name());
+        return new LocalCluster.Plan("quickstart", directory, servers, nodes, Timeouts.quick(), machine.name());
     }
 
-    private void printEndpoints(LocalCluster cluster, LocalCluster.Plan plan, Path folder) {
+    private void printEndpoints(LocalCluster cluster, LocalCluster.Plan plan, Path directory) {
         String endpoints = String.join(
                 ",",
                 plan.servers().stream()
@@ -149,7 +149,7 @@ public final class Quickstart implements Callable<Integer> {
                                 plan.security().isPresent() ? "https" : "http",
                                 server.httpPort(),
                                 server.id())));
-        context.out().println("  data      " + folder);
+        context.out().println("  data      " + directory);
         context.out().println("Use it:     export " + plan.clientVariable());
         context.out().println("Stop it:    kill " + pids);
         context.out().flush();

@@ -83,14 +83,14 @@ final class Scenario {
     }
 
     private JobMonitor submit(Session session) {
-        Job asked = JobFile.write(plan.folder().resolve("job"));
+        Job requested = JobFile.write(plan.directory().resolve("job"));
         SubmitJobRequest request = SubmitJobRequest.newBuilder()
                 .setHeader(session.header(""))
-                .setJob(asked)
+                .setJob(requested)
                 .build();
         Job job = session.call(JobsGrpc.getSubmitJobMethod(), request).getJob();
         steps.report("submitted " + job.getName() + ", a gang of four ("
-                + plan.folder().resolve("job").resolve(JobFile.NAME) + ")");
+                + plan.directory().resolve("job").resolve(JobFile.NAME) + ")");
         JobMonitor gang = new JobMonitor(session, job.getUid(), until, steps);
         gang.awaitRunning(1);
         steps.report("running: all four on " + gang.node());

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** The operator's directory with the authority, the admin token and a folder for each host and client. Not thread-safe. */
+/** The operator's directory with the authority, the admin token and a directory for each host and client. Not thread-safe. */
 public final class ClusterDirectory {
     public static final Duration HOST_VALIDITY = Duration.ofDays(3 * 365);
     static final Duration CLIENT_VALIDITY = Duration.ofDays(365);
@@ -68,7 +68,7 @@ public final class ClusterDirectory {
     public void enrolServer(HostSpec host, boolean joins, List<String> altNames, Duration validity) {
         ClusterSpec spec = spec();
         TlsFiles files = serverFiles(host.name());
-        writeConfig(files, hostFolder(host.name()).resolve("surestated.yaml"), spec.serverConfig(host, joins));
+        writeConfig(files, hostDirectory(host.name()).resolve("surestated.yaml"), spec.serverConfig(host, joins));
         writeInstaller(host);
         List<String> names = Stream.concat(Stream.of(host.host(), "localhost", "127.0.0.1"), altNames.stream())
                 .toList();
@@ -80,7 +80,7 @@ public final class ClusterDirectory {
 
     public void enrolAgent(HostSpec host, Duration validity) {
         TlsFiles files = agentFiles(host.name());
-        writeConfig(files, hostFolder(host.name()).resolve("surestate-agent.yaml"), spec().agentConfig(host));
+        writeConfig(files, hostDirectory(host.name()).resolve("surestate-agent.yaml"), spec().agentConfig(host));
         writeInstaller(host);
         issuer.issue(files, CertificateAuthority.subject(host.name(), AGENT, ""), List.of(), validity);
     }
@@ -89,7 +89,7 @@ public final class ClusterDirectory {
         TlsFiles files = clientFiles(name);
         writeConfig(
                 files,
-                clientFolder(name).resolve("ssctl.yaml"),
+                clientDirectory(name).resolve("ssctl.yaml"),
                 spec().clientConfig("cert: client.pem\nkey: client.key\n"));
         issuer.issue(files, CertificateAuthority.subject(name, Roles.name(role), tenant), List.of(), validity);
     }
@@ -108,18 +108,18 @@ public final class ClusterDirectory {
     private void writeInstaller(HostSpec host) {
         try (InputStream script = Objects.requireNonNull(ClusterDirectory.class.getResourceAsStream("install.sh"))) {
             PrivateFiles.write(
-                    hostFolder(host.name()).resolve("install.sh"),
+                    hostDirectory(host.name()).resolve("install.sh"),
                     new String(script.readAllBytes(), StandardCharsets.UTF_8));
         } catch (IOException damagedJar) {
             throw new UncheckedIOException(damagedJar);
         }
     }
 
-    /** The certificates of every host and client that has a folder. */
+    /** The certificates of every host and client that has a directory. */
     List<TlsFiles> issued() {
         return Stream.of("hosts", "clients")
                 .flatMap(kind -> PrivateFiles.list(root.resolve(kind)).stream())
-                .map(folder -> folder.getFileName().toString())
+                .map(directory -> directory.getFileName().toString())
                 .distinct()
                 .flatMap(name -> issued(name).stream())
                 .toList();
@@ -156,28 +156,29 @@ public final class ClusterDirectory {
         return root.resolve("admin.token");
     }
 
-    Path hostFolder(String name) {
+    Path hostDirectory(String name) {
         return root.resolve("hosts").resolve(name);
     }
 
-    Path clientFolder(String name) {
+    Path clientDirectory(String name) {
         return root.resolve("clients").resolve(name);
     }
 
     public TlsFiles serverFiles(String name) {
-        return files(hostFolder(name).resolve("tls"), SERVER);
+        return files(hostDirectory(name).resolve("tls"), SERVER);
     }
 
     public TlsFiles agentFiles(String name) {
-        return files(hostFolder(name).resolve("tls"), AGENT);
+        return files(hostDirectory(name).resolve("tls"), AGENT);
     }
 
     private TlsFiles clientFiles(String name) {
-        return files(clientFolder(name), "client");
+        return files(clientDirectory(name), "client");
     }
 
-    private static TlsFiles files(Path folder, String kind) {
-        return new TlsFiles(folder.resolve("ca.pem"), folder.resolve(kind + ".pem"), folder.resolve(kind + ".key"));
+    private static TlsFiles files(Path directory, String kind) {
+        return new TlsFiles(
+                directory.resolve("ca.pem"), directory.resolve(kind + ".pem"), directory.resolve(kind + ".key"));
     }
 
     private ClusterSpec spec() {

@@ -15,7 +15,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Writes the folder of a further agent, server or client ({@code ssctl cluster enrol}). */
+/** Writes the directory of a further agent, server or client ({@code ssctl cluster enrol}). */
 @Command(
         description = "Create the certificate and configuration of another agent, server or client.",
         footer = {
@@ -74,7 +74,7 @@ public final class ClusterEnrol implements Callable<Integer> {
         }
         HostSpec host = HostSpec.parse(target);
         Duration length = validity.length().orElse(ClusterDirectory.HOST_VALIDITY);
-        String install = "Copy " + directory.hostFolder(host.name())
+        String install = "Copy " + directory.hostDirectory(host.name())
                 + " to the host, and run in it as root:\n  sh install.sh " + Roles.name(role);
         if (role == Role.ROLE_AGENT) {
             directory.enrolAgent(host, length);
@@ -98,7 +98,7 @@ public final class ClusterEnrol implements Callable<Integer> {
         directory.enrolClient(
                 target, role, connection.tenant(), validity.length().orElse(ClusterDirectory.CLIENT_VALIDITY));
         context.out()
-                .println("Give " + directory.clientFolder(target)
+                .println("Give " + directory.clientDirectory(target)
                         + " to its owner, who sets SSCTL_CONFIG to the ssctl.yaml in it.");
     }
 }

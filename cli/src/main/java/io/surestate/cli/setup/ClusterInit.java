@@ -72,7 +72,7 @@ public final class ClusterInit implements Callable<Integer> {
                         """
                 Created %s. Keep it private: it holds the authority's key and the admin token.
 
-                Copy each folder of %s to its host, and run in it as root:
+                Copy each directory of %s to its host, and run in it as root:
                   sh install.sh all
                   runuser -u surestate -- surestated --config /etc/surestate/surestated.yaml --init
                   systemctl enable --now surestated%s
@@ -82,7 +82,7 @@ public final class ClusterInit implements Callable<Integer> {
                   ssctl status
                 """,
                         dir.path(),
-                        directory.hostFolder(""),
+                        directory.hostDirectory(""),
                         noAgents ? "" : " surestate-agent",
                         directory.adminConfig().toAbsolutePath());
         return ExitCode.DONE;

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class ClusterRenew implements Callable<Integer> {
     static final String DISTRIBUTE =
-            "Copy the folders to their hosts and clients. On hosts, run as root: sh install.sh certificates";
+            "Copy the directories to their hosts and clients. On hosts, run as root: sh install.sh certificates";
 
     private final CliContext context;
 

@@ -10,7 +10,7 @@ final class DirectoryOption {
             names = "--dir",
             paramLabel = "DIR",
             description =
-                    "Directory with the certificate authority and the hosts' folders. Default: surestate-cluster.")
+                    "Directory with the certificate authority and the hosts' directories. Default: surestate-cluster.")
     private Path path = Path.of("surestate-cluster");
 
     Path path() {

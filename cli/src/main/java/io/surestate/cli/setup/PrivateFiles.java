@@ -19,13 +19,13 @@ final class PrivateFiles {
 
     /** Creates or replaces a file in one step. */
     static void write(Path file, String text) {
-        Path folder = Objects.requireNonNull(file.toAbsolutePath().getParent());
+        Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent());
         try {
-            if (!Files.isDirectory(folder)) {
+            if (!Files.isDirectory(directory)) {
                 Files.createDirectories(
-                        folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+                        directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
             }
-            Path temporary = Files.createTempFile(folder, ".", ".tmp");
+            Path temporary = Files.createTempFile(directory, ".", ".tmp");
             try {
                 Files.writeString(temporary, text, StandardOpenOption.WRITE, StandardOpenOption.DSYNC);
                 Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
@@ -46,13 +46,13 @@ final class PrivateFiles {
     }
 
     /** Sorted; empty if the directory does not exist. */
-    static List<Path> list(Path folder) {
-        try (Stream<Path> entries = Files.list(folder)) {
+    static List<Path> list(Path directory) {
+        try (Stream<Path> entries = Files.list(directory)) {
             return entries.sorted().toList();
         } catch (NoSuchFileException absent) {
             return List.of();
         } catch (IOException failed) {
-            throw failure(folder, "listed", failed);
+            throw failure(directory, "listed", failed);
         }
     }
 

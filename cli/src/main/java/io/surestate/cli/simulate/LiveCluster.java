@@ -78,17 +78,17 @@ final class LiveCluster {
     record Checked(Job job, Optional<String> refusal) {}
 
     /** Has the servers check a job; it is not submitted. */
-    Checked checked(Job asked) {
+    Checked checked(Job requested) {
         SubmitJobRequest request = SubmitJobRequest.newBuilder()
                 .setHeader(session.header("").toBuilder().setValidateOnly(true))
-                .setJob(asked)
+                .setJob(requested)
                 .build();
         try {
             return new Checked(
                     session.call(JobsGrpc.getSubmitJobMethod(), request).getJob(), Optional.empty());
         } catch (SurestateException refused) {
             if (refused.code() == ErrorCode.ERROR_CODE_UNSATISFIABLE) {
-                return new Checked(asked, Optional.of(refused.detail().getMessage()));
+                return new Checked(requested, Optional.of(refused.detail().getMessage()));
             }
             throw refused;
         }

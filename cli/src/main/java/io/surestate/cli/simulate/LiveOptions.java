@@ -1,6 +1,6 @@
 package io.surestate.cli.simulate;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.cli.CliException;
 import java.util.List;
 import picocli.CommandLine.Option;
@@ -54,9 +54,9 @@ final class LiveOptions {
         if (!job.isEmpty() && workload) {
             throw CliException.usage("--job: given with --workload (expected: one of them)");
         }
-        if (without.size() > Limits.NODES_MAX) {
+        if (without.size() > NodeLimits.NODES_MAX) {
             throw CliException.usage(
-                    "--without: " + without.size() + " nodes (expected: at most " + Limits.NODES_MAX + ")");
+                    "--without: " + without.size() + " nodes (expected: at most " + NodeLimits.NODES_MAX + ")");
         }
     }
 }

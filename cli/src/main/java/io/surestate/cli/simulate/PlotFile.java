@@ -31,8 +31,8 @@ final class PlotFile {
             throw CliException.usage(Names.message("--plot", text, "a file name that ends in .html or .svg"));
         }
         Path file = Path.of(text);
-        Path folder = file.toAbsolutePath().getParent();
-        if (folder == null || !Files.isWritable(folder) || Files.isDirectory(file)) {
+        Path directory = file.toAbsolutePath().getParent();
+        if (directory == null || !Files.isWritable(directory) || Files.isDirectory(file)) {
             throw CliException.usage(Names.message("--plot", text, "a file in a writable directory"));
         }
         return new PlotFile(Optional.of(file));

@@ -66,12 +66,12 @@ final class Sacct extends SlurmCommand {
     }
 
     private String format(SlurmOptions options) {
-        String asked = options.get("format").orElse("")
+        String requested = options.get("format").orElse("")
                 + (options.has("brief") ? ",JobID,State,ExitCode" : "")
                 + (options.has("long") && !options.has("format")
                         ? "," + DEFAULT + ",Elapsed,Start,End,ReqMem,NodeList,AllocTRES"
                         : "");
-        return asked.isEmpty() ? context.environment().getOrDefault("SACCT_FORMAT", DEFAULT) : asked;
+        return requested.isEmpty() ? context.environment().getOrDefault("SACCT_FORMAT", DEFAULT) : requested;
     }
 
     private static Field field(String item, Columns<JobRecord> columns) {

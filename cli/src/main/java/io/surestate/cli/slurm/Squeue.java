@@ -1,6 +1,6 @@
 package io.surestate.cli.slurm;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.GetQueueRequest;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.SchedulingGrpc;
@@ -106,7 +106,7 @@ final class Squeue extends SlurmCommand {
     private static void addExpectedStarts(Session session, Map<String, Long> byUid) {
         GetQueueRequest request = GetQueueRequest.newBuilder()
                 .setTenant(session.tenant())
-                .setLimit(Limits.FORECAST_JOBS_MAX)
+                .setLimit(SchedulingLimits.FORECAST_JOBS_MAX)
                 .build();
         session.call(SchedulingGrpc.getGetQueueMethod(), request)
                 .getJobsList()

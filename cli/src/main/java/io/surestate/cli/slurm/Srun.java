@@ -112,9 +112,9 @@ final class Srun extends SlurmCommand {
         arguments.addAll(options.operands());
         options.remove("input");
         input.ifPresent(forwarded -> options.put(SbatchJob.STREAMED_INPUT, ""));
-        Job.Builder asked = submission.translate(script, options, arguments, submitter);
-        asked.getSpecBuilder().getGroupsBuilder(0).clearOutput().clearError().clearAppendOutput();
-        Job job = submission.send(asked, options);
+        Job.Builder request = submission.translate(script, options, arguments, submitter);
+        request.getSpecBuilder().getGroupsBuilder(0).clearOutput().clearError().clearAppendOutput();
+        Job job = submission.send(request, options);
         if (options.has("test-only")) {
             return ExitCode.DONE;
         }

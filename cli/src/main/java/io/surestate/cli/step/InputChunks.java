@@ -1,7 +1,7 @@
 package io.surestate.cli.step;
 
 import com.google.protobuf.ByteString;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.AgentLimits;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.CliException;
 import java.io.IOException;
@@ -57,7 +57,7 @@ public final class InputChunks {
     }
 
     private void readAll(CliContext context, InputStream in, boolean terminal) {
-        byte[] buffer = new byte[Limits.EXEC_CHUNK_BYTES_MAX];
+        byte[] buffer = new byte[AgentLimits.EXEC_CHUNK_BYTES_MAX];
         while (true) {
             try {
                 int length = in.read(buffer);

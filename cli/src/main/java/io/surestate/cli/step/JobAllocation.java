@@ -1,7 +1,7 @@
 package io.surestate.cli.step;
 
 import io.surestate.api.JobNumbers;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.ExecStart;
 import io.surestate.cli.CliException;
 import io.surestate.cli.batch.SlurmOptions;
@@ -90,7 +90,7 @@ public record JobAllocation(Map<String, String> environment, Path state, List<Ho
     Duration grace() {
         String millis = variable("SURESTATE_STOP_GRACE_MILLIS");
         return Duration.ofMillis(
-                millis.matches("[0-9]{1,9}") ? Long.parseLong(millis) : Limits.STOP_GRACE_MILLIS_SBATCH);
+                millis.matches("[0-9]{1,9}") ? Long.parseLong(millis) : JobLimits.STOP_GRACE_MILLIS_SBATCH);
     }
 
     boolean isLocal(Host host) {

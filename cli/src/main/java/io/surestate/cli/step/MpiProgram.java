@@ -23,7 +23,7 @@ final class MpiProgram {
     /** Whether the program is an executable that is linked against an MPI library. */
     static boolean isLinked(String program, String path, Path directory) throws IOException {
         Optional<Path> file = Stream.of((program.contains("/") ? "" : path).split(":", -1))
-                .map(folder -> directory.resolve(folder).resolve(program))
+                .map(entry -> directory.resolve(entry).resolve(program))
                 .filter(candidate -> Files.isRegularFile(candidate) && Files.isReadable(candidate))
                 .findFirst();
         if (file.isEmpty()) {
@@ -35,14 +35,14 @@ final class MpiProgram {
         }
     }
 
-    /** Writes the step's host files into {@code folder}. */
-    static ProcessBuilder mpirun(List<String> command, List<Slots.Share> shares, Path folder) throws IOException {
+    /** Writes the step's host files into {@code directory}. */
+    static ProcessBuilder mpirun(List<String> command, List<Slots.Share> shares, Path directory) throws IOException {
         ProcessBuilder mpirun = new ProcessBuilder(
                 "mpirun",
                 "-n",
                 Integer.toString(shares.stream().mapToInt(Slots.Share::tasks).sum()));
         mpirun.command().addAll(command);
-        String openMpi = hostFile(folder.resolve("hostfile"), " slots=", shares);
+        String openMpi = hostFile(directory.resolve("hostfile"), " slots=", shares);
         mpirun.environment()
                 .putAll(Map.of(
                         "OMPI_MCA_orte_default_hostfile",
@@ -50,7 +50,7 @@ final class MpiProgram {
                         "PRTE_MCA_prte_default_hostfile",
                         openMpi,
                         "HYDRA_HOST_FILE",
-                        hostFile(folder.resolve("hostfile.hydra"), ":", shares)));
+                        hostFile(directory.resolve("hostfile.hydra"), ":", shares)));
         // Open MPI would confine each rank's threads to one core.
         mpirun.environment().putIfAbsent("OMPI_MCA_hwloc_base_binding_policy", "none");
         return mpirun;

@@ -1,7 +1,7 @@
 package io.surestate.cli.step;
 
 import com.google.protobuf.ByteString;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ExecResponse;
 import io.surestate.api.v1.ExecStart;
@@ -86,8 +86,8 @@ final class RemoteTasks {
     }
 
     static void send(ExecCall call, ByteString data) {
-        for (int at = 0; at < data.size(); at += Limits.EXEC_CHUNK_BYTES_MAX) {
-            call.input(data.substring(at, Math.min(data.size(), at + Limits.EXEC_CHUNK_BYTES_MAX)));
+        for (int at = 0; at < data.size(); at += AgentLimits.EXEC_CHUNK_BYTES_MAX) {
+            call.input(data.substring(at, Math.min(data.size(), at + AgentLimits.EXEC_CHUNK_BYTES_MAX)));
         }
     }
 

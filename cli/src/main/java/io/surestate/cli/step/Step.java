@@ -82,7 +82,7 @@ public final class Step {
         boolean single = request.tasks().equals(List.of(1));
         if (!single && isMpi(plan)) {
             plan.truncateFiles();
-            return runMpi(plan, request, MpiProgram.mpirun(options.operands(), shares, folder(number)));
+            return runMpi(plan, request, MpiProgram.mpirun(options.operands(), shares, directory(number)));
         }
         plan.truncateFiles();
         boolean allLocal = shares.size() == 1 && job.isLocal(shares.get(0).host());
@@ -199,15 +199,15 @@ public final class Step {
         return job.variable("SURESTATE_INDEX") + "." + number;
     }
 
-    private Path folder(int number) {
+    private Path directory(int number) {
         return job.state().resolve("step-" + id(number));
     }
 
     private int claimNumber() throws IOException {
         int number = 0;
-        while (!folder(number).toFile().mkdir()) {
-            if (!Files.isDirectory(folder(number))) {
-                throw new IOException(folder(number) + ": cannot be created");
+        while (!directory(number).toFile().mkdir()) {
+            if (!Files.isDirectory(directory(number))) {
+                throw new IOException(directory(number) + ": cannot be created");
             }
             number++;
         }
@@ -219,10 +219,10 @@ public final class Step {
     }
 
     private void startLocal(int number, ByteString plan, Optional<ByteString> input) {
-        Path folder = folder(number);
-        write(folder.resolve("plan"), plan);
-        input.ifPresent(data -> write(folder.resolve("input"), data));
-        stops.add(() -> write(folder.resolve("stop"), ByteString.EMPTY));
+        Path directory = directory(number);
+        write(directory.resolve("plan"), plan);
+        input.ifPresent(data -> write(directory.resolve("input"), data));
+        stops.add(() -> write(directory.resolve("stop"), ByteString.EMPTY));
         try {
             results.add(new ProcessBuilder(program().toString(), "run", id(number))
                     .inheritIO()

@@ -23,9 +23,9 @@ record StepRequest(
         List<JobAllocation.Host> candidates, List<Integer> tasks, int cpusPerTask, int gpusPerTask, int gpusPerNode) {
     static StepRequest of(SlurmOptions options, JobAllocation job) {
         List<JobAllocation.Host> candidates = candidates(options, job.hosts());
-        Optional<Integer> asked =
+        Optional<Integer> requested =
                 options.get("nodes", (option, text) -> Values.count(option, text.replaceFirst("-[0-9]+$", ""), 1));
-        int available = asked.orElse(candidates.size());
+        int available = requested.orElse(candidates.size());
         if (available == 0 || available > candidates.size()) {
             throw Values.bad(
                     "--nodes",
@@ -46,7 +46,7 @@ record StepRequest(
                     Integer.toString(tasks),
                     "no more than --ntasks-per-node on " + Words.counted(available, "node"));
         }
-        int nodes = Math.min(tasks, asked.orElse(needed));
+        int nodes = Math.min(tasks, requested.orElse(needed));
         int most = Values.divideUp(tasks, nodes);
         int cpus = candidates.stream().mapToInt(JobAllocation.Host::cpus).min().orElseThrow();
         // Where nodes differ, the most that enough of them have.

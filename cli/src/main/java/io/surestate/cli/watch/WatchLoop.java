@@ -1,6 +1,6 @@
 package io.surestate.cli.watch;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.ClientLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.WatchRequest;
 import io.surestate.cli.CliContext;
@@ -18,7 +18,7 @@ import java.util.function.Supplier;
  * only a non-retryable error ends it. Not thread-safe.
  */
 public final class WatchLoop {
-    private static final Duration BACKOFF = Duration.ofMillis(Limits.CALL_BACKOFF_MILLIS_MAX);
+    private static final Duration BACKOFF = Duration.ofMillis(ClientLimits.CALL_BACKOFF_MILLIS_MAX);
 
     private final CliContext context;
     private final Session session;
@@ -48,7 +48,7 @@ public final class WatchLoop {
                     wallOffsetMillis = watch.wallOffsetMillis();
                     served(batch.get(), consumer);
                 } catch (SurestateException refused) {
-                    waitedMillis += Limits.WATCH_PATIENCE_MILLIS;
+                    waitedMillis += ClientLimits.WATCH_PATIENCE_MILLIS;
                     boolean keepTrying =
                             served || waitedMillis < session.timeout().toMillis();
                     if (!refused.detail().getRetryable() || !keepTrying) {

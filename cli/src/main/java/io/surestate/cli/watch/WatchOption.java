@@ -9,7 +9,7 @@ public final class WatchOption {
             description = "After listing, print a line for each change until interrupted.")
     private boolean watch;
 
-    public boolean asked() {
+    public boolean enabled() {
         return watch;
     }
 }

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Installs this folder's files with the owners and modes that the systemd units need. Run as root.
+# Installs this directory's files with the owners and modes that the systemd units need. Run as root.
 set -eu
 
 case ${1:-} in

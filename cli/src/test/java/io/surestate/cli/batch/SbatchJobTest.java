@@ -316,8 +316,8 @@ class SbatchJobTest implements SbatchJob.ClusterFacts {
     }
 
     @Test
-    void readsResourcesPerTaskHostFilesAndTheGrace(@TempDir Path folder) throws IOException {
-        Path hosts = Files.writeString(folder.resolve("hosts"), "n1\nn3\nn1\n");
+    void readsResourcesPerTaskHostFilesAndTheGrace(@TempDir Path directory) throws IOException {
+        Path hosts = Files.writeString(directory.resolve("hosts"), "n1\nn3\nn1\n");
 
         JobSpec spec = translate("#SBATCH --tres-per-task=cpu=3,gres/gpu:2 --stop-grace=90 -F " + hosts);
 

@@ -17,9 +17,9 @@ class ServerSettingTest {
     @TempDir
     private Path home = Path.of("");
 
-    private void configure(Path folder, String text) throws IOException {
-        Files.createDirectories(folder.resolve("surestate"));
-        Files.writeString(folder.resolve("surestate").resolve("config.yaml"), text);
+    private void configure(Path directory, String text) throws IOException {
+        Files.createDirectories(directory.resolve("surestate"));
+        Files.writeString(directory.resolve("surestate").resolve("config.yaml"), text);
     }
 
     private String chosen(Map<String, String> environment, String option) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class BatchScriptTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final FakeCluster cluster = new FakeCluster();
 
@@ -35,7 +35,7 @@ class BatchScriptTest {
         List<String> words = new ArrayList<>(List.of(
                 "job",
                 "submit",
-                Files.writeString(folder.resolve("train.sh"), text).toString()));
+                Files.writeString(directory.resolve("train.sh"), text).toString()));
         words.addAll(List.of(arguments));
         return CommandRun.of(cluster, words.toArray(String[]::new));
     }
@@ -73,7 +73,7 @@ class BatchScriptTest {
                         .code())
                 .isZero();
         Process process = new ProcessBuilder(submitted().getSpec().getGroups(0).getCommandList())
-                .directory(folder.toFile())
+                .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .start();
         assertThat(new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
@@ -107,7 +107,7 @@ class BatchScriptTest {
 
     private String runSubmitted() throws IOException {
         Process process = new ProcessBuilder(submitted().getSpec().getGroups(0).getCommandList())
-                .directory(Files.createTempDirectory(folder, "task").toFile())
+                .directory(Files.createTempDirectory(directory, "task").toFile())
                 .redirectErrorStream(true)
                 .start();
         return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -117,7 +117,7 @@ class BatchScriptTest {
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
     void runsAsWindowsSavesIt(String encoding) throws IOException {
         Path file = Files.writeString(
-                folder.resolve("w.sh"),
+                directory.resolve("w.sh"),
                 "\uFEFF#!/bin/sh\r\n#SURESTATE --name w\r\nfor a in b; do\r\necho $a\r\ndone\r\n",
                 Charset.forName(encoding));
 
@@ -145,9 +145,9 @@ class BatchScriptTest {
     @Test
     void findsFilesBesideItButNeverRunsALaterVersion() throws IOException {
         submit("#!/bin/bash\necho in $(dirname \"${BASH_SOURCE[0]}\")\n");
-        assertThat(runSubmitted()).isEqualTo("in " + folder + "\n");
+        assertThat(runSubmitted()).isEqualTo("in " + directory + "\n");
 
-        Files.writeString(folder.resolve("train.sh"), "echo edited");
+        Files.writeString(directory.resolve("train.sh"), "echo edited");
         assertThat(runSubmitted()).isEqualTo("in .\n");
     }
 }

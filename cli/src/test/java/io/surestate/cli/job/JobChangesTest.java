@@ -19,9 +19,9 @@ class JobChangesTest {
     private static final Job SERVE = job("serve");
 
     private List<JobRow> listed = List.of(row(TRAIN, NODE_STATE_UNSPECIFIED), row(SERVE, NODE_STATE_UNSPECIFIED));
-    private int asked;
+    private int requested;
     private final JobChanges changes = new JobChanges(listed, () -> {
-        asked++;
+        requested++;
         return listed;
     });
 
@@ -71,6 +71,6 @@ class JobChangesTest {
         assertThat(after(changed(TRAIN), changed(NODE_STATE_READY)))
                 .containsExactly(row(TRAIN, NODE_STATE_UNSPECIFIED));
         assertThat(changes.after(List.of(changed(TRAIN)), job -> false)).isEmpty();
-        assertThat(asked).isZero();
+        assertThat(requested).isZero();
     }
 }

@@ -33,7 +33,7 @@ class KubernetesSubmitTest {
     private final FakeCluster cluster = new FakeCluster();
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @AfterEach
     void end() {
@@ -41,7 +41,7 @@ class KubernetesSubmitTest {
     }
 
     private Path write(String file, String text) throws IOException {
-        return Files.writeString(folder.resolve(file), text);
+        return Files.writeString(directory.resolve(file), text);
     }
 
     private CommandRun submit(Path file, String options) {
@@ -58,14 +58,14 @@ class KubernetesSubmitTest {
     @Test
     void submitsAJobSavedByWindowsAndSaysHowToCopyItsImage() throws IOException {
         Path file = Files.writeString(
-                folder.resolve("fit.yaml"), JOB.formatted("fit", "").replace("\n", "\r\n"), StandardCharsets.UTF_16);
+                directory.resolve("fit.yaml"), JOB.formatted("fit", "").replace("\n", "\r\n"), StandardCharsets.UTF_16);
 
-        CommandRun run = submit(file, "--image-dir " + folder + " --mem 2G");
+        CommandRun run = submit(file, "--image-dir " + directory + " --mem 2G");
 
         assertThat(run.out()).as(run.err()).isEqualTo("fit submitted\n");
         assertThat(run.err()).contains("skopeo copy docker://docker.io/library/python:3");
         TaskGroup group = cluster.submitted.get(0).getJob().getSpec().getGroups(0);
-        assertThat(group.getImage()).isEqualTo(folder + "/docker.io/library/python:3");
+        assertThat(group.getImage()).isEqualTo(directory + "/docker.io/library/python:3");
         assertThat(group.getCommandList()).containsExactly("python", "fit.py");
         assertThat(group.getResources().getMemoryBytes()).isEqualTo(2L << 30);
     }
@@ -80,7 +80,7 @@ class KubernetesSubmitTest {
         write("values.yaml", "replicas: 2");
         write(".a.yaml", JOB.formatted("hidden", ""));
 
-        CommandRun run = submit(folder, "--no-image");
+        CommandRun run = submit(directory, "--no-image");
 
         assertThat(run.out()).as(run.err()).isEqualTo("first submitted\nsecond submitted\n");
         assertThat(run.err()).contains("values.yaml: no Kubernetes manifest; skipped");
@@ -130,7 +130,7 @@ class KubernetesSubmitTest {
         write("a.yaml", JOB.formatted("first", ""));
         write("b.yaml", JOB.formatted("second", field));
 
-        CommandRun run = submit(folder, options);
+        CommandRun run = submit(directory, options);
 
         assertThat(run.code()).isEqualTo(exitCode);
         assertThat(run.err()).contains(cause);
@@ -139,7 +139,7 @@ class KubernetesSubmitTest {
 
     @Test
     void refusesFilesWithoutAJob() throws IOException {
-        assertThat(submit(folder, "--no-image").err()).contains("no Kubernetes Job");
+        assertThat(submit(directory, "--no-image").err()).contains("no Kubernetes Job");
         assertThat(submit(write("d.yaml", "{apiVersion: apps/v1, kind: Deployment}"), "--no-image")
                         .err())
                 .contains("Deployment has no counterpart", "no Kubernetes Job");

@@ -13,13 +13,13 @@ import org.junit.jupiter.api.io.TempDir;
 /** With shell scripts in place of server and agent; the whole programs are tested from the installed directory. */
 class LocalClusterTest {
     @TempDir
-    private Path folder = Path.of("");
+    private Path directory = Path.of("");
 
     private Installation installation(String server, String agent) throws IOException {
-        Path bin = Files.createDirectories(folder.resolve("home").resolve("bin"));
+        Path bin = Files.createDirectories(directory.resolve("home").resolve("bin"));
         script(bin.resolve("surestated"), server);
         script(bin.resolve("surestate-agent"), agent);
-        return new Installation(folder.resolve("home"));
+        return new Installation(directory.resolve("home"));
     }
 
     private static void script(Path file, String text) throws IOException {
@@ -28,11 +28,11 @@ class LocalClusterTest {
     }
 
     private LocalCluster cluster(Installation installation) {
-        LocalServer server = new LocalServer("s1", 1, 2, 3, folder.resolve("s1"));
-        LocalNode node = new LocalNode("n1", folder.resolve("n1"), "0", "1Gi", "");
+        LocalServer server = new LocalServer("s1", 1, 2, 3, directory.resolve("s1"));
+        LocalNode node = new LocalNode("n1", directory.resolve("n1"), "0", "1Gi", "");
         return new LocalCluster(
                 installation,
-                new LocalCluster.Plan("test", folder, List.of(server), List.of(node), Timeouts.quick(), "here"));
+                new LocalCluster.Plan("test", directory, List.of(server), List.of(node), Timeouts.quick(), "here"));
     }
 
     @Test
@@ -48,7 +48,7 @@ class LocalClusterTest {
 
     @Test
     void killsTasksThatOutliveTheirAgent() throws IOException {
-        Path task = folder.resolve("n1/data/tasks/1-0");
+        Path task = directory.resolve("n1/data/tasks/1-0");
         Files.createDirectories(task);
         Process running = new ProcessBuilder("setsid", "sh", "-c", "echo ready; sleep 1000; true").start();
         assertThat(running.inputReader().readLine()).isEqualTo("ready");

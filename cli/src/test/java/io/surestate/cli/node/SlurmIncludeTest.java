@@ -3,7 +3,7 @@ package io.surestate.cli.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.FileLimits;
 import io.surestate.api.v1.Node;
 import io.surestate.manifest.hardware.Hardware;
 import io.surestate.manifest.hardware.HardwareException;
@@ -19,10 +19,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class SlurmIncludeTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private Path write(String name, String text) throws IOException {
-        return Files.writeString(folder.resolve(name), text);
+        return Files.writeString(directory.resolve(name), text);
     }
 
     private Hardware read(String text) throws IOException {
@@ -32,7 +32,7 @@ class SlurmIncludeTest {
 
     @Test
     void readsIncludedFilesInPlaceAndRelativeToTheIncludingFile() throws IOException {
-        Files.createDirectory(folder.resolve("racks"));
+        Files.createDirectory(directory.resolve("racks"));
         write("racks/orion.conf", "NodeName=a\ninclude more.conf # second rack\n");
         write("racks/more.conf", "NodeName=b\nNodeName=DEFAULT RealMemory=2\n");
 
@@ -66,7 +66,7 @@ class SlurmIncludeTest {
     @Test
     void limitsTheNumberAndTotalSizeOfIncludedFiles() throws IOException {
         write("empty.conf", "");
-        write("large.conf", ("#".repeat(1023) + "\n").repeat(Limits.HARDWARE_FILE_BYTES_MAX / 2048));
+        write("large.conf", ("#".repeat(1023) + "\n").repeat(FileLimits.HARDWARE_FILE_BYTES_MAX / 2048));
 
         assertThatThrownBy(() -> read("Include empty.conf\n".repeat(1025)))
                 .hasMessageContaining("at most 1024 included files");

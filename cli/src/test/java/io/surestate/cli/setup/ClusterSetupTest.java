@@ -22,10 +22,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ClusterSetupTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private Path file(String name) {
-        return folder.resolve("my cluster").resolve(name);
+        return directory.resolve("my cluster").resolve(name);
     }
 
     private CommandRun cluster(String words) {
@@ -159,18 +159,18 @@ class ClusterSetupTest {
     void theInstallerSetsModesAndLeavesConfigurationAloneOnRenewal() throws Exception {
         succeed("init --host a");
         install("all");
-        Path config = Files.writeString(folder.resolve("etc/surestated.yaml"), "edited");
+        Path config = Files.writeString(directory.resolve("etc/surestated.yaml"), "edited");
         install("certificates");
 
         assertThat(config).hasContent("edited");
-        assertThat(mode(folder.resolve("etc/tls/server.key"))).isEqualTo("rw-r-----");
-        assertThat(mode(folder.resolve("etc/tls/agent.key"))).isEqualTo("rw-------");
-        assertThat(mode(folder.resolve("etc/surestate-agent.yaml"))).isEqualTo("rw-r--r--");
+        assertThat(mode(directory.resolve("etc/tls/server.key"))).isEqualTo("rw-r-----");
+        assertThat(mode(directory.resolve("etc/tls/agent.key"))).isEqualTo("rw-------");
+        assertThat(mode(directory.resolve("etc/surestate-agent.yaml"))).isEqualTo("rw-r--r--");
     }
 
     private void install(String what) throws Exception {
-        String group = Files.getAttribute(folder, "unix:gid").toString();
-        assertThat(new ProcessBuilder("sh", file("hosts/a/install.sh").toString(), what, folder + "/etc", group)
+        String group = Files.getAttribute(directory, "unix:gid").toString();
+        assertThat(new ProcessBuilder("sh", file("hosts/a/install.sh").toString(), what, directory + "/etc", group)
                         .start()
                         .waitFor())
                 .isZero();

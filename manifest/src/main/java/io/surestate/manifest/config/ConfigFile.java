@@ -20,9 +20,9 @@ import com.fasterxml.jackson.databind.ser.std.ToStringSerializerBase;
 import com.fasterxml.jackson.databind.type.LogicalType;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
-import io.surestate.api.Limits;
 import io.surestate.api.Names;
 import io.surestate.api.Text;
+import io.surestate.api.limits.FileLimits;
 import io.surestate.manifest.Quantity;
 import io.surestate.manifest.SyntaxProblem;
 import java.io.IOException;
@@ -49,9 +49,9 @@ public final class ConfigFile {
     public static <T extends Record> T read(Path file, Class<T> type) {
         try {
             long size = Files.size(file);
-            if (size > Limits.MANIFEST_BYTES_MAX) {
+            if (size > FileLimits.MANIFEST_BYTES_MAX) {
                 throw new ConfigException(
-                        file + ": " + size + " bytes (expected: at most " + Limits.MANIFEST_BYTES_MAX + ")");
+                        file + ": " + size + " bytes (expected: at most " + FileLimits.MANIFEST_BYTES_MAX + ")");
             }
             String yaml = Text.decode(Files.readAllBytes(file));
             if (yaml.indexOf('\0') >= 0) {
@@ -168,7 +168,7 @@ public final class ConfigFile {
                 .disable(YAMLGenerator.Feature.WRITE_DOC_START_MARKER)
                 .enable(YAMLGenerator.Feature.MINIMIZE_QUOTES)
                 .streamReadConstraints(StreamReadConstraints.builder()
-                        .maxNestingDepth(Limits.MANIFEST_DEPTH_MAX)
+                        .maxNestingDepth(FileLimits.MANIFEST_DEPTH_MAX)
                         .build())
                 .build();
         SimpleModule durations = new SimpleModule("durations");

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.FileLimits;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobManifest;
 import io.surestate.api.v1.TaskGroup;
@@ -91,7 +91,7 @@ public final class ManifestReader {
     }
 
     private void read(String source, String text, Message.Builder into, Set<String> passedOver) {
-        try (Tokens tokens = opened(source, text, Limits.MANIFEST_BYTES_MAX)) {
+        try (Tokens tokens = opened(source, text, FileLimits.MANIFEST_BYTES_MAX)) {
             readMessage(tokens, "", into, passedOver);
             expectEnd(tokens);
         }

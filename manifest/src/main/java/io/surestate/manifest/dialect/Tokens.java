@@ -8,7 +8,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLParser;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.FileLimits;
 import io.surestate.manifest.SyntaxProblem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,7 +17,7 @@ import org.yaml.snakeyaml.LoaderOptions;
 /** Reads a document's tokens with line numbers and rejects unsupported YAML features. Not thread-safe. */
 final class Tokens implements AutoCloseable {
     private static final StreamReadConstraints DEPTH = StreamReadConstraints.builder()
-            .maxNestingDepth(Limits.MANIFEST_DEPTH_MAX)
+            .maxNestingDepth(FileLimits.MANIFEST_DEPTH_MAX)
             .build();
 
     private final String source;

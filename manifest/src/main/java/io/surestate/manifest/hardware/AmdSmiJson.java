@@ -3,7 +3,8 @@ package io.surestate.manifest.hardware;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.JobLimits;
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.DeviceTelemetry;
 import java.util.ArrayList;
@@ -86,7 +87,7 @@ public final class AmdSmiJson {
         try {
             JsonNode tree = JSON.readTree(source.text());
             JsonNode gpus = tree.isArray() ? tree : tree.path("gpu_data");
-            if (gpus.isArray() && gpus.size() <= Limits.DEVICES_PER_NODE_MAX) {
+            if (gpus.isArray() && gpus.size() <= NodeLimits.DEVICES_PER_NODE_MAX) {
                 return gpus;
             }
         } catch (JsonProcessingException broken) {
@@ -97,7 +98,7 @@ public final class AmdSmiJson {
 
     /** The tool's "MB" are MiB. */
     private static long bytes(JsonNode gpu, String pointer) {
-        return Math.min(Limits.MEMORY_BYTES_MAX >> 20, TelemetryValues.amount(text(gpu, pointer))) << 20;
+        return Math.min(JobLimits.MEMORY_BYTES_MAX >> 20, TelemetryValues.amount(text(gpu, pointer))) << 20;
     }
 
     /** A plain value, or that of an object with value and unit; empty if unknown. */

@@ -1,6 +1,6 @@
 package io.surestate.manifest.hardware;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.JobLimits;
 import java.math.BigInteger;
 import java.util.Locale;
 import java.util.Map;
@@ -37,7 +37,7 @@ final class Amounts {
 
     private static long bounded(
             HardwareSource source, int line, String field, String text, BigInteger bytes, String expected) {
-        if (bytes.compareTo(BigInteger.valueOf(Limits.MEMORY_BYTES_MAX)) > 0) {
+        if (bytes.compareTo(BigInteger.valueOf(JobLimits.MEMORY_BYTES_MAX)) > 0) {
             throw source.at(line, field, text, expected);
         }
         return bytes.longValueExact();

@@ -1,6 +1,6 @@
 package io.surestate.manifest.hardware;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.NodeLimits;
 import java.util.BitSet;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 /** Parses lists and bit masks of cores or NUMA nodes. */
 final class CpuSets {
     /** The upper limit of core numbers. */
-    private static final int NUMBER_MAX = 4 * Limits.CORES_PER_NODE_MAX;
+    private static final int NUMBER_MAX = 4 * NodeLimits.CORES_PER_NODE_MAX;
 
     private static final Pattern RANGE = Pattern.compile("([0-9]{1,6})(?:-([0-9]{1,6}))?");
     private static final Pattern WORD = Pattern.compile("(?:0x)?([0-9a-fA-F]{1,8})");

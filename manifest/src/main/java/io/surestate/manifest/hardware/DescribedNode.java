@@ -1,6 +1,7 @@
 package io.surestate.manifest.hardware;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.LedgerLimits;
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.ComputeUnit;
 import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.Label;
@@ -62,7 +63,7 @@ final class DescribedNode {
         if (!KINDS.contains(type)) {
             throw bad(field + ".type", unit.getType(), "one of " + String.join(", ", KINDS));
         }
-        int max = type.equals(CPU) ? SOCKETS_MAX : Limits.DEVICES_PER_NODE_MAX;
+        int max = type.equals(CPU) ? SOCKETS_MAX : NodeLimits.DEVICES_PER_NODE_MAX;
         if (unit.getQuantity() < 1 || unit.getQuantity() > max) {
             throw bad(field + ".quantity", Integer.toString(unit.getQuantity()), "1 to " + max);
         }
@@ -75,11 +76,11 @@ final class DescribedNode {
 
     private void sockets(String field, ComputeUnit unit) {
         long cores = (long) unit.getCoreCount() * unit.getQuantity();
-        if (unit.getCoreCount() < 0 || cores + nextCore > Limits.CORES_PER_NODE_MAX) {
+        if (unit.getCoreCount() < 0 || cores + nextCore > NodeLimits.CORES_PER_NODE_MAX) {
             throw bad(
                     field + ".core_count",
                     Integer.toString(unit.getCoreCount()),
-                    "0 to " + Limits.CORES_PER_NODE_MAX + " in all");
+                    "0 to " + NodeLimits.CORES_PER_NODE_MAX + " in all");
         }
         for (int i = 0; i < unit.getQuantity(); i++) {
             int socket = builder.spec().getSockets();
@@ -162,7 +163,7 @@ final class DescribedNode {
         if (form.matches()) {
             BigDecimal count = new BigDecimal(form.group(1)).scaleByPowerOfTen(ZEROS.getOrDefault(form.group(2), 0));
             boolean whole = count.stripTrailingZeros().scale() <= 0;
-            if (whole && count.compareTo(BigDecimal.valueOf(Limits.NAMED_AMOUNT_MAX)) <= 0) {
+            if (whole && count.compareTo(BigDecimal.valueOf(LedgerLimits.CONSUMABLE_AMOUNT_MAX)) <= 0) {
                 return count.setScale(0, RoundingMode.UNNECESSARY).longValueExact();
             }
         }

@@ -1,7 +1,7 @@
 package io.surestate.manifest.hardware;
 
-import io.surestate.api.Limits;
 import io.surestate.api.Names;
+import io.surestate.api.limits.FileLimits;
 
 /**
  * The input of a hardware reader. Immutable.
@@ -17,9 +17,9 @@ public record HardwareSource(String name, String text, String model, IncludeReso
      * @throws HardwareException the text is too long
      */
     public HardwareSource {
-        if (text.length() > Limits.HARDWARE_FILE_BYTES_MAX) {
+        if (text.length() > FileLimits.HARDWARE_FILE_BYTES_MAX) {
             throw new HardwareException(name + ": " + text.length() + " characters (expected: at most "
-                    + Limits.HARDWARE_FILE_BYTES_MAX + ")");
+                    + FileLimits.HARDWARE_FILE_BYTES_MAX + ")");
         }
         text = text.startsWith("\uFEFF") ? text.substring(1) : text;
     }

@@ -1,6 +1,7 @@
 package io.surestate.manifest.hardware;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.ApiLimits;
+import io.surestate.api.limits.NodeLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -9,8 +10,8 @@ import java.util.regex.Pattern;
 /** Expands Slurm hostlists such as {@code srv[1101-1108,1110],login1}, preserving leading zeros. */
 public final class HostList {
     private static final Pattern RANGE = Pattern.compile("([0-9]{1,9})(?:-([0-9]{1,9}))?");
-    private static final String EXPECTED = "names such as node[01-16,20],login1, at most " + Limits.NODES_MAX
-            + " of up to " + Limits.NAME_CHARS_MAX + " characters";
+    private static final String EXPECTED = "names such as node[01-16,20],login1, at most " + NodeLimits.NODES_MAX
+            + " of up to " + ApiLimits.NAME_CHARS_MAX + " characters";
 
     private final HardwareSource source;
     private final int line;
@@ -59,7 +60,7 @@ public final class HostList {
         while (at < pattern.length()) {
             int open = pattern.indexOf('[', at);
             String plain = pattern.substring(at, open < 0 ? pattern.length() : open);
-            expect(expanded.get(0).length() + plain.length() <= Limits.NAME_CHARS_MAX);
+            expect(expanded.get(0).length() + plain.length() <= ApiLimits.NAME_CHARS_MAX);
             expanded = expanded.stream().map(prefix -> prefix + plain).toList();
             at = open < 0 ? pattern.length() : pattern.indexOf(']', open) + 1;
             if (open >= 0) {
@@ -67,11 +68,11 @@ public final class HostList {
             }
         }
         names.addAll(expanded);
-        expect(names.size() <= Limits.NODES_MAX);
+        expect(names.size() <= NodeLimits.NODES_MAX);
     }
 
     private List<String> times(List<String> prefixes, List<String> numbers) {
-        expect((long) prefixes.size() * numbers.size() <= Limits.NODES_MAX);
+        expect((long) prefixes.size() * numbers.size() <= NodeLimits.NODES_MAX);
         return prefixes.stream()
                 .flatMap(prefix -> numbers.stream().map(number -> prefix + number))
                 .toList();
@@ -85,7 +86,7 @@ public final class HostList {
             String low = range.group(1);
             int first = Integer.parseInt(low);
             int last = range.group(2) == null ? first : Integer.parseInt(range.group(2));
-            expect(first <= last && numbers.size() + last - first < Limits.NODES_MAX);
+            expect(first <= last && numbers.size() + last - first < NodeLimits.NODES_MAX);
             for (int number = first; number <= last; number++) {
                 String digits = Integer.toString(number);
                 numbers.add("0".repeat(Math.max(0, low.length() - digits.length())) + digits);

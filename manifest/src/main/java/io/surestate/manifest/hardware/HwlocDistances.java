@@ -1,6 +1,6 @@
 package io.surestate.manifest.hardware;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.NodeLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +33,7 @@ final class HwlocDistances {
 
     private void matrix(XmlElement matrix) {
         int count = Amounts.whole(
-                source, matrix.line(), "nbobjs", matrix.attribute("nbobjs"), 2 * Limits.DEVICES_PER_NODE_MAX);
+                source, matrix.line(), "nbobjs", matrix.attribute("nbobjs"), 2 * NodeLimits.DEVICES_PER_NODE_MAX);
         String type = matrix.attribute("type");
         List<String> names = words(matrix, "indexes").stream()
                 .map(index -> type.isEmpty() ? index : type + ":" + index)

@@ -1,6 +1,6 @@
 package io.surestate.manifest.hardware;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.JobLimits;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -85,7 +85,7 @@ final class HwlocXml implements HardwareReader {
             long bytes = Amounts.bytes(source, numa.line(), "local_memory", memory, 0);
             builder.numaNode(id).setMemoryBytes(bytes);
             long sum = builder.spec().getMemoryBytes() + bytes;
-            if (sum > Limits.MEMORY_BYTES_MAX) {
+            if (sum > JobLimits.MEMORY_BYTES_MAX) {
                 throw source.at(numa.line(), "local_memory", memory, "at most 2^50 bytes in all");
             }
             builder.spec().setMemoryBytes(sum);

@@ -1,6 +1,6 @@
 package io.surestate.manifest.hardware;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.Nic;
@@ -52,7 +52,7 @@ final class NcclXml implements HardwareReader {
             String id = cpu.attribute("numaid");
             int numaNode = id.equals("-1")
                     ? NodeBuilder.UNKNOWN
-                    : Amounts.whole(source, cpu.line(), "numaid", id, Limits.CORES_PER_NODE_MAX);
+                    : Amounts.whole(source, cpu.line(), "numaid", id, NodeLimits.CORES_PER_NODE_MAX);
             String affinity = cpu.attribute("affinity");
             if (numaNode != NodeBuilder.UNKNOWN) {
                 builder.numaNode(numaNode);
@@ -217,6 +217,6 @@ final class NcclXml implements HardwareReader {
     }
 
     private static long pair(int from, int to) {
-        return (long) from * Limits.DEVICES_PER_NODE_MAX + to;
+        return (long) from * NodeLimits.DEVICES_PER_NODE_MAX + to;
     }
 }

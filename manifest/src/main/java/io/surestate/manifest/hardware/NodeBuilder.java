@@ -1,6 +1,6 @@
 package io.surestate.manifest.hardware;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.Link;
 import io.surestate.api.v1.Node;
@@ -74,8 +74,8 @@ final class NodeBuilder {
 
     /** Takes the next ordinal. */
     Device.Builder device() {
-        if (spec.getDevicesCount() == Limits.DEVICES_PER_NODE_MAX) {
-            throw source.problem("more than " + Limits.DEVICES_PER_NODE_MAX + " devices (expected: one machine)");
+        if (spec.getDevicesCount() == NodeLimits.DEVICES_PER_NODE_MAX) {
+            throw source.problem("more than " + NodeLimits.DEVICES_PER_NODE_MAX + " devices (expected: one machine)");
         }
         return spec.addDevicesBuilder().setOrdinal(spec.getDevicesCount() - 1).setNumaNode(UNKNOWN);
     }
@@ -101,9 +101,9 @@ final class NodeBuilder {
     }
 
     private NodeSpec finished() {
-        if (cores.cardinality() > Limits.CORES_PER_NODE_MAX) {
+        if (cores.cardinality() > NodeLimits.CORES_PER_NODE_MAX) {
             throw source.problem(
-                    cores.cardinality() + " cores (expected: at most " + Limits.CORES_PER_NODE_MAX + " in a node)");
+                    cores.cardinality() + " cores (expected: at most " + NodeLimits.CORES_PER_NODE_MAX + " in a node)");
         }
         numa.values().forEach(spec::addNuma);
         switches.values().stream().filter(found -> found.getMembersCount() > 1).forEach(spec::addPcieSwitches);

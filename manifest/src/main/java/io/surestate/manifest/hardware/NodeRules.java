@@ -1,7 +1,10 @@
 package io.surestate.manifest.hardware;
 
-import io.surestate.api.Limits;
 import io.surestate.api.Names;
+import io.surestate.api.limits.ApiLimits;
+import io.surestate.api.limits.JobLimits;
+import io.surestate.api.limits.LedgerLimits;
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.Countable;
 import io.surestate.api.v1.CpuCache;
 import io.surestate.api.v1.Device;
@@ -55,17 +58,17 @@ public final class NodeRules {
     private void check() {
         Set<String> names = new HashSet<>();
         for (Label label : spec.getLabelsList()) {
-            text("labels", label.getKey(), 1, Limits.LABEL_CHARS_MAX);
-            text("labels." + label.getKey(), label.getValue(), 0, Limits.NAME_CHARS_MAX);
+            text("labels", label.getKey(), 1, ApiLimits.LABEL_CHARS_MAX);
+            text("labels." + label.getKey(), label.getValue(), 0, ApiLimits.NAME_CHARS_MAX);
             once("labels", label.getKey(), names);
         }
         domains();
-        text("cpuModel", spec.getCpuModel(), 0, Limits.NAME_CHARS_MAX);
-        text("os", spec.getOs(), 0, Limits.NAME_CHARS_MAX);
-        text("hostname", spec.getHostname(), 0, Limits.NAME_CHARS_MAX);
-        text("address", spec.getAddress(), 0, Limits.NAME_CHARS_MAX);
-        range("sockets", spec.getSockets(), 0, Limits.CORES_PER_NODE_MAX);
-        range("memory", spec.getMemoryBytes(), 0, Limits.MEMORY_BYTES_MAX);
+        text("cpuModel", spec.getCpuModel(), 0, ApiLimits.NAME_CHARS_MAX);
+        text("os", spec.getOs(), 0, ApiLimits.NAME_CHARS_MAX);
+        text("hostname", spec.getHostname(), 0, ApiLimits.NAME_CHARS_MAX);
+        text("address", spec.getAddress(), 0, ApiLimits.NAME_CHARS_MAX);
+        range("sockets", spec.getSockets(), 0, NodeLimits.CORES_PER_NODE_MAX);
+        range("memory", spec.getMemoryBytes(), 0, JobLimits.MEMORY_BYTES_MAX);
         numaNodes();
         devices();
         links();
@@ -76,22 +79,22 @@ public final class NodeRules {
         range("domains", spec.getDomainsCount(), 0, DOMAINS_MAX);
         Set<String> levels = new HashSet<>();
         for (Domain domain : spec.getDomainsList()) {
-            text("domains.level", domain.getLevel(), 1, Limits.NAME_CHARS_MAX);
-            text("domains.name", domain.getName(), 1, Limits.NAME_CHARS_MAX);
+            text("domains.level", domain.getLevel(), 1, ApiLimits.NAME_CHARS_MAX);
+            text("domains.name", domain.getName(), 1, ApiLimits.NAME_CHARS_MAX);
             once("domains.level", domain.getLevel(), levels);
         }
     }
 
     private void numaNodes() {
-        range("numa", spec.getNumaCount(), 0, Limits.CORES_PER_NODE_MAX);
+        range("numa", spec.getNumaCount(), 0, NodeLimits.CORES_PER_NODE_MAX);
         Set<String> ids = new HashSet<>();
         Set<String> cores = new HashSet<>();
         for (NumaNode numaNode : spec.getNumaList()) {
             range("numa.id", numaNode.getId(), 0, NUMBER_MAX);
             once("numa.id", Integer.toString(numaNode.getId()), ids);
             range("numa.socket", numaNode.getSocket(), -1, NUMBER_MAX);
-            range("numa.memory", numaNode.getMemoryBytes(), 0, Limits.MEMORY_BYTES_MAX);
-            range("numa.coreIds", cores.size() + numaNode.getCoreIdsCount(), 0, Limits.CORES_PER_NODE_MAX);
+            range("numa.memory", numaNode.getMemoryBytes(), 0, JobLimits.MEMORY_BYTES_MAX);
+            range("numa.coreIds", cores.size() + numaNode.getCoreIdsCount(), 0, NodeLimits.CORES_PER_NODE_MAX);
             int before = -1;
             for (int core : numaNode.getCoreIdsList()) {
                 range("numa.coreIds", core, before + 1L, NUMBER_MAX);
@@ -102,7 +105,7 @@ public final class NodeRules {
     }
 
     private void devices() {
-        range("devices", spec.getDevicesCount(), 0, Limits.DEVICES_PER_NODE_MAX);
+        range("devices", spec.getDevicesCount(), 0, NodeLimits.DEVICES_PER_NODE_MAX);
         int before = -1;
         for (Device device : spec.getDevicesList()) {
             range("devices.ordinal", device.getOrdinal(), before + 1L, NUMBER_MAX);
@@ -111,11 +114,11 @@ public final class NodeRules {
             if (device.getKind() == DeviceKind.DEVICE_KIND_UNSPECIFIED || device.getKind() == DeviceKind.UNRECOGNIZED) {
                 throw broken(field + ".kind", "", "GPU, NPU, DPU, FPGA or QPU");
             }
-            text(field + ".vendor", device.getVendor(), 0, Limits.NAME_CHARS_MAX);
-            text(field + ".model", device.getModel(), 0, Limits.NAME_CHARS_MAX);
-            text(field + ".hardwareId", device.getHardwareId(), 0, Limits.NAME_CHARS_MAX);
-            text(field + ".pciAddress", device.getPciAddress(), 0, Limits.NAME_CHARS_MAX);
-            range(field + ".memory", device.getMemoryBytes(), 0, Limits.MEMORY_BYTES_MAX);
+            text(field + ".vendor", device.getVendor(), 0, ApiLimits.NAME_CHARS_MAX);
+            text(field + ".model", device.getModel(), 0, ApiLimits.NAME_CHARS_MAX);
+            text(field + ".hardwareId", device.getHardwareId(), 0, ApiLimits.NAME_CHARS_MAX);
+            text(field + ".pciAddress", device.getPciAddress(), 0, ApiLimits.NAME_CHARS_MAX);
+            range(field + ".memory", device.getMemoryBytes(), 0, JobLimits.MEMORY_BYTES_MAX);
             range(field + ".numaNode", device.getNumaNode(), -1, NUMBER_MAX);
             partition(field, device);
             devices.put(device.getOrdinal(), device);
@@ -123,7 +126,7 @@ public final class NodeRules {
     }
 
     private void partition(String field, Device device) {
-        text(field + ".partition", device.getPartition(), 0, Limits.NAME_CHARS_MAX);
+        text(field + ".partition", device.getPartition(), 0, ApiLimits.NAME_CHARS_MAX);
         if (device.getParentPlusOne() == 0 && device.getPartition().isEmpty()) {
             return;
         }
@@ -147,50 +150,50 @@ public final class NodeRules {
             }
             int low = Math.min(link.getFromOrdinal(), link.getToOrdinal());
             once("links", low + "-" + Math.max(link.getFromOrdinal(), link.getToOrdinal()), pairs);
-            text("links[" + pair + "].type", link.getType(), 1, Limits.LABEL_CHARS_MAX);
-            range("links[" + pair + "].bandwidth", link.getBitsPerSecond(), 0, Limits.NAMED_AMOUNT_MAX);
+            text("links[" + pair + "].type", link.getType(), 1, ApiLimits.LABEL_CHARS_MAX);
+            range("links[" + pair + "].bandwidth", link.getBitsPerSecond(), 0, LedgerLimits.CONSUMABLE_AMOUNT_MAX);
         }
     }
 
     private void namedResources() {
         Set<String> nics = new HashSet<>();
         for (Nic nic : spec.getNicsList()) {
-            text("nics.name", nic.getName(), 1, Limits.LABEL_CHARS_MAX);
+            text("nics.name", nic.getName(), 1, ApiLimits.LABEL_CHARS_MAX);
             once("nics.name", nic.getName(), nics);
-            range("nics." + nic.getName() + ".speed", nic.getBitsPerSecond(), 0, Limits.NAMED_AMOUNT_MAX);
-            text("nics." + nic.getName() + ".pciAddress", nic.getPciAddress(), 0, Limits.NAME_CHARS_MAX);
+            range("nics." + nic.getName() + ".speed", nic.getBitsPerSecond(), 0, LedgerLimits.CONSUMABLE_AMOUNT_MAX);
+            text("nics." + nic.getName() + ".pciAddress", nic.getPciAddress(), 0, ApiLimits.NAME_CHARS_MAX);
             range("nics." + nic.getName() + ".numaNode", nic.getNumaNode(), -1, NUMBER_MAX);
         }
-        range("pcieSwitches", spec.getPcieSwitchesCount(), 0, Limits.DEVICES_PER_NODE_MAX);
+        range("pcieSwitches", spec.getPcieSwitchesCount(), 0, NodeLimits.DEVICES_PER_NODE_MAX);
         Set<String> members = new HashSet<>();
         for (PcieSwitch one : spec.getPcieSwitchesList()) {
-            range("pcieSwitches.members", one.getMembersCount(), 2, Limits.DEVICES_PER_NODE_MAX);
+            range("pcieSwitches.members", one.getMembersCount(), 2, NodeLimits.DEVICES_PER_NODE_MAX);
             for (String member : one.getMembersList()) {
-                text("pcieSwitches.members", member, 1, Limits.NAME_CHARS_MAX);
+                text("pcieSwitches.members", member, 1, ApiLimits.NAME_CHARS_MAX);
                 once("pcieSwitches.members", member, members);
             }
         }
-        range("caches", spec.getCachesCount(), 0, Limits.CACHES_PER_NODE_MAX);
+        range("caches", spec.getCachesCount(), 0, NodeLimits.CACHES_PER_NODE_MAX);
         for (CpuCache cache : spec.getCachesList()) {
-            text("caches.type", cache.getType(), 0, Limits.NAME_CHARS_MAX);
-            range("caches.size", cache.getSizeBytes(), 0, Limits.MEMORY_BYTES_MAX);
+            text("caches.type", cache.getType(), 0, ApiLimits.NAME_CHARS_MAX);
+            range("caches.size", cache.getSizeBytes(), 0, JobLimits.MEMORY_BYTES_MAX);
         }
         Set<String> stores = new HashSet<>();
         for (Storage storage : spec.getStorageList()) {
-            text("storage.name", storage.getName(), 1, Limits.LABEL_CHARS_MAX);
+            text("storage.name", storage.getName(), 1, ApiLimits.LABEL_CHARS_MAX);
             once("storage.name", storage.getName(), stores);
-            text("storage.type", storage.getType(), 0, Limits.NAME_CHARS_MAX);
+            text("storage.type", storage.getType(), 0, ApiLimits.NAME_CHARS_MAX);
             range("storage." + storage.getName() + ".capacity", storage.getCapacityBytes(), 0, STORAGE_BYTES_MAX);
         }
-        Set<String> countables = new HashSet<>();
-        for (Countable countable : spec.getCountablesList()) {
-            Names.countableProblem("countables", countable.getName()).ifPresent(problem -> {
+        Set<String> consumables = new HashSet<>();
+        for (Countable consumable : spec.getCountablesList()) {
+            Names.consumableProblem("countables", consumable.getName()).ifPresent(problem -> {
                 throw new Broken(problem);
             });
-            once("countables", countable.getName(), countables);
-            range("countables." + countable.getName(), countable.getAmount(), 0, Limits.NAMED_AMOUNT_MAX);
+            once("countables", consumable.getName(), consumables);
+            range("countables." + consumable.getName(), consumable.getAmount(), 0, LedgerLimits.CONSUMABLE_AMOUNT_MAX);
         }
-        int many = Limits.DEVICES_PER_NODE_MAX;
+        int many = NodeLimits.DEVICES_PER_NODE_MAX;
         range(
                 "labels, nics, storage, countables",
                 Math.max(

@@ -1,6 +1,6 @@
 package io.surestate.manifest.hardware;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.NodeLimits;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -22,7 +22,7 @@ public final class NvidiaWarnings {
         Map<String, String> faults = new TreeMap<>();
         MESSAGE.matcher(text)
                 .results()
-                .limit(Limits.DEVICES_PER_NODE_MAX)
+                .limit(NodeLimits.DEVICES_PER_NODE_MAX)
                 .forEach(message -> faults.put(Amounts.pciAddress(message.group(2)), message.group(1)));
         return faults;
     }

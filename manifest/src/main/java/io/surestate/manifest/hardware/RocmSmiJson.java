@@ -3,7 +3,7 @@ package io.surestate.manifest.hardware;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.DeviceTelemetry;
 import java.util.List;
@@ -109,7 +109,7 @@ public final class RocmSmiJson implements HardwareReader {
                 .setOrdinal(ordinal)
                 .setUseMilli(TelemetryValues.percentInMilli(first(card, "gpu use (%)")))
                 .setMemoryUsedBytes(Math.min(
-                        Limits.MEMORY_BYTES_MAX, TelemetryValues.amount(first(card, "vram total used memory (b)"))))
+                        JobLimits.MEMORY_BYTES_MAX, TelemetryValues.amount(first(card, "vram total used memory (b)"))))
                 .setTemperatureCelsius(TelemetryValues.whole(
                         first(card, "temperature (sensor junction) (c)", "temperature (sensor edge) (c)")))
                 .setPowerWatts(TelemetryValues.whole(

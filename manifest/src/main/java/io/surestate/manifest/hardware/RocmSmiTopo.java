@@ -1,6 +1,6 @@
 package io.surestate.manifest.hardware;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.DeviceKind;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -80,7 +80,7 @@ final class RocmSmiTopo implements HardwareReader {
             throw source.problem("no section \"" + title + "\" (expected: the output of rocm-smi --showtopo)");
         }
         List<String> columns = words(lines.get(0));
-        if (columns.size() > Limits.DEVICES_PER_NODE_MAX || columns.size() != lines.size() - 1) {
+        if (columns.size() > NodeLimits.DEVICES_PER_NODE_MAX || columns.size() != lines.size() - 1) {
             throw source.at(
                     lines.get(0).number(),
                     title + ": " + (lines.size() - 1) + " rows (expected: as many as columns, " + columns.size() + ")");
@@ -122,7 +122,7 @@ final class RocmSmiTopo implements HardwareReader {
                 if (!numaNode.equals("-1") && !numaNode.equals("N/A")) {
                     numaNodes.put(
                             gpu,
-                            Amounts.whole(source, line.number(), "Numa Node", numaNode, Limits.CORES_PER_NODE_MAX));
+                            Amounts.whole(source, line.number(), "Numa Node", numaNode, NodeLimits.CORES_PER_NODE_MAX));
                 }
             }
         }

@@ -1,7 +1,7 @@
 package io.surestate.manifest.hardware;
 
-import io.surestate.api.Limits;
 import io.surestate.api.Names;
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.manifest.NearestKey;
@@ -62,10 +62,10 @@ final class SlurmConf implements HardwareReader {
             notes.add("the file describes the topology only, not the nodes' hardware");
         }
         tree.nodes().forEach(node -> specs.putIfAbsent(node, NodeSpec.getDefaultInstance()));
-        if (specs.isEmpty() || specs.size() > Limits.NODES_MAX) {
+        if (specs.isEmpty() || specs.size() > NodeLimits.NODES_MAX) {
             throw source.problem(specs.size()
                     + " nodes (expected: SwitchName=, BlockName= or NodeName= lines, or a tree or block topology, 1 to "
-                    + Limits.NODES_MAX + " nodes)");
+                    + NodeLimits.NODES_MAX + " nodes)");
         }
         return new Hardware(nodes(source, tree, specs), new ArrayList<>(notes));
     }
@@ -83,8 +83,8 @@ final class SlurmConf implements HardwareReader {
                 throw line.problem("NodeName", name, "each name once");
             }
         }
-        if (specs.size() > Limits.NODES_MAX) {
-            throw line.problem("NodeName", line.value(NODE), "at most " + Limits.NODES_MAX + " nodes in all");
+        if (specs.size() > NodeLimits.NODES_MAX) {
+            throw line.problem("NodeName", line.value(NODE), "at most " + NodeLimits.NODES_MAX + " nodes in all");
         }
     }
 

@@ -1,6 +1,7 @@
 package io.surestate.manifest.hardware;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.ApiLimits;
+import io.surestate.api.limits.FileLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -27,8 +28,8 @@ final class SlurmIncludes {
 
     private void add(HardwareSource source, int depth) {
         characters += source.text().length();
-        if (characters > Limits.HARDWARE_FILE_BYTES_MAX) {
-            throw source.problem("too large (expected: at most " + Limits.HARDWARE_FILE_BYTES_MAX
+        if (characters > FileLimits.HARDWARE_FILE_BYTES_MAX) {
+            throw source.problem("too large (expected: at most " + FileLimits.HARDWARE_FILE_BYTES_MAX
                     + " characters in all files together)");
         }
         for (SlurmLine line : SlurmLine.of(source)) {
@@ -43,14 +44,15 @@ final class SlurmIncludes {
 
     private HardwareSource open(SlurmLine line, int depth) {
         String pattern = line.value(SlurmLine.INCLUDE);
-        if (depth == Limits.HARDWARE_DEPTH_MAX) {
-            throw line.problem("Include", pattern, "no cycle, and at most " + Limits.HARDWARE_DEPTH_MAX + " levels");
+        if (depth == FileLimits.HARDWARE_DEPTH_MAX) {
+            throw line.problem(
+                    "Include", pattern, "no cycle, and at most " + FileLimits.HARDWARE_DEPTH_MAX + " levels");
         }
         files++;
-        if (files > Limits.HARDWARE_INCLUDES_MAX) {
-            throw line.problem("Include", pattern, "at most " + Limits.HARDWARE_INCLUDES_MAX + " included files");
+        if (files > FileLimits.HARDWARE_INCLUDES_MAX) {
+            throw line.problem("Include", pattern, "at most " + FileLimits.HARDWARE_INCLUDES_MAX + " included files");
         }
-        if (pattern.contains("%c") && (clusterName.isEmpty() || clusterName.length() > Limits.NAME_CHARS_MAX)) {
+        if (pattern.contains("%c") && (clusterName.isEmpty() || clusterName.length() > ApiLimits.NAME_CHARS_MAX)) {
             throw line.problem("Include", pattern, "a valid ClusterName on an earlier line");
         }
         String path = pattern.replace("%c", clusterName.toLowerCase(Locale.ROOT));

@@ -1,6 +1,7 @@
 package io.surestate.manifest.hardware;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.LedgerLimits;
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.Countable;
 import io.surestate.api.v1.DeviceKind;
 import java.util.BitSet;
@@ -61,20 +62,20 @@ final class SlurmNode {
         if (!memory.isEmpty()) {
             builder.spec().setMemoryBytes(Amounts.bytes(source, line.number(), "RealMemory", memory, 20));
         }
-        TreeMap<String, Long> countables = new TreeMap<>();
+        TreeMap<String, Long> consumables = new TreeMap<>();
         String gres = value("gres");
         if (!gres.isEmpty()) {
             for (String one : SPLIT.split(gres, -1)) {
-                gres(builder, one, countables);
+                gres(builder, one, consumables);
             }
         }
-        countables.forEach((name, amount) -> builder.spec()
+        consumables.forEach((name, amount) -> builder.spec()
                 .addCountables(Countable.newBuilder().setName("gres/" + name).setAmount(amount)));
         return builder.build();
     }
 
     private void cores(NodeBuilder builder) {
-        int max = Limits.CORES_PER_NODE_MAX;
+        int max = NodeLimits.CORES_PER_NODE_MAX;
         int perSocket = number("corespersocket", 1, max);
         int threads = number("threadspercore", 1, max);
         int boards = Math.max(1, number("boards", 1, max));
@@ -101,7 +102,7 @@ final class SlurmNode {
         builder.note("Slurm numbers cores by itself and names no NUMA nodes: each socket is treated as one");
     }
 
-    private void gres(NodeBuilder builder, String text, Map<String, Long> countables) {
+    private void gres(NodeBuilder builder, String text, Map<String, Long> consumables) {
         if (text.contains(":no_consume")) {
             builder.note("gres " + text + " is not counted: skipped");
             return;
@@ -113,8 +114,8 @@ final class SlurmNode {
         String type = gres.group(2) == null ? "" : gres.group(2);
         long count = count(text, gres);
         if (gres.group(1).equals("gpu")) {
-            if (count > Limits.DEVICES_PER_NODE_MAX) {
-                throw source.at(line.number(), "Gres", text, "at most " + Limits.DEVICES_PER_NODE_MAX + " devices");
+            if (count > NodeLimits.DEVICES_PER_NODE_MAX) {
+                throw source.at(line.number(), "Gres", text, "at most " + NodeLimits.DEVICES_PER_NODE_MAX + " devices");
             }
             int numaNode = gres.group(5) != null && gres.group(5).matches("[0-9]{1,4}")
                     ? Integer.parseInt(gres.group(5))
@@ -126,7 +127,7 @@ final class SlurmNode {
                         .setNumaNode(numaNode);
             }
         } else {
-            countables.merge(type.isEmpty() ? gres.group(1) : gres.group(1) + "/" + type, count, Long::sum);
+            consumables.merge(type.isEmpty() ? gres.group(1) : gres.group(1) + "/" + type, count, Long::sum);
         }
     }
 
@@ -136,7 +137,7 @@ final class SlurmNode {
         }
         int shift = 10 * List.of("", "K", "M", "G", "T").indexOf(gres.group(4));
         long count = Long.parseLong(gres.group(3));
-        if (count > Limits.NAMED_AMOUNT_MAX >> shift) {
+        if (count > LedgerLimits.CONSUMABLE_AMOUNT_MAX >> shift) {
             throw source.at(line.number(), "Gres", text, "an amount of at most 2^53");
         }
         return count << shift;

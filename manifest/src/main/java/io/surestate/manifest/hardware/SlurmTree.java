@@ -1,6 +1,6 @@
 package io.surestate.manifest.hardware;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.Domain;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -52,12 +52,12 @@ final class SlurmTree {
     }
 
     private void bound(SlurmLine line) {
-        if (switchOfNode.size() > Limits.NODES_MAX
-                || blockOfNode.size() > Limits.NODES_MAX
-                || switchOfSwitch.size() > Limits.NODES_MAX
-                || switches.size() > Limits.NODES_MAX) {
+        if (switchOfNode.size() > NodeLimits.NODES_MAX
+                || blockOfNode.size() > NodeLimits.NODES_MAX
+                || switchOfSwitch.size() > NodeLimits.NODES_MAX
+                || switches.size() > NodeLimits.NODES_MAX) {
             throw line.source()
-                    .at(line.number(), "more than " + Limits.NODES_MAX + " nodes or switches (expected: fewer)");
+                    .at(line.number(), "more than " + NodeLimits.NODES_MAX + " nodes or switches (expected: fewer)");
         }
     }
 

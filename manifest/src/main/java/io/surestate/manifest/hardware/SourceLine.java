@@ -1,6 +1,6 @@
 package io.surestate.manifest.hardware;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.FileLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -22,10 +22,10 @@ record SourceLine(int number, String text) {
         while (begin < text.length()) {
             int end = text.indexOf('\n', begin);
             int stop = end < 0 ? text.length() : end;
-            if (stop - begin > Limits.HARDWARE_LINE_CHARS_MAX) {
+            if (stop - begin > FileLimits.HARDWARE_LINE_CHARS_MAX) {
                 throw source.at(
                         lines.size() + 1,
-                        (stop - begin) + " characters (expected: lines of at most " + Limits.HARDWARE_LINE_CHARS_MAX
+                        (stop - begin) + " characters (expected: lines of at most " + FileLimits.HARDWARE_LINE_CHARS_MAX
                                 + ")");
             }
             String plain = CONTROL_CODE.matcher(text.substring(begin, stop)).replaceAll("");

@@ -1,7 +1,8 @@
 package io.surestate.manifest.hardware;
 
 import com.google.protobuf.Message;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.FileLimits;
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeDescription;
 import io.surestate.manifest.dialect.ManifestException;
@@ -25,7 +26,7 @@ final class SurestateNodes implements HardwareReader {
                             source.name(),
                             source.text(),
                             NodeDescription.getDefaultInstance(),
-                            Limits.HARDWARE_FILE_BYTES_MAX)) {
+                            FileLimits.HARDWARE_FILE_BYTES_MAX)) {
                 flatten(source, (NodeDescription) message, all);
             }
         } catch (ManifestException broken) {
@@ -47,8 +48,8 @@ final class SurestateNodes implements HardwareReader {
         } else {
             throw source.problem("nodes: beside other keys (expected: alone)");
         }
-        if (all.size() > Limits.NODES_MAX) {
-            throw source.problem("more than " + Limits.NODES_MAX + " nodes (expected: fewer)");
+        if (all.size() > NodeLimits.NODES_MAX) {
+            throw source.problem("more than " + NodeLimits.NODES_MAX + " nodes (expected: fewer)");
         }
     }
 

@@ -1,6 +1,6 @@
 package io.surestate.manifest.hardware;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.NodeLimits;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -88,10 +88,10 @@ record TopoMatrix(List<String> names, Map<String, Row> rows) {
                 .map(String::strip)
                 .filter(name -> !PLACE_COLUMN.matcher(name).matches())
                 .toList();
-        if (names.stream().distinct().count() != names.size() || names.size() > Limits.DEVICES_PER_NODE_MAX) {
+        if (names.stream().distinct().count() != names.size() || names.size() > NodeLimits.DEVICES_PER_NODE_MAX) {
             throw source.at(
                     header.number(),
-                    "columns: " + names.size() + " (expected: at most " + Limits.DEVICES_PER_NODE_MAX
+                    "columns: " + names.size() + " (expected: at most " + NodeLimits.DEVICES_PER_NODE_MAX
                             + ", each name once)");
         }
         return names;

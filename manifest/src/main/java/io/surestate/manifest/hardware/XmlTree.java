@@ -1,6 +1,6 @@
 package io.surestate.manifest.hardware;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.FileLimits;
 import java.io.StringReader;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -106,11 +106,11 @@ final class XmlTree {
 
     private void begin(XMLStreamReader reader) {
         elements++;
-        if (elements > Limits.HARDWARE_ELEMENTS_MAX || open.size() == Limits.HARDWARE_DEPTH_MAX) {
+        if (elements > FileLimits.HARDWARE_ELEMENTS_MAX || open.size() == FileLimits.HARDWARE_DEPTH_MAX) {
             throw source.at(
                     line(reader),
-                    "more than " + Limits.HARDWARE_ELEMENTS_MAX + " elements, or deeper than "
-                            + Limits.HARDWARE_DEPTH_MAX + " (expected: a description of one machine)");
+                    "more than " + FileLimits.HARDWARE_ELEMENTS_MAX + " elements, or deeper than "
+                            + FileLimits.HARDWARE_DEPTH_MAX + " (expected: a description of one machine)");
         }
         Map<String, String> attributes = new HashMap<>();
         for (int i = 0; i < reader.getAttributeCount(); i++) {

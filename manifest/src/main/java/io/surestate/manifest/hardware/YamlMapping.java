@@ -1,6 +1,6 @@
 package io.surestate.manifest.hardware;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.FileLimits;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,8 +24,8 @@ record YamlMapping(HardwareSource source, int line, Map<String, Node> entries) {
     /** Parses a document that is a list of mappings. */
     static List<YamlMapping> parseList(HardwareSource source) {
         LoaderOptions options = new LoaderOptions();
-        options.setCodePointLimit(Limits.HARDWARE_FILE_BYTES_MAX);
-        options.setNestingDepthLimit(Limits.HARDWARE_DEPTH_MAX);
+        options.setCodePointLimit(FileLimits.HARDWARE_FILE_BYTES_MAX);
+        options.setNestingDepthLimit(FileLimits.HARDWARE_DEPTH_MAX);
         try {
             ParserImpl parser = new ParserImpl(new StreamReader(source.text()), options);
             return listOf(source, 1, "document", new Composer(parser, new Resolver(), options).getSingleNode());

@@ -1,7 +1,7 @@
 package io.surestate.manifest.kubernetes;
 
-import io.surestate.api.Limits;
 import io.surestate.api.Names;
+import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Label;
@@ -127,7 +127,7 @@ record JobTranslator(ImportOptions options, ImportReport report, PodTranslator p
         int retries = spec.get("backoffLimitPerIndex")
                 .number(0, spec.get("backoffLimit").number(0, BACKOFF_LIMIT));
         RetryPolicy.Builder retry = RetryPolicy.newBuilder()
-                .setMaxAttempts(Math.min(retries, Limits.ATTEMPTS_MAX - 1) + 1)
+                .setMaxAttempts(Math.min(retries, JobLimits.ATTEMPTS_MAX - 1) + 1)
                 .setBackoffMillis(BACKOFF.toMillis())
                 .setBackoffMaxMillis(BACKOFF_MAX.toMillis());
         Set<Integer> decided = new HashSet<>();

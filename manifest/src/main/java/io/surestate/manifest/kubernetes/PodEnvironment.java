@@ -1,7 +1,7 @@
 package io.surestate.manifest.kubernetes;
 
-import io.surestate.api.Limits;
 import io.surestate.api.Names;
+import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.manifest.dialect.ManifestException;
 import java.util.List;
@@ -136,8 +136,8 @@ final class PodEnvironment {
         return REFERENCE.matcher(literal(field)).replaceAll(match -> {
             String value = match.group(1) == null ? "$" : variables.getOrDefault(match.group(1), match.group());
             substitutedChars += value.length();
-            if (substitutedChars > Limits.ENV_CHARS_MAX) {
-                throw field.invalid("references to at most " + Limits.ENV_CHARS_MAX + " characters in total");
+            if (substitutedChars > JobLimits.ENV_CHARS_MAX) {
+                throw field.invalid("references to at most " + JobLimits.ENV_CHARS_MAX + " characters in total");
             }
             return Matcher.quoteReplacement(value);
         });

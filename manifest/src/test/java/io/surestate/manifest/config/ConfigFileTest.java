@@ -149,14 +149,14 @@ class ConfigFileTest {
 
     @ParameterizedTest
     @CsvSource({"UTF-16", "UTF-16LE"})
-    void readsUtf16(String charset, @TempDir Path folder) throws IOException {
-        Path file = Files.writeString(folder.resolve("a.yaml"), "name: é\n", Charset.forName(charset));
+    void readsUtf16(String charset, @TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("a.yaml"), "name: é\n", Charset.forName(charset));
         assertThat(ConfigFile.read(file, Sample.class).name()).isEqualTo("é");
     }
 
     @Test
-    void anotherEncodingIsNamedAsTheCause(@TempDir Path folder) throws IOException {
-        Path file = Files.writeString(folder.resolve("a.yaml"), "name: é\n", StandardCharsets.ISO_8859_1);
+    void anotherEncodingIsNamedAsTheCause(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("a.yaml"), "name: é\n", StandardCharsets.ISO_8859_1);
         assertThatThrownBy(() -> ConfigFile.read(file, Sample.class)).hasMessageContaining("a.yaml: not UTF-8 text");
     }
 }

@@ -37,7 +37,7 @@ class JobRoundTripTest {
 
         assertThat(new ManifestReader().readJob("text", text.toString()))
                 .as("%s", text)
-                .isEqualTo(asked(job));
+                .isEqualTo(request(job));
     }
 
     @Property(tries = 300)
@@ -49,11 +49,11 @@ class JobRoundTripTest {
 
         assertThat(new ManifestReader().readJob("text", text.toString()))
                 .as("%s", text)
-                .isEqualTo(asked(job));
+                .isEqualTo(request(job));
     }
 
     /** What a submit takes of a job. */
-    private static Job asked(Job job) {
+    private static Job request(Job job) {
         return Job.newBuilder()
                 .setName(job.getName())
                 .setTenant(job.getTenant())
@@ -145,12 +145,13 @@ class JobRoundTripTest {
                         devices.list().ofMaxSize(2),
                         texts(),
                         amounts())
-                .as((cpu, memory, network, requested, countable, amount) -> Resources.newBuilder()
+                .as((cpu, memory, network, requested, consumable, amount) -> Resources.newBuilder()
                         .setCpuMillicores(cpu)
                         .setMemoryBytes(memory)
                         .setNetworkBitsPerSecond(network)
                         .addAllDevices(requested)
-                        .addCountables(Countable.newBuilder().setName(countable).setAmount(amount))
+                        .addCountables(
+                                Countable.newBuilder().setName(consumable).setAmount(amount))
                         .build());
     }
 

@@ -3,7 +3,7 @@ package io.surestate.manifest.dialect;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.FileLimits;
 import io.surestate.api.v1.EnvVar;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobType;
@@ -243,7 +243,7 @@ class ManifestReaderTest {
 
         refuses(
                 text,
-                "job.yaml: " + text.length() + " characters (expected: at most " + Limits.MANIFEST_BYTES_MAX + ")");
+                "job.yaml: " + text.length() + " characters (expected: at most " + FileLimits.MANIFEST_BYTES_MAX + ")");
     }
 
     @Test

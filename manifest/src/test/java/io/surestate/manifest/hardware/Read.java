@@ -55,8 +55,8 @@ final class Read {
 
     /** A real file; the test is skipped where it is not there. */
     static String real(String file) {
-        Path folder = Path.of(System.getProperty("surestate.data", "../../shared/data"));
-        Path path = folder.resolve("hw").resolve(file);
+        Path directory = Path.of(System.getProperty("surestate.data", "../../shared/data"));
+        Path path = directory.resolve("hw").resolve(file);
         assumeTrue(Files.isReadable(path), () -> "skipped: " + path + " is not here");
         try {
             return Files.readString(path);

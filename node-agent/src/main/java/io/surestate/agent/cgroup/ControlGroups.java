@@ -60,7 +60,7 @@ public final class ControlGroups implements AutoCloseable {
         return unified ? "v2" : "v1";
     }
 
-    /** The group of one allocation, whose id is plain enough to be a folder's name. */
+    /** The group of one allocation, whose id is plain enough to be a directory's name. */
     public ControlGroup of(String allocationId) {
         return unified ? new GroupV2(nodeCgroup, allocationId) : new GroupV1(nodeCgroup, allocationId);
     }
@@ -73,8 +73,8 @@ public final class ControlGroups implements AutoCloseable {
     /** Allocations that have a group, or a part of one. */
     public Set<String> present() throws IOException {
         Set<String> found = new HashSet<>();
-        for (Path folder : nodeCgroup.cgroupPaths()) {
-            for (Path child : GroupFolder.children(folder)) {
+        for (Path directory : nodeCgroup.cgroupPaths()) {
+            for (Path child : GroupDirectory.children(directory)) {
                 found.add(child.getFileName().toString());
             }
         }
@@ -97,9 +97,9 @@ public final class ControlGroups implements AutoCloseable {
     private static Optional<Path> unified(List<String> mounts) throws IOException {
         for (String mount : mounts) {
             if (type(mount).equals("cgroup2")) {
-                Path folder = Path.of(mountPoint(mount));
-                if (NodeCgroup.words(folder, "cgroup.controllers").containsAll(NEEDED)) {
-                    return Optional.of(folder);
+                Path directory = Path.of(mountPoint(mount));
+                if (NodeCgroup.words(directory, "cgroup.controllers").containsAll(NEEDED)) {
+                    return Optional.of(directory);
                 }
             }
         }

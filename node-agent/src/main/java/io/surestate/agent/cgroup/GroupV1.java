@@ -17,12 +17,12 @@ final class GroupV1 implements ControlGroup {
     private static final long KERNELS_PERIOD_MICROS = 100_000;
 
     private final NodeCgroup nodeCgroup;
-    private final NavigableMap<String, Path> folders;
+    private final NavigableMap<String, Path> directories;
     private final List<Path> cgroupPaths;
 
     GroupV1(NodeCgroup nodeCgroup, String allocationId) {
         this.nodeCgroup = nodeCgroup;
-        this.folders = nodeCgroup.folders(allocationId);
+        this.directories = nodeCgroup.directories(allocationId);
         // Those too in which only an OCI runtime makes it.
         this.cgroupPaths = nodeCgroup.cgroupPaths().stream()
                 .map(setCpuset -> setCpuset.resolve(allocationId))
@@ -39,15 +39,15 @@ final class GroupV1 implements ControlGroup {
         setCpuset("cpuset.mems", bounds.numaNodes());
         if (bounds.cpuMilli() > 0) {
             CpuTime time = CpuTime.of(bounds.cpuMilli());
-            Path folder = folders.get("cpu");
-            boolean isNew = folder != null && !Files.isDirectory(folder);
+            Path directory = directories.get("cpu");
+            boolean isNew = directory != null && !Files.isDirectory(directory);
             // The kernel looks at all cores whenever this is set.
             if (!isNew || time.periodMicros() != KERNELS_PERIOD_MICROS) {
                 set("cpu", "cpu.cfs_period_us", Long.toString(time.periodMicros()));
             }
             set("cpu", "cpu.cfs_quota_us", Long.toString(time.quotaMicros()));
         }
-        Path memory = folders.get("memory");
+        Path memory = directories.get("memory");
         if (memory != null) {
             new MemoryV1(memory).create(bounds.memoryBytes());
         }
@@ -61,14 +61,14 @@ final class GroupV1 implements ControlGroup {
 
     /** A cpuset runs nothing until its CPUs and memory nodes are set. */
     private void setCpuset(String file, Collection<Integer> numbers) throws IOException {
-        Path folder = folders.get("cpuset");
-        if (folder != null) {
-            if (!Files.isDirectory(folder)) {
-                Files.createDirectories(folder);
-                inherit(folder, GroupFolder.BALANCED);
+        Path directory = directories.get("cpuset");
+        if (directory != null) {
+            if (!Files.isDirectory(directory)) {
+                Files.createDirectories(directory);
+                inherit(directory, GroupDirectory.BALANCED);
             }
             if (numbers.isEmpty()) {
-                inherit(folder, file);
+                inherit(directory, file);
             } else {
                 set("cpuset", file, CpuList.format(numbers));
             }
@@ -76,29 +76,29 @@ final class GroupV1 implements ControlGroup {
     }
 
     /** Copies the value from the node's cgroup. */
-    private static void inherit(Path folder, String file) throws IOException {
-        Path nodeCgroup = folder.resolve("..");
+    private static void inherit(Path directory, String file) throws IOException {
+        Path nodeCgroup = directory.resolve("..");
         if (Files.exists(nodeCgroup.resolve(file))) {
-            GroupFolder.set(folder, file, GroupFolder.get(nodeCgroup, file));
+            GroupDirectory.set(directory, file, GroupDirectory.get(nodeCgroup, file));
         }
     }
 
     /** A group is made in the hierarchies that are needed only: each costs the start of the task. */
     private void set(String controller, String file, String value) throws IOException {
-        Path folder = folders.get(controller);
-        if (folder != null) {
-            if (!Files.isDirectory(folder)) {
-                Files.createDirectories(folder);
+        Path directory = directories.get(controller);
+        if (directory != null) {
+            if (!Files.isDirectory(directory)) {
+                Files.createDirectories(directory);
             }
-            GroupFolder.set(folder, file, value);
+            GroupDirectory.set(directory, file, value);
         }
     }
 
     @Override
     public List<Path> procsFiles() {
-        return folders.values().stream()
+        return directories.values().stream()
                 .filter(Files::isDirectory)
-                .map(folder -> folder.resolve(GroupFolder.PROCESSES))
+                .map(directory -> directory.resolve(GroupDirectory.PROCESSES))
                 .toList();
     }
 
@@ -111,34 +111,34 @@ final class GroupV1 implements ControlGroup {
     public List<Long> processes() throws IOException {
         // A process joins the hierarchies one by one, so it may be in only some of them.
         Set<Long> found = new TreeSet<>();
-        for (Path folder : folders.values()) {
-            found.addAll(GroupFolder.processes(folder));
+        for (Path directory : directories.values()) {
+            found.addAll(GroupDirectory.processes(directory));
         }
         return List.copyOf(found);
     }
 
     @Override
     public void blockForks() throws IOException {
-        Path folder = folders.get("pids");
-        if (folder != null && Files.isDirectory(folder)) {
-            GroupFolder.set(folder, "pids.max", "0");
+        Path directory = directories.get("pids");
+        if (directory != null && Files.isDirectory(directory)) {
+            GroupDirectory.set(directory, "pids.max", "0");
         }
     }
 
     @Override
     public Shortage shortage() {
-        Path folder = folders.get("memory");
-        return folder == null ? Shortage.NONE : new MemoryV1(folder).shortage();
+        Path directory = directories.get("memory");
+        return directory == null ? Shortage.NONE : new MemoryV1(directory).shortage();
     }
 
     @Override
     public boolean remove() {
-        return cgroupPaths.stream().map(GroupFolder::remove).reduce(true, Boolean::logicalAnd);
+        return cgroupPaths.stream().map(GroupDirectory::remove).reduce(true, Boolean::logicalAnd);
     }
 
     @Override
     public long peakMemoryBytes() {
-        Path folder = folders.get("memory");
-        return folder == null ? 0 : GroupFolder.number(folder, "memory.max_usage_in_bytes");
+        Path directory = directories.get("memory");
+        return directory == null ? 0 : GroupDirectory.number(directory, "memory.max_usage_in_bytes");
     }
 }

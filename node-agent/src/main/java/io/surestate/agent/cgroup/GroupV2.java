@@ -10,11 +10,11 @@ import java.util.List;
 /** A cgroup v2: one directory for all controllers. */
 final class GroupV2 implements ControlGroup {
     private final NodeCgroup nodeCgroup;
-    private final Path folder;
+    private final Path directory;
 
     GroupV2(NodeCgroup nodeCgroup, String allocationId) {
         this.nodeCgroup = nodeCgroup;
-        this.folder = nodeCgroup.folders(allocationId).firstEntry().getValue();
+        this.directory = nodeCgroup.directories(allocationId).firstEntry().getValue();
     }
 
     @Override
@@ -23,31 +23,31 @@ final class GroupV2 implements ControlGroup {
     }
 
     private void bind(CgroupLimits bounds) throws IOException {
-        Files.createDirectories(folder);
+        Files.createDirectories(directory);
         if (!bounds.cores().isEmpty()) {
-            GroupFolder.set(folder, "cpuset.cpus", CpuList.format(bounds.cores()));
+            GroupDirectory.set(directory, "cpuset.cpus", CpuList.format(bounds.cores()));
         }
         if (!bounds.numaNodes().isEmpty()) {
-            GroupFolder.set(folder, "cpuset.mems", CpuList.format(bounds.numaNodes()));
+            GroupDirectory.set(directory, "cpuset.mems", CpuList.format(bounds.numaNodes()));
         }
         if (bounds.cpuMilli() > 0) {
             CpuTime time = CpuTime.of(bounds.cpuMilli());
-            GroupFolder.set(folder, "cpu.max", time.quotaMicros() + " " + time.periodMicros());
+            GroupDirectory.set(directory, "cpu.max", time.quotaMicros() + " " + time.periodMicros());
         }
         // The OOM killer kills all processes or none (Linux, Documentation/admin-guide/cgroup-v2.rst).
-        GroupFolder.setIfSupported(folder, "memory.oom.group", "1");
+        GroupDirectory.setIfSupported(directory, "memory.oom.group", "1");
         if (bounds.memoryBytes() > 0) {
-            GroupFolder.set(folder, "memory.max", Long.toString(bounds.memoryBytes()));
-            GroupFolder.setIfSupported(folder, "memory.swap.max", "0");
+            GroupDirectory.set(directory, "memory.max", Long.toString(bounds.memoryBytes()));
+            GroupDirectory.setIfSupported(directory, "memory.swap.max", "0");
         }
         if (bounds.processes() > 0) {
-            GroupFolder.set(folder, "pids.max", Long.toString(bounds.processes()));
+            GroupDirectory.set(directory, "pids.max", Long.toString(bounds.processes()));
         }
     }
 
     @Override
     public List<Path> procsFiles() {
-        return List.of(folder.resolve(GroupFolder.PROCESSES));
+        return List.of(directory.resolve(GroupDirectory.PROCESSES));
     }
 
     @Override
@@ -57,36 +57,36 @@ final class GroupV2 implements ControlGroup {
 
     @Override
     public List<Long> processes() throws IOException {
-        return GroupFolder.processes(folder);
+        return GroupDirectory.processes(directory);
     }
 
     @Override
     public void blockForks() throws IOException {
-        if (!Files.isDirectory(folder)) {
+        if (!Files.isDirectory(directory)) {
             return;
         }
-        if (Files.exists(folder.resolve("cgroup.kill"))) {
-            GroupFolder.set(folder, "cgroup.kill", "1");
+        if (Files.exists(directory.resolve("cgroup.kill"))) {
+            GroupDirectory.set(directory, "cgroup.kill", "1");
         } else {
-            GroupFolder.set(folder, "pids.max", "0");
+            GroupDirectory.set(directory, "pids.max", "0");
         }
     }
 
     @Override
     public Shortage shortage() {
-        if (GroupFolder.count(folder, "memory.events", "oom_kill") > 0) {
+        if (GroupDirectory.count(directory, "memory.events", "oom_kill") > 0) {
             return Shortage.KILLED;
         }
-        return GroupFolder.count(folder, "memory.events", "max") > 0 ? Shortage.MET : Shortage.NONE;
+        return GroupDirectory.count(directory, "memory.events", "max") > 0 ? Shortage.MET : Shortage.NONE;
     }
 
     @Override
     public boolean remove() {
-        return GroupFolder.remove(folder);
+        return GroupDirectory.remove(directory);
     }
 
     @Override
     public long peakMemoryBytes() {
-        return GroupFolder.number(folder, "memory.peak");
+        return GroupDirectory.number(directory, "memory.peak");
     }
 }

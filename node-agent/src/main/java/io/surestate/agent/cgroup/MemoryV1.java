@@ -7,26 +7,26 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** A task's cgroup of the v1 memory controller. Source: Linux, Documentation/admin-guide/cgroup-v1/memory.rst. Stateless. */
-record MemoryV1(Path folder) {
+record MemoryV1(Path directory) {
     private static final String MEMORY_AND_SWAP = "memory.memsw.limit_in_bytes";
 
     /** @param limitBytes 0 = unlimited; the cgroup still counts the kills of a node that is out of memory */
     void create(long limitBytes) throws IOException {
-        if (Files.isDirectory(folder)) {
+        if (Files.isDirectory(directory)) {
             // The kernel refuses a memory limit above this one.
-            GroupFolder.setIfSupported(folder, MEMORY_AND_SWAP, "-1");
+            GroupDirectory.setIfSupported(directory, MEMORY_AND_SWAP, "-1");
         }
-        Files.createDirectories(folder);
+        Files.createDirectories(directory);
         if (limitBytes > 0) {
-            GroupFolder.set(folder, "memory.limit_in_bytes", Long.toString(limitBytes));
-            GroupFolder.setIfSupported(folder, MEMORY_AND_SWAP, Long.toString(limitBytes));
+            GroupDirectory.set(directory, "memory.limit_in_bytes", Long.toString(limitBytes));
+            GroupDirectory.setIfSupported(directory, MEMORY_AND_SWAP, Long.toString(limitBytes));
             // Prevents swapping at the limit on kernels without swap accounting too.
-            GroupFolder.setIfSupported(folder, "memory.swappiness", "0");
+            GroupDirectory.setIfSupported(directory, "memory.swappiness", "0");
         }
     }
 
     Shortage shortage() {
-        if (hasOomKill(folder)) {
+        if (hasOomKill(directory)) {
             return Shortage.KILLED;
         }
         return isPositive("memory.failcnt") || isPositive("memory.memsw.failcnt") ? Shortage.MET : Shortage.NONE;
@@ -35,8 +35,8 @@ record MemoryV1(Path folder) {
     /** A kill is counted only in the victim's own cgroup, which for a container is a child. */
     private static boolean hasOomKill(Path cgroup) {
         try {
-            return GroupFolder.count(cgroup, "memory.oom_control", "oom_kill") > 0
-                    || GroupFolder.children(cgroup).stream().anyMatch(MemoryV1::hasOomKill);
+            return GroupDirectory.count(cgroup, "memory.oom_control", "oom_kill") > 0
+                    || GroupDirectory.children(cgroup).stream().anyMatch(MemoryV1::hasOomKill);
         } catch (IOException | DirectoryIteratorException removed) {
             return false;
         }
@@ -44,7 +44,7 @@ record MemoryV1(Path folder) {
 
     private boolean isPositive(String counter) {
         try {
-            return !GroupFolder.get(folder, counter).equals("0");
+            return !GroupDirectory.get(directory, counter).equals("0");
         } catch (IOException absent) {
             return false;
         }

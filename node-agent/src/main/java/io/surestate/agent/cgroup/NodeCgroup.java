@@ -57,19 +57,19 @@ final class NodeCgroup {
     }
 
     private void makeFor(String controller, Path mount) throws IOException {
-        Path folder = mount;
+        Path directory = mount;
         for (Path step : cgroupPath) {
-            Path child = folder.resolve(step);
+            Path child = directory.resolve(step);
             Files.createDirectories(child);
             if (controller.equals("cpuset")) {
                 balanceFromAbove(mount, child);
                 for (String file : List.of("cpuset.cpus", "cpuset.mems")) {
-                    if (GroupFolder.get(child, file).isEmpty()) {
-                        GroupFolder.set(child, file, GroupFolder.get(folder, file));
+                    if (GroupDirectory.get(child, file).isEmpty()) {
+                        GroupDirectory.set(child, file, GroupDirectory.get(directory, file));
                     }
                 }
             }
-            folder = child;
+            directory = child;
         }
     }
 
@@ -77,35 +77,35 @@ final class NodeCgroup {
      * Disables load balancing in the cpuset if an ancestor already balances; otherwise the kernel rebuilds its
      * scheduler domains for each task, in time that grows with the cpusets.
      */
-    private static void balanceFromAbove(Path root, Path folder) throws IOException {
-        if (Files.exists(root.resolve(GroupFolder.BALANCED))) {
-            boolean above = GroupFolder.get(root, GroupFolder.BALANCED).equals("1");
-            GroupFolder.set(folder, GroupFolder.BALANCED, above ? "0" : "1");
+    private static void balanceFromAbove(Path root, Path directory) throws IOException {
+        if (Files.exists(root.resolve(GroupDirectory.BALANCED))) {
+            boolean above = GroupDirectory.get(root, GroupDirectory.BALANCED).equals("1");
+            GroupDirectory.set(directory, GroupDirectory.BALANCED, above ? "0" : "1");
         }
     }
 
     private void makeUnified(Path mount) throws IOException {
-        Path folder = mount;
+        Path directory = mount;
         for (Path step : cgroupPath) {
-            delegate(folder);
-            folder = folder.resolve(step);
-            Files.createDirectories(folder);
+            delegate(directory);
+            directory = directory.resolve(step);
+            Files.createDirectories(directory);
         }
-        delegate(folder);
+        delegate(directory);
     }
 
     /** Enables the controllers for child cgroups. */
-    private static void delegate(Path folder) throws IOException {
-        Set<String> there = words(folder, "cgroup.subtree_control");
+    private static void delegate(Path directory) throws IOException {
+        Set<String> there = words(directory, "cgroup.subtree_control");
         for (String controller : ControlGroups.CONTROLLERS) {
-            if (words(folder, "cgroup.controllers").contains(controller) && !there.contains(controller)) {
-                GroupFolder.set(folder, "cgroup.subtree_control", "+" + controller);
+            if (words(directory, "cgroup.controllers").contains(controller) && !there.contains(controller)) {
+                GroupDirectory.set(directory, "cgroup.subtree_control", "+" + controller);
             }
         }
     }
 
-    static Set<String> words(Path folder, String file) throws IOException {
-        return Set.copyOf(Arrays.asList(GroupFolder.get(folder, file).split("\\s+")));
+    static Set<String> words(Path directory, String file) throws IOException {
+        return Set.copyOf(Arrays.asList(GroupDirectory.get(directory, file).split("\\s+")));
     }
 
     /** Creates a child cgroup. */
@@ -134,13 +134,13 @@ final class NodeCgroup {
         }
     }
 
-    /** By controller, the folders of one allocation. */
-    NavigableMap<String, Path> folders(String allocationId) {
-        NavigableMap<String, Path> folders = new TreeMap<>();
+    /** By controller, the directories of one allocation. */
+    NavigableMap<String, Path> directories(String allocationId) {
+        NavigableMap<String, Path> directories = new TreeMap<>();
         mounts.used()
                 .forEach((controller, mount) ->
-                        folders.put(controller, mount.resolve(cgroupPath).resolve(allocationId)));
-        return folders;
+                        directories.put(controller, mount.resolve(cgroupPath).resolve(allocationId)));
+        return directories;
     }
 
     /** In all hierarchies. */
@@ -159,7 +159,7 @@ final class NodeCgroup {
 
     /** Removes this owner's marker, and the node cgroup if it is then empty. */
     void leave() {
-        user.ifPresent(own -> GroupFolder.remove(users(cgroupPath).resolve(own.group())));
+        user.ifPresent(own -> GroupDirectory.remove(users(cgroupPath).resolve(own.group())));
         for (Path nodeCgroup : cgroupPaths()) {
             try {
                 Files.deleteIfExists(nodeCgroup);
@@ -174,20 +174,20 @@ final class NodeCgroup {
      * be looked up.
      */
     void sweep() throws IOException {
-        for (Path nodeCgroup : GroupFolder.children(users(cgroupPath).resolveSibling(""))) {
+        for (Path nodeCgroup : GroupDirectory.children(users(cgroupPath).resolveSibling(""))) {
             List<Path> users = users(nodeCgroup, false);
             List<Path> gone = users(nodeCgroup, true);
             if (gone.size() < users.size()) {
-                gone.forEach(GroupFolder::remove);
+                gone.forEach(GroupDirectory::remove);
             } else if (!gone.isEmpty() && isCleared(cgroupPath.resolveSibling(nodeCgroup.getFileName()))) {
-                cgroupPaths(cgroupPath.resolveSibling(nodeCgroup.getFileName())).forEach(GroupFolder::remove);
+                cgroupPaths(cgroupPath.resolveSibling(nodeCgroup.getFileName())).forEach(GroupDirectory::remove);
                 LOG.info("Removed the cgroups of a killed agent: node_id={}", nodeCgroup.getFileName());
             }
         }
     }
 
     private List<Path> users(Path nodeCgroup, boolean goneOnly) throws IOException {
-        return GroupFolder.children(nodeCgroup).stream()
+        return GroupDirectory.children(nodeCgroup).stream()
                 .filter(group -> CgroupOwner.isNamed(group.getFileName().toString()))
                 .filter(group -> !goneOnly
                         || CgroupOwner.isGone(proc, group.getFileName().toString()))
@@ -197,9 +197,9 @@ final class NodeCgroup {
     /** Removes a node's allocation cgroups; false if one still has processes. */
     private boolean isCleared(Path nodeCgroup) throws IOException {
         boolean cleared = true;
-        for (Path folder : cgroupPaths(nodeCgroup)) {
-            for (Path group : GroupFolder.children(folder)) {
-                cleared &= CgroupOwner.isNamed(group.getFileName().toString()) || GroupFolder.remove(group);
+        for (Path directory : cgroupPaths(nodeCgroup)) {
+            for (Path group : GroupDirectory.children(directory)) {
+                cleared &= CgroupOwner.isNamed(group.getFileName().toString()) || GroupDirectory.remove(group);
             }
         }
         return cleared;

@@ -84,7 +84,7 @@ public record CheckpointMounts(Path fstab, Path mounts, Path dataDir) {
     }
 
     private static boolean isEmpty(Path directory) throws IOException {
-        try (DirectoryStream<Path> entries = CheckpointFolder.list(directory)) {
+        try (DirectoryStream<Path> entries = CheckpointDirectory.list(directory)) {
             return !entries.iterator().hasNext();
         } catch (AccessDeniedException searchOnly) {
             return false;

@@ -17,7 +17,8 @@ public final class CheckpointPreflight {
      *
      * @throws IOException saying what is missing
      */
-    public static void check(DesiredTask task, CheckpointFolder folder, Path root, Path dataDir) throws IOException {
+    public static void check(DesiredTask task, CheckpointDirectory directory, Path root, Path dataDir)
+            throws IOException {
         String problem = CheckpointMounts.of(dataDir).problem(root);
         if (!problem.isEmpty()) {
             throw new IOException("checkpoint directory: " + problem);
@@ -26,9 +27,9 @@ public final class CheckpointPreflight {
         if (step == 0) {
             return;
         }
-        if (!folder.canResume(step, task.getGroup().getMinCount())) {
+        if (!directory.canResume(step, task.getGroup().getMinCount())) {
             throw new IOException("checkpoint step " + step + " is not visible on this node (expected: "
-                    + folder.path().resolve(Long.toString(step)) + ", on a shared file system)");
+                    + directory.path().resolve(Long.toString(step)) + ", on a shared file system)");
         }
         LOG.info(
                 "Checkpoint step {} is visible for allocation {}",

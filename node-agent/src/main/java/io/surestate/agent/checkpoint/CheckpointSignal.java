@@ -28,7 +28,7 @@ public final class CheckpointSignal {
     private long nextMillis = -1;
     private long stopMillis = -1;
     private long stepBefore;
-    private boolean asked;
+    private boolean signalled;
 
     private CheckpointSignal(Signal signal, boolean contained, CheckpointPolicy policy) {
         this.signal = signal;
@@ -71,15 +71,15 @@ public final class CheckpointSignal {
         if (stopMillis < 0) {
             stopMillis = nowMillis;
             stepBefore = newestStep;
-            asked = ask(leader, table);
-            if (!asked) {
+            signalled = ask(leader, table);
+            if (!signalled) {
                 LOG.info(
                         "Checkpoint not requested: process {} has no signal handler for SIG{}",
                         leader.pid(),
                         signal.name());
             }
         }
-        return !asked || newestStep > stepBefore || nowMillis - stopMillis >= graceMillis;
+        return !signalled || newestStep > stepBefore || nowMillis - stopMillis >= graceMillis;
     }
 
     private boolean ask(ProcessId leader, ProcessTable table) {

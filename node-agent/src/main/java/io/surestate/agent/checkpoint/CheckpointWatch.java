@@ -15,14 +15,14 @@ import org.slf4j.LoggerFactory;
 public final class CheckpointWatch {
     private static final Logger LOG = LoggerFactory.getLogger(CheckpointWatch.class);
 
-    private final CheckpointFolder folder;
+    private final CheckpointDirectory directory;
     private final Executor files;
     private final AtomicBoolean polling = new AtomicBoolean();
     private final AtomicLong newest = new AtomicLong();
     private final AtomicLong polls = new AtomicLong();
 
-    public CheckpointWatch(CheckpointFolder folder, Executor files) {
-        this.folder = folder;
+    public CheckpointWatch(CheckpointDirectory directory, Executor files) {
+        this.directory = directory;
         this.files = files;
     }
 
@@ -33,9 +33,9 @@ public final class CheckpointWatch {
         }
         files.execute(() -> {
             try {
-                newest.accumulateAndGet(folder.newestStep(), Math::max);
+                newest.accumulateAndGet(directory.newestStep(), Math::max);
             } catch (IOException e) {
-                LOG.warn("Cannot read checkpoints in {}: {}", folder.path(), e.toString());
+                LOG.warn("Cannot read checkpoints in {}: {}", directory.path(), e.toString());
             } finally {
                 polls.incrementAndGet();
                 polling.set(false);

@@ -8,7 +8,9 @@ import io.surestate.agent.driver.TaskDriver;
 import io.surestate.agent.driver.TaskStates;
 import io.surestate.agent.watchdog.GuardedTask;
 import io.surestate.agent.watchdog.TaskWatchdog;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.AgentLimits;
+import io.surestate.api.limits.ClientLimits;
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.AgentMessage;
 import io.surestate.api.v1.DesiredState;
 import io.surestate.api.v1.DesiredTask;
@@ -111,8 +113,8 @@ public final class AgentCore implements AgentLink.Events {
                 register(nowMillis);
             }
         } else if (session instanceof Registering registering) {
-            if (nowMillis - registering.sinceMillis() >= Limits.HELLO_MILLIS_MAX) {
-                LOG.warn("Registration timed out after {} ms", Limits.HELLO_MILLIS_MAX);
+            if (nowMillis - registering.sinceMillis() >= AgentLimits.HELLO_MILLIS_MAX) {
+                LOG.warn("Registration timed out after {} ms", AgentLimits.HELLO_MILLIS_MAX);
                 giveUp(registering.stream(), nowMillis);
             }
         } else if (session instanceof Serving serving) {
@@ -138,7 +140,7 @@ public final class AgentCore implements AgentLink.Events {
     }
 
     private void serve(Serving serving, long nowMillis) {
-        long patience = serving.heartbeatMillis() * Limits.HEARTBEATS_UNANSWERED_MAX;
+        long patience = serving.heartbeatMillis() * AgentLimits.HEARTBEATS_UNANSWERED_MAX;
         if (nowMillis - lease.oldestUnansweredMillis(nowMillis) >= patience) {
             LOG.warn("No heartbeat acknowledged for {} ms, reconnecting", patience);
             giveUp(serving.stream(), nowMillis);
@@ -239,7 +241,7 @@ public final class AgentCore implements AgentLink.Events {
                 welcome.getEpoch(),
                 welcome.getLeaderId());
         long heartbeat =
-                welcome.getHeartbeatMillis() > 0 ? welcome.getHeartbeatMillis() : Limits.HEARTBEAT_MILLIS_DEFAULT;
+                welcome.getHeartbeatMillis() > 0 ? welcome.getHeartbeatMillis() : NodeLimits.HEARTBEAT_MILLIS_DEFAULT;
         failures = 0;
         hintsFollowed = 0;
         reports.registered(welcome.getEpoch(), registering.inventory(), registering.snapshot());
@@ -273,7 +275,7 @@ public final class AgentCore implements AgentLink.Events {
         }
         boolean hinted = why.getCode() == ErrorCode.ERROR_CODE_NOT_LEADER
                 && !why.getLeaderHint().isEmpty()
-                && hintsFollowed++ < Limits.LEADER_HINTS_FOLLOWED_MAX;
+                && hintsFollowed++ < ClientLimits.LEADER_HINTS_FOLLOWED_MAX;
         if (!hinted) {
             LOG.warn("Control stream closed with {}: {}", why.getCode(), why.getMessage());
             hintsFollowed = 0;
@@ -290,8 +292,8 @@ public final class AgentCore implements AgentLink.Events {
 
     private long backoffMillis() {
         long full = Math.min(
-                Limits.AGENT_RECONNECT_MILLIS_MAX,
-                Limits.AGENT_RECONNECT_MILLIS_MIN << Math.min(failures++, BACKOFF_DOUBLINGS_MAX));
+                AgentLimits.AGENT_RECONNECT_MILLIS_MAX,
+                AgentLimits.AGENT_RECONNECT_MILLIS_MIN << Math.min(failures++, BACKOFF_DOUBLINGS_MAX));
         return full / 2 + random.nextLong(full / 2 + 1);
     }
 

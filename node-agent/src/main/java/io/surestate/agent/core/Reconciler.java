@@ -3,7 +3,8 @@ package io.surestate.agent.core;
 import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.driver.TaskDriver;
 import io.surestate.agent.driver.TaskStates;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.AgentLimits;
+import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.Claim;
 import io.surestate.api.v1.DesiredState;
@@ -88,7 +89,7 @@ final class Reconciler {
         Set<Member> running = running(known);
         Map<String, Gang> gangs = new HashMap<>();
         desired.getGangsList().forEach(gang -> gangs.put(gang.getJobUid(), gang));
-        startsLeft = Limits.TASKS_PER_NODE_MAX - known.size();
+        startsLeft = AgentLimits.TASKS_PER_NODE_MAX - known.size();
         boolean acted = false;
         for (DesiredTask task : desired.getTasksList()) {
             String id = task.getAllocation().getId();
@@ -204,7 +205,7 @@ final class Reconciler {
                 forgotten.accept(task.allocationId());
             } else {
                 // Not its own grace: its resources may belong to another task already.
-                driver.stop(task.allocationId(), Limits.STOP_GRACE_MILLIS);
+                driver.stop(task.allocationId(), JobLimits.STOP_GRACE_MILLIS);
             }
         }
         List<String> gone = new ArrayList<>(resolvedStates.keySet());

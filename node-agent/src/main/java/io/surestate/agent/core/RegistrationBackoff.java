@@ -1,6 +1,6 @@
 package io.surestate.agent.core;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.AgentLimits;
 
 /**
  * Backoff for re-registration after hardware changes: immediate after a quiet period, slower while changes continue.
@@ -11,7 +11,7 @@ final class RegistrationBackoff {
     private static final long QUIET_MILLIS = 60_000;
 
     private long lastMillis = Long.MIN_VALUE / 2;
-    private long waitMillis = Limits.HELLO_AGAIN_MILLIS_MIN;
+    private long waitMillis = AgentLimits.HELLO_AGAIN_MILLIS_MIN;
 
     /** Whether it may register now; if so, counts the attempt. */
     boolean mayRegister(long nowMillis) {
@@ -20,8 +20,8 @@ final class RegistrationBackoff {
             return false;
         }
         waitMillis = quietMillis >= Math.max(QUIET_MILLIS, 2 * waitMillis)
-                ? Limits.HELLO_AGAIN_MILLIS_MIN
-                : Math.min(Limits.HELLO_AGAIN_MILLIS_MAX, 2 * waitMillis);
+                ? AgentLimits.HELLO_AGAIN_MILLIS_MIN
+                : Math.min(AgentLimits.HELLO_AGAIN_MILLIS_MAX, 2 * waitMillis);
         lastMillis = nowMillis;
         return true;
     }

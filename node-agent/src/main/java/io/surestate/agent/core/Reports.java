@@ -1,7 +1,7 @@
 package io.surestate.agent.core;
 
 import io.surestate.agent.driver.TaskStates;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.DeviceHealth;
 import io.surestate.api.v1.DeviceReport;
 import io.surestate.api.v1.NodeConditionList;
@@ -58,7 +58,7 @@ final class Reports {
     /** What to send now, if anything. */
     Optional<StatusReport> next(List<TaskReport> current, NodeSnapshot snapshot, long nowMillis) {
         if (inFlight.isPresent()) {
-            if (sentMillis != Long.MIN_VALUE && nowMillis - sentMillis < Limits.REPORT_RESEND_MILLIS) {
+            if (sentMillis != Long.MIN_VALUE && nowMillis - sentMillis < AgentLimits.REPORT_RESEND_MILLIS) {
                 return Optional.empty();
             }
         } else {
@@ -71,7 +71,7 @@ final class Reports {
     private Optional<StatusReport> difference(List<TaskReport> current, NodeSnapshot snapshot, long nowMillis) {
         List<TaskReport> changed = new ArrayList<>();
         for (TaskReport report : current) {
-            if (changed.size() < Limits.REPORTS_PER_MESSAGE_MAX
+            if (changed.size() < AgentLimits.REPORTS_PER_MESSAGE_MAX
                     && !report.equals(acknowledged.get(report.getAllocationId()))
                     && isDue(report, nowMillis)) {
                 changed.add(report);

@@ -1,6 +1,6 @@
 package io.surestate.agent.device;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.NodeCondition;
 import io.surestate.api.v1.NodeConditionList;
 import java.util.Map;
@@ -33,7 +33,7 @@ final class Conditions {
 
     /** @param reason the poll's result; empty = healthy */
     void observed(String name, String reason) {
-        String cut = reason.substring(0, Math.min(reason.length(), Limits.CONDITION_REASON_CHARS_MAX));
+        String cut = reason.substring(0, Math.min(reason.length(), NodeLimits.CONDITION_REASON_CHARS_MAX));
         ConditionState before = states.get(name);
         if (before == null && !cut.isEmpty()) {
             states.put(name, new ConditionState(cut, cut, 1));
@@ -51,7 +51,7 @@ final class Conditions {
     NodeConditionList reported() {
         NodeConditionList.Builder list = NodeConditionList.newBuilder();
         states.entrySet().stream()
-                .limit(Limits.CONDITIONS_PER_NODE_MAX)
+                .limit(NodeLimits.CONDITIONS_PER_NODE_MAX)
                 .forEach(entry -> list.addConditions(NodeCondition.newBuilder()
                         .setName(entry.getKey())
                         .setReason(entry.getValue().reported())));

@@ -30,7 +30,7 @@ public final class DeviceWatch {
     private static final String ORDINALS = "discovery/ordinals";
 
     private final NodeSpec machine;
-    private final DeviceFolder folder;
+    private final DeviceDirectory directory;
     private final Map<String, DeviceInventory> inventories = new LinkedHashMap<>();
     private final Set<String> everFound = new HashSet<>();
     private final Conditions conditions = new Conditions();
@@ -42,13 +42,13 @@ public final class DeviceWatch {
     /**
      * @param machine what the node has without devices that need a source
      * @param sources in the order of their weight: where two say different things of the node, the first counts
-     * @param folder of this watch's own
+     * @param directory of this watch's own
      */
-    public DeviceWatch(NodeSpec machine, List<DeviceSource> sources, Path folder) {
+    public DeviceWatch(NodeSpec machine, List<DeviceSource> sources, Path directory) {
         this.machine = machine;
-        this.folder = new DeviceFolder(folder);
+        this.directory = new DeviceDirectory(directory);
         sources.forEach(source -> inventories.put(source.name(), remembered(source.name())));
-        Optional<Ordinals> kept = this.folder.ordinals();
+        Optional<Ordinals> kept = this.directory.ordinals();
         if (kept.isEmpty()) {
             conditions.observed(ORDINALS, "the numbers of devices were lost with a damaged file and are given anew");
         }
@@ -58,12 +58,12 @@ public final class DeviceWatch {
 
     /** Used until the source's first poll; devices that it no longer lists then are dropped. */
     private DeviceInventory remembered(String source) {
-        return folder.found(source).map(DeviceInventory::remembered).orElse(DeviceInventory.NONE);
+        return directory.found(source).map(DeviceInventory::remembered).orElse(DeviceInventory.NONE);
     }
 
     /** Polls one source and merges its result. */
     public void refresh(DeviceSource source) {
-        DeviceSource.Finding finding = asked(source);
+        DeviceSource.Finding finding = query(source);
         synchronized (this) {
             conditions.observed("discovery/" + source.name(), taken(source.name(), finding));
             snapshot = compose();
@@ -94,7 +94,7 @@ public final class DeviceWatch {
         snapshot = compose();
     }
 
-    private static DeviceSource.Finding asked(DeviceSource source) {
+    private static DeviceSource.Finding query(DeviceSource source) {
         try {
             return source.refresh();
         } catch (RuntimeException defect) {
@@ -112,7 +112,7 @@ public final class DeviceWatch {
         if (finding instanceof DeviceSource.Failed failed) {
             DeviceInventory after = before.withFaults(failed.faults());
             if (!after.part().equals(before.part())) {
-                folder.save(source, after.part());
+                directory.save(source, after.part());
             }
             inventories.put(source, after);
             return failed.reason();
@@ -128,11 +128,11 @@ public final class DeviceWatch {
             DeviceInventory.Step step = before.after(source, found, ordinals, keysOfOthers(source));
             refuse(source, step.inventory());
             if (!step.ordinals().equals(ordinals)) {
-                folder.save(step.ordinals());
+                directory.save(step.ordinals());
                 ordinals = step.ordinals();
             }
             if (!everFound.contains(source) || !step.inventory().part().equals(before.part())) {
-                folder.save(source, step.inventory().part());
+                directory.save(source, step.inventory().part());
             }
             everFound.add(source);
             inventories.put(source, step.inventory());
@@ -207,8 +207,8 @@ public final class DeviceWatch {
                             .noneMatch(other -> other.getKey().equals(label.getKey())))
                     .forEach(spec::addLabels);
             part.getCountablesList().stream()
-                    .filter(countable -> spec.getCountablesList().stream()
-                            .noneMatch(other -> other.getName().equals(countable.getName())))
+                    .filter(consumable -> spec.getCountablesList().stream()
+                            .noneMatch(other -> other.getName().equals(consumable.getName())))
                     .forEach(spec::addCountables);
         }
         return spec.addAllDevices(new ArrayList<>(devices.values())).build();

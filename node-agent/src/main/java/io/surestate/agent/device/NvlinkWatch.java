@@ -79,12 +79,12 @@ public final class NvlinkWatch {
     }
 
     private Counts count() {
-        NvlinkCounters bytes = asked(NvlinkCounters.TRAFFIC, NvlinkCounters::bytes);
+        NvlinkCounters bytes = query(NvlinkCounters.TRAFFIC, NvlinkCounters::bytes);
         long then = nanos.getAsLong();
-        return new Counts(then, bytes, asked(NvlinkCounters.ERRORS, NvlinkCounters::errors));
+        return new Counts(then, bytes, query(NvlinkCounters.ERRORS, NvlinkCounters::errors));
     }
 
-    private NvlinkCounters asked(List<String> question, Function<String, NvlinkCounters> reader) {
+    private NvlinkCounters query(List<String> question, Function<String, NvlinkCounters> reader) {
         return nvidiaSmi.run(question) instanceof Program.Output output
                 ? reader.apply(output.text())
                 : NvlinkCounters.NONE;

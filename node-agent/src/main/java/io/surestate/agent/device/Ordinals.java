@@ -1,6 +1,6 @@
 package io.surestate.agent.device;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.Device;
 import java.util.Collection;
 import java.util.Collections;
@@ -85,7 +85,7 @@ record Ordinals(Map<String, Slot> slots, long generation) {
 
     private static Optional<Integer> free(Map<String, Slot> given, Set<String> needed) {
         int highest = given.values().stream().mapToInt(Slot::ordinal).max().orElse(-1);
-        if (highest + 1 < Limits.DEVICES_PER_NODE_MAX) {
+        if (highest + 1 < NodeLimits.DEVICES_PER_NODE_MAX) {
             return Optional.of(highest + 1);
         }
         return given.entrySet().stream()

@@ -1,7 +1,7 @@
 package io.surestate.agent.device;
 
-import io.surestate.api.Limits;
 import io.surestate.api.Names;
+import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceAilment;
 import io.surestate.api.v1.DeviceHealth;
@@ -108,8 +108,8 @@ public final class PluginSource implements DeviceSource {
                             telemetry.toBuilder().clearShareEnforcement().build()));
         }
         for (DeviceAilment fault : listing.getAilmentsList()) {
-            String reason =
-                    fault.getReason().substring(0, Math.min(fault.getReason().length(), Limits.REASON_CHARS_MAX / 2));
+            String reason = fault.getReason()
+                    .substring(0, Math.min(fault.getReason().length(), ApiLimits.REASON_CHARS_MAX / 2));
             readings.computeIfPresent(
                     fault.getOrdinal(), (ordinal, reading) -> new DeviceReading(reason, reading.telemetry()));
         }

@@ -1,7 +1,7 @@
 package io.surestate.agent.discovery;
 
-import io.surestate.api.Limits;
 import io.surestate.api.Names;
+import io.surestate.api.limits.NodeLimits;
 import java.util.Collection;
 import java.util.List;
 import java.util.NavigableSet;
@@ -9,7 +9,7 @@ import java.util.TreeSet;
 
 /** Sets of core numbers in the kernel's notation: {@code 0-3,8}. */
 public final class CpuList {
-    private static final String FORM = "core numbers such as 0-3,8, each below " + Limits.CORES_PER_NODE_MAX;
+    private static final String FORM = "core numbers such as 0-3,8, each below " + NodeLimits.CORES_PER_NODE_MAX;
 
     private CpuList() {}
 
@@ -29,7 +29,7 @@ public final class CpuList {
                 int dash = part.indexOf('-');
                 int from = Integer.parseInt(dash < 0 ? part : part.substring(0, dash));
                 int to = dash < 0 ? from : Integer.parseInt(part.substring(dash + 1));
-                if (from < 0 || to < from || to >= Limits.CORES_PER_NODE_MAX) {
+                if (from < 0 || to < from || to >= NodeLimits.CORES_PER_NODE_MAX) {
                     throw new IllegalArgumentException(Names.message(field, text, FORM));
                 }
                 for (int core = from; core <= to; core++) {

@@ -115,18 +115,18 @@ public final class NodeDiscovery {
 
     private List<NumaNode> numa(NavigableSet<Integer> cores, long offeredBytes, long allBytes) {
         List<NumaNode> found = new ArrayList<>();
-        for (Path folder : numaFolders()) {
-            NavigableSet<Integer> here = CpuList.parse("cores of " + folder, text(folder.resolve("cpulist")));
+        for (Path directory : numaDirectories()) {
+            NavigableSet<Integer> here = CpuList.parse("cores of " + directory, text(directory.resolve("cpulist")));
             here.retainAll(cores);
             if (here.isEmpty()) {
                 continue;
             }
             double share = allBytes == 0 ? 0 : (double) offeredBytes / allBytes;
             found.add(NumaNode.newBuilder()
-                    .setId(Integer.parseInt(folder.getFileName().toString().substring("node".length())))
+                    .setId(Integer.parseInt(directory.getFileName().toString().substring("node".length())))
                     .setSocket(socket(here.first()))
                     .addAllCoreIds(here)
-                    .setMemoryBytes((long) (numaMemory(folder) * share))
+                    .setMemoryBytes((long) (numaMemory(directory) * share))
                     .build());
         }
         found.sort(Comparator.comparingInt(NumaNode::getId));
@@ -138,18 +138,18 @@ public final class NodeDiscovery {
                 : found;
     }
 
-    private List<Path> numaFolders() {
-        List<Path> folders = new ArrayList<>();
+    private List<Path> numaDirectories() {
+        List<Path> directories = new ArrayList<>();
         Path root = sysfs.resolve("devices/system/node");
         if (!Files.isDirectory(root)) {
-            return folders;
+            return directories;
         }
         try (DirectoryStream<Path> found = Files.newDirectoryStream(root, "node[0-9]*")) {
-            found.forEach(folders::add);
+            found.forEach(directories::add);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return folders;
+        return directories;
     }
 
     private int socket(int core) {
@@ -158,8 +158,8 @@ public final class NodeDiscovery {
     }
 
     /** From a line such as {@code Node 0 MemTotal: 24684084 kB}. */
-    private static long numaMemory(Path folder) {
-        return text(folder.resolve("meminfo"))
+    private static long numaMemory(Path directory) {
+        return text(directory.resolve("meminfo"))
                 .lines()
                 .filter(line -> line.contains("MemTotal:"))
                 .map(line ->

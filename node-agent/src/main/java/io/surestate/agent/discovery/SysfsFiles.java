@@ -37,11 +37,11 @@ public final class SysfsFiles {
     }
 
     /** In the order of their names. */
-    static List<Path> list(Path folder) {
-        if (!Files.isDirectory(folder)) {
+    static List<Path> list(Path directory) {
+        if (!Files.isDirectory(directory)) {
             return List.of();
         }
-        try (Stream<Path> found = Files.list(folder)) {
+        try (Stream<Path> found = Files.list(directory)) {
             return found.sorted().toList();
         } catch (IOException unknown) {
             return List.of();

@@ -16,30 +16,30 @@ import java.util.stream.Collectors;
 
 /**
  * Files that tell MPI where a gang's tasks are, and the variables that tell MPI of the files and of how to reach those nodes without ssh. They lie in the
- * task's working folder because tasks with an image see no other.
+ * task's working directory because tasks with an image see no other.
  *
- * @param folder of the files
+ * @param directory of the files
  * @param launcher program that runs a command on another node of the job
  */
-public record HostFiles(Path folder, Path launcher) {
-    private static final String FOLDER = ".surestate";
+public record HostFiles(Path directory, Path launcher) {
+    private static final String DIRECTORY = ".surestate";
     private static final String OPEN_MPI = "hostfile";
     private static final String HYDRA = "hostfile.hydra";
 
     public static HostFiles in(Path work, Path launcher) {
-        return new HostFiles(work.resolve(FOLDER), launcher);
+        return new HostFiles(work.resolve(DIRECTORY), launcher);
     }
 
-    /** Removes them, the job's credentials and its batch script from a folder that no task uses any more. */
+    /** Removes them, the job's credentials and its batch script from a directory that no task uses any more. */
     public static void remove(Path work) throws IOException {
         boolean foreign = DurableFiles.isForeign(work);
-        try (DirectoryStream<Path> entries = Files.newDirectoryStream(work, FOLDER + "{,-*}")) {
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(work, DIRECTORY + "{,-*}")) {
             for (Path entry : entries) {
                 if (foreign) {
                     DurableFiles.removeByDescriptors(entry);
                     continue;
                 }
-                // An empty folder is removed without reading the mount table. A task may have put a link there.
+                // An empty directory is removed without reading the mount table. A task may have put a link there.
                 if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
                     Files.deleteIfExists(entry.resolve(OPEN_MPI));
                     Files.deleteIfExists(entry.resolve(HYDRA));
@@ -50,15 +50,15 @@ public record HostFiles(Path folder, Path launcher) {
     }
 
     private Path openMpi() {
-        return folder.resolve(OPEN_MPI);
+        return directory.resolve(OPEN_MPI);
     }
 
     private Path hydra() {
-        return folder.resolve(HYDRA);
+        return directory.resolve(HYDRA);
     }
 
     public void write(Gang gang) throws IOException {
-        Files.createDirectories(folder);
+        Files.createDirectories(directory);
         Files.writeString(
                 openMpi(), lines(gang, node -> node.getName() + " slots=" + node.getSlots()), StandardCharsets.UTF_8);
         Files.writeString(hydra(), lines(gang, node -> node.getName() + ":" + node.getSlots()), StandardCharsets.UTF_8);

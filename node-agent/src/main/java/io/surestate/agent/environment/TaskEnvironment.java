@@ -1,6 +1,6 @@
 package io.surestate.agent.environment;
 
-import io.surestate.agent.checkpoint.CheckpointFolder;
+import io.surestate.agent.checkpoint.CheckpointDirectory;
 import io.surestate.agent.proc.ProcessTable;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.TaskRef;
@@ -27,7 +27,7 @@ public final class TaskEnvironment {
             DesiredTask task,
             String token,
             String home,
-            Optional<CheckpointFolder> checkpoints,
+            Optional<CheckpointDirectory> checkpoints,
             GrantedDevices devices,
             Map<String, String> usual) {
         TaskRef ref = task.getAllocation().getTask();
@@ -56,15 +56,16 @@ public final class TaskEnvironment {
             env.put("SURESTATE_ARRAY_INDEX", Integer.toString(task.getElement().getIndex()));
         }
         env.put("SURESTATE_CHECKPOINT", "");
-        checkpoints.ifPresent(folder -> {
+        checkpoints.ifPresent(directory -> {
             if (task.getResumeStep() > 0) {
                 env.put(
                         "SURESTATE_CHECKPOINT",
-                        folder.path()
+                        directory
+                                .path()
                                 .resolve(Long.toString(task.getResumeStep()))
                                 .toString());
             }
-            env.put("SURESTATE_CHECKPOINT_DIR", folder.path().toString());
+            env.put("SURESTATE_CHECKPOINT_DIR", directory.path().toString());
             env.put(
                     "SURESTATE_CHECKPOINT_INTERVAL_MILLIS",
                     Long.toString(task.getCheckpoint().getIntervalMillis()));

@@ -2,8 +2,9 @@ package io.surestate.agent.fake;
 
 import io.surestate.agent.watchdog.GuardedTask;
 import io.surestate.agent.watchdog.TaskWatchdog;
-import io.surestate.api.Limits;
 import io.surestate.api.Names;
+import io.surestate.api.limits.AgentLimits;
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceHealth;
 import io.surestate.api.v1.DeviceKind;
@@ -27,7 +28,7 @@ public final class FakeNodes {
     /**
      * How many.
      *
-     * @param nodes 1 to {@link Limits#FAKE_NODES_MAX}
+     * @param nodes 1 to {@link AgentLimits#FAKE_NODES_MAX}
      * @param devices of each node
      */
     public record Count(int nodes, int devices) {
@@ -39,14 +40,14 @@ public final class FakeNodes {
             if (matcher.matches()) {
                 int nodes = Integer.parseInt(matcher.group(1));
                 int devices = Integer.parseInt(matcher.group(2));
-                if (nodes >= 1 && nodes <= Limits.FAKE_NODES_MAX && devices <= Limits.DEVICES_PER_NODE_MAX) {
+                if (nodes >= 1 && nodes <= AgentLimits.FAKE_NODES_MAX && devices <= NodeLimits.DEVICES_PER_NODE_MAX) {
                     return new Count(nodes, devices);
                 }
             }
             throw new IllegalArgumentException(Names.message(
                     "fakeNodes",
                     text,
-                    "NODESxDEVICES, 1-" + Limits.FAKE_NODES_MAX + " nodes of 0-" + Limits.DEVICES_PER_NODE_MAX
+                    "NODESxDEVICES, 1-" + AgentLimits.FAKE_NODES_MAX + " nodes of 0-" + NodeLimits.DEVICES_PER_NODE_MAX
                             + " devices"));
         }
     }

@@ -59,15 +59,16 @@ public record Accounts(String ordinary, List<String> allowed) {
 
     /** An account's uid and gid. */
     public record Numbers(int uid, int gid) {
-        public static Numbers of(Path folder) throws IOException {
-            Map<String, Object> attributes = Files.readAttributes(folder, "unix:uid,gid");
+        public static Numbers of(Path directory) throws IOException {
+            Map<String, Object> attributes = Files.readAttributes(directory, "unix:uid,gid");
             return new Numbers(
                     (Integer) attributes.getOrDefault("uid", 0), (Integer) attributes.getOrDefault("gid", 0));
         }
     }
 
-    /** Makes the account, and its first group, the folder's owner. */
-    public static void give(Path folder, String account) throws IOException {
-        new Program("chown", Program.Bounds.ofSystem(CHOWN_LIMIT)).execute(List.of(account + ":", folder.toString()));
+    /** Makes the account, and its first group, the directory's owner. */
+    public static void give(Path directory, String account) throws IOException {
+        new Program("chown", Program.Bounds.ofSystem(CHOWN_LIMIT))
+                .execute(List.of(account + ":", directory.toString()));
     }
 }

@@ -48,52 +48,52 @@ public final class DurableFiles {
         sync(parent(file));
     }
 
-    /** Makes the names in a folder survive a power cut. */
-    public static void sync(Path folder) throws IOException {
-        try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
+    /** Makes the names in a directory survive a power cut. */
+    public static void sync(Path directory) throws IOException {
+        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }
     }
 
     /**
-     * Removes a file, or a folder with everything in it; never follows a symbolic link, and removes nothing of what is mounted there.
+     * Removes a file, or a directory with everything in it; never follows a symbolic link, and removes nothing of what is mounted there.
      *
      * @throws IOException if something could not be removed, or stays mounted
      */
-    public static void removeTree(Path folder) throws IOException {
+    public static void removeTree(Path directory) throws IOException {
         try {
-            Files.deleteIfExists(folder);
+            Files.deleteIfExists(directory);
             return;
         } catch (FileSystemException fullOrMounted) {
-            if (!Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)) {
+            if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
                 throw fullOrMounted;
             }
         }
-        MountCleanup.release(folder);
-        if (isForeign(folder)) {
-            removeByDescriptors(folder);
+        MountCleanup.release(directory);
+        if (isForeign(directory)) {
+            removeByDescriptors(directory);
             return;
         }
         try {
-            Files.walkFileTree(folder, new Remover());
+            Files.walkFileTree(directory, new Remover());
         } catch (FileSystemException beyondPaths) {
-            // Folders in folders may be deeper than any path is long.
-            removeByDescriptors(folder);
+            // Directories in directories may be deeper than any path is long.
+            removeByDescriptors(directory);
         }
     }
 
     /** Whether it belongs to another account than its parent does. That account could swap in links while a path is followed. */
-    public static boolean isForeign(Path folder) throws IOException {
-        return !Files.getAttribute(folder, "unix:uid").equals(Files.getAttribute(parent(folder), "unix:uid"));
+    public static boolean isForeign(Path directory) throws IOException {
+        return !Files.getAttribute(directory, "unix:uid").equals(Files.getAttribute(parent(directory), "unix:uid"));
     }
 
     /** Removes a tree that another account may be changing. */
-    public static void removeByDescriptors(Path folder) throws IOException {
+    public static void removeByDescriptors(Path directory) throws IOException {
         new Program("rm", Program.Bounds.ofSystem(REMOVAL_LIMIT))
-                .execute(List.of("-rf", "--one-file-system", "--", folder.toString()));
+                .execute(List.of("-rf", "--one-file-system", "--", directory.toString()));
     }
 
-    /** One folder at a time: a task may have made more files than this process has memory for. */
+    /** One directory at a time: a task may have made more files than this process has memory for. */
     private static final class Remover extends SimpleFileVisitor<Path> {
         @Override
         public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
@@ -102,11 +102,11 @@ public final class DurableFiles {
         }
 
         @Override
-        public FileVisitResult postVisitDirectory(Path folder, @Nullable IOException failure) throws IOException {
+        public FileVisitResult postVisitDirectory(Path directory, @Nullable IOException failure) throws IOException {
             if (failure != null) {
                 throw failure;
             }
-            Files.deleteIfExists(folder);
+            Files.deleteIfExists(directory);
             return FileVisitResult.CONTINUE;
         }
     }

@@ -22,12 +22,12 @@ public final class MountCleanup {
     private MountCleanup() {}
 
     /**
-     * Unmounts whatever is mounted on or below a folder that nobody uses any more: who removes the folder would remove what belongs to others.
+     * Unmounts whatever is mounted on or below a directory that nobody uses any more: who removes the directory would remove what belongs to others.
      *
-     * @throws IOException if something stays mounted; the folder must stay then
+     * @throws IOException if something stays mounted; the directory must stay then
      */
-    public static void release(Path folder) throws IOException {
-        Path real = folder.toRealPath();
+    public static void release(Path directory) throws IOException {
+        Path real = directory.toRealPath();
         List<Path> points = Files.readAllLines(TABLE, StandardCharsets.ISO_8859_1).stream()
                 .map(line -> Path.of(plain(line.split(" ", -1)[POINT_FIELD])))
                 .filter(point -> point.startsWith(real))

@@ -14,14 +14,14 @@ import java.util.Map;
 public final class Scripts {
     private Scripts() {}
 
-    /** Puts a script that is shipped with the agent into {@code folder}. What runs from an older one is not disturbed. */
-    public static Path install(Class<?> owner, String name, Path folder) throws IOException {
+    /** Puts a script that is shipped with the agent into {@code directory}. What runs from an older one is not disturbed. */
+    public static Path install(Class<?> owner, String name, Path directory) throws IOException {
         try (InputStream in = owner.getResourceAsStream(name)) {
             if (in == null) {
                 throw new IllegalStateException(name + ": missing (expected: a part of this program)");
             }
-            Files.createDirectories(folder);
-            Path script = folder.toAbsolutePath().resolve(name);
+            Files.createDirectories(directory);
+            Path script = directory.toAbsolutePath().resolve(name);
             DurableFiles.replace(script, in.readAllBytes());
             return script;
         }

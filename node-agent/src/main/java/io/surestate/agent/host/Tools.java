@@ -22,7 +22,7 @@ public record Tools(List<String> missing, boolean taskset, boolean privileged) {
         missing = List.copyOf(missing);
     }
 
-    /** Looks into the system's program folders. */
+    /** Looks into the system's program directories. */
     public static Tools find() {
         List<String> missing = NEEDED.stream().filter(name -> !isThere(name)).toList();
         boolean root = "root".equals(System.getProperty("user.name"));
@@ -33,10 +33,10 @@ public record Tools(List<String> missing, boolean taskset, boolean privileged) {
         return path(name).isPresent();
     }
 
-    /** Where a program is, by its name in the system's program folders or by its absolute path. */
+    /** Where a program is, by its name in the system's program directories or by its absolute path. */
     public static Optional<Path> path(String name) {
         return List.of(PATH.split(":", -1)).stream()
-                .map(folder -> Path.of(folder).resolve(name))
+                .map(directory -> Path.of(directory).resolve(name))
                 .filter(Files::isExecutable)
                 .findFirst();
     }

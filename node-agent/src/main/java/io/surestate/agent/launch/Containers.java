@@ -4,7 +4,7 @@ import io.surestate.agent.cgroup.DeviceNode;
 import io.surestate.agent.environment.GrantedDevices;
 import io.surestate.agent.host.Accounts;
 import io.surestate.agent.host.Tools;
-import io.surestate.agent.oci.AllowedFolders;
+import io.surestate.agent.oci.AllowedDirectories;
 import io.surestate.agent.oci.ContainerPrograms;
 import io.surestate.agent.oci.ContainerSpec;
 import io.surestate.agent.oci.ImageException;
@@ -39,10 +39,10 @@ import java.util.function.UnaryOperator;
  *
  * @param images of the node
  * @param runtime program that knows {@code run}, {@code exec} and {@code delete} as runc does
- * @param state folder in which it keeps what it runs
+ * @param state directory in which it keeps what it runs
  * @param mounts below which tasks may mount
  */
-public record Containers(ImageStore images, Path runtime, Path state, AllowedFolders mounts) {
+public record Containers(ImageStore images, Path runtime, Path state, AllowedDirectories mounts) {
     private static final Duration DELETE_LIMIT = Duration.ofMinutes(1);
     private static final Duration HELP_LIMIT = Duration.ofSeconds(10);
     private static final String OVERLAY =
@@ -54,40 +54,40 @@ public record Containers(ImageStore images, Path runtime, Path state, AllowedFol
      * The user, environment and mounts of a container.
      *
      * @param environment all that the program gets, made of what the image comes with
-     * @param folders of the task's own, at the same paths within
+     * @param directories of the task's own, at the same paths within
      * @param controlGroup relative to the kernel's hierarchies; empty = the runtime's choice
      * @param pins empty for anonymous jobs
      */
     record Start(
             Accounts.Numbers account,
             UnaryOperator<Map<String, String>> environment,
-            List<Path> folders,
+            List<Path> directories,
             GrantedDevices devices,
             String controlGroup,
             Optional<PinnedSources> pins) {}
 
     /** Makes the bundle. The command that becomes the task comes back. @throws ImageException if the image or a mount is refused */
-    List<String> prepare(DesiredTask task, TaskFolder folder, Start start) throws IOException {
+    List<String> prepare(DesiredTask task, TaskDirectory directory, Start start) throws IOException {
         TaskGroup group = task.getGroup();
         ImageName name = ImageName.parse(group.getImage())
                 .orElseThrow(() -> new ImageException(Names.message("image", group.getImage(), "an image's name")));
         Optional<PinnedSources> pins = start.pins();
         RootFs image = pins.isPresent() ? images.resolve(name, pins.get()::checkLayout) : images.resolve(name);
         boolean pinned = pins.isPresent() && image.digest().isEmpty();
-        String lower = (pinned ? pins.get().pin("image", image.folder()) : image.folder()).toString();
+        String lower = (pinned ? pins.get().pin("image", image.directory()) : image.directory()).toString();
         if (lower.matches(".*[,:\\\\].*")) {
             throw new ImageException(Names.message("image", lower, "a path without comma, colon and backslash"));
         }
-        for (Path made : List.of(folder.upper(), folder.overlayWork(), folder.rootfs())) {
+        for (Path made : List.of(directory.upper(), directory.overlayWork(), directory.rootfs())) {
             Files.createDirectories(made);
         }
-        Files.writeString(folder.image(), image.digest() + "\n", StandardCharsets.US_ASCII);
+        Files.writeString(directory.image(), image.digest() + "\n", StandardCharsets.US_ASCII);
         TaskGroup filled = image.process().applyTo(group);
         Files.writeString(
-                folder.bundle().resolve("config.json"),
-                spec(filled, folder, image, start).text());
+                directory.bundle().resolve("config.json"),
+                spec(filled, directory, image, start).text());
         String program = filled.getCommand(0);
-        int refusal = new ContainerPrograms(folder.bundle(), image.folder()).exitCodeOf(program);
+        int refusal = new ContainerPrograms(directory.bundle(), image.directory()).exitCodeOf(program);
         if (refusal != 0) {
             return List.of("sh", "-c", REFUSAL, "sh", program, Integer.toString(refusal));
         }
@@ -99,19 +99,19 @@ public record Containers(ImageStore images, Path runtime, Path state, AllowedFol
                 OVERLAY,
                 "sh",
                 lower,
-                folder.upper().toString(),
-                folder.overlayWork().toString(),
-                folder.rootfs().toString(),
+                directory.upper().toString(),
+                directory.overlayWork().toString(),
+                directory.rootfs().toString(),
                 runtime.toString(),
                 "--root",
                 state.toString(),
                 "run",
                 "--bundle",
-                folder.bundle().toString()));
+                directory.bundle().toString()));
         if (canKeepContainers()) {
             command.add("--keep");
         }
-        command.add(folder.id());
+        command.add(directory.id());
         return command;
     }
 
@@ -122,13 +122,13 @@ public record Containers(ImageStore images, Path runtime, Path state, AllowedFol
                 && help.text().contains("--keep ");
     }
 
-    private ContainerSpec spec(TaskGroup group, TaskFolder folder, RootFs image, Start start) throws IOException {
-        List<Mount> all = emptyDirs(group, folder);
-        all.addAll(mounts(group, start.folders(), start.pins()));
+    private ContainerSpec spec(TaskGroup group, TaskDirectory directory, RootFs image, Start start) throws IOException {
+        List<Mount> all = emptyDirs(group, directory);
+        all.addAll(mounts(group, start.directories(), start.pins()));
         return new ContainerSpec(
                 group.getCommandList(),
                 start.environment().apply(image.environment()),
-                group.getWorkingDir().isEmpty() ? start.folders().get(0).toString() : group.getWorkingDir(),
+                group.getWorkingDir().isEmpty() ? start.directories().get(0).toString() : group.getWorkingDir(),
                 start.account().uid(),
                 start.account().gid(),
                 all,
@@ -138,11 +138,11 @@ public record Containers(ImageStore images, Path runtime, Path state, AllowedFol
                 start.controlGroup());
     }
 
-    private static List<Mount> emptyDirs(TaskGroup group, TaskFolder folder) throws IOException {
+    private static List<Mount> emptyDirs(TaskGroup group, TaskDirectory directory) throws IOException {
         List<Mount> all = new ArrayList<>();
         for (String target : group.getEmptyDirsList()) {
-            Path source = Files.createDirectories(folder.emptyDirs().resolve(Integer.toString(all.size())));
-            Files.setPosixFilePermissions(folder.emptyDirs(), PosixFilePermissions.fromString("rwx------"));
+            Path source = Files.createDirectories(directory.emptyDirs().resolve(Integer.toString(all.size())));
+            Files.setPosixFilePermissions(directory.emptyDirs(), PosixFilePermissions.fromString("rwx------"));
             Files.setPosixFilePermissions(source, PosixFilePermissions.fromString("rwxrwxrwx"));
             all.add(Mount.newBuilder()
                     .setSource(source.toString())
@@ -152,13 +152,14 @@ public record Containers(ImageStore images, Path runtime, Path state, AllowedFol
         return all;
     }
 
-    private List<Mount> mounts(TaskGroup group, List<Path> folders, Optional<PinnedSources> pins) throws IOException {
+    private List<Mount> mounts(TaskGroup group, List<Path> directories, Optional<PinnedSources> pins)
+            throws IOException {
         List<Mount> all = new ArrayList<>();
-        for (Path folder : folders) {
-            Path source = pins.isPresent() ? pins.get().pinTaskDirectory(folder) : folder;
+        for (Path directory : directories) {
+            Path source = pins.isPresent() ? pins.get().pinTaskDirectory(directory) : directory;
             all.add(Mount.newBuilder()
                     .setSource(source.toString())
-                    .setTarget(folder.toString())
+                    .setTarget(directory.toString())
                     .build());
         }
         if (group.getNetwork() != NetworkMode.NETWORK_MODE_NONE) {
@@ -182,7 +183,7 @@ public record Containers(ImageStore images, Path runtime, Path state, AllowedFol
     private Path allowed(String source) throws IOException {
         Path path = Path.of(source);
         if (!Files.exists(path)) {
-            throw new ImageException(Names.message("mounts.source", source, "a folder or file on this node"));
+            throw new ImageException(Names.message("mounts.source", source, "a directory or file on this node"));
         }
         Path real = path.toRealPath();
         if (mounts.hold(real)) {
@@ -206,13 +207,13 @@ public record Containers(ImageStore images, Path runtime, Path state, AllowedFol
         }
     }
 
-    /** Digests of the images that the tasks in these folders run from. */
+    /** Digests of the images that the tasks in these directories run from. */
     public static Set<String> used(Path tasksDir) {
         Set<String> digests = new HashSet<>();
         try {
-            for (TaskFolder folder : TaskFolder.all(tasksDir)) {
-                if (Files.exists(folder.image())) {
-                    digests.add(Files.readString(folder.image(), StandardCharsets.US_ASCII)
+            for (TaskDirectory directory : TaskDirectory.all(tasksDir)) {
+                if (Files.exists(directory.image())) {
+                    digests.add(Files.readString(directory.image(), StandardCharsets.US_ASCII)
                             .strip());
                 }
             }

@@ -1,6 +1,6 @@
 package io.surestate.agent.launch;
 
-import io.surestate.agent.checkpoint.CheckpointFolder;
+import io.surestate.agent.checkpoint.CheckpointDirectory;
 import io.surestate.agent.device.MpsDaemon;
 import io.surestate.agent.host.Accounts;
 import io.surestate.agent.host.Tools;
@@ -16,9 +16,9 @@ import java.util.Optional;
 /**
  * The directories, accounts and isolation with which this node runs tasks.
  *
- * @param tasksDir one folder per allocation
+ * @param tasksDir one directory per allocation
  * @param scriptsDir where the launcher's script is put
- * @param checkpointDir where jobs publish that name no folder of their own
+ * @param checkpointDir where jobs publish that name no directory of their own
  * @param nodeId part of each task's token
  * @param bootId the machine's
  * @param incarnation this agent process'
@@ -59,11 +59,11 @@ public record DriverSettings(
                 task.getAllocation().getId(), task.getAllocation().getEpoch(), nodeId);
     }
 
-    public Optional<CheckpointFolder> checkpoints(DesiredTask task) {
+    public Optional<CheckpointDirectory> checkpoints(DesiredTask task) {
         if (!task.hasCheckpoint()) {
             return Optional.empty();
         }
-        return Optional.of(new CheckpointFolder(checkpointBase(task).resolve(checkpointMember(task))));
+        return Optional.of(new CheckpointDirectory(checkpointBase(task).resolve(checkpointMember(task))));
     }
 
     static Path checkpointMember(DesiredTask task) {

@@ -64,7 +64,7 @@ public record Isolation(Optional<ControlGroups> groups, Supplier<NodeSpec> node,
         }
     }
 
-    /** Leaves no folder in the kernel where no task needs one. */
+    /** Leaves no directory in the kernel where no task needs one. */
     public void close() {
         groups.ifPresent(ControlGroups::close);
     }

@@ -40,9 +40,9 @@ public final class Journal {
      */
     public record Start(DesiredTask task, String incarnation, String bootId) {}
 
-    public static void write(TaskFolder folder, Start start, LaunchPlan plan) throws IOException {
+    public static void write(TaskDirectory directory, Start start, LaunchPlan plan) throws IOException {
         String text = plan.text(oomScore(start.task())) + Base64.getEncoder().encodeToString(encode(start)) + '\n';
-        DurableFiles.replace(folder.journal(), text.getBytes(StandardCharsets.UTF_8));
+        DurableFiles.replace(directory.journal(), text.getBytes(StandardCharsets.UTF_8));
     }
 
     /** The OOM killer takes tasks without a memory request first; all others have a limit. */
@@ -51,17 +51,17 @@ public final class Journal {
     }
 
     /** Empty if there is none. @throws CorruptException if its content is not what was written */
-    public static Optional<Start> read(TaskFolder folder) throws IOException {
+    public static Optional<Start> read(TaskDirectory directory) throws IOException {
         try {
-            return Optional.of(decode(behindPlan(Files.readString(folder.journal(), StandardCharsets.ISO_8859_1))));
+            return Optional.of(decode(behindPlan(Files.readString(directory.journal(), StandardCharsets.ISO_8859_1))));
         } catch (NoSuchFileException e) {
             return Optional.empty();
         }
     }
 
     /** Keeps a damaged entry for display to look at, out of the way. */
-    public static void setAside(TaskFolder folder) throws IOException {
-        Path journal = folder.journal();
+    public static void setAside(TaskDirectory directory) throws IOException {
+        Path journal = directory.journal();
         Files.move(
                 journal,
                 journal.resolveSibling(journal.getFileName() + CORRUPT),

@@ -1,7 +1,7 @@
 package io.surestate.agent.launch;
 
 import io.surestate.agent.environment.FilePattern;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.TaskGroup;
 import java.util.ArrayList;
@@ -14,8 +14,8 @@ final class LaunchOptions {
     static List<LaunchPlan.Field> of(DesiredTask task, String user, RetentionPolicy retention) {
         TaskGroup group = task.getGroup();
         List<LaunchPlan.Field> fields = new ArrayList<>();
-        fields.add(
-                new LaunchPlan.Field("parts", Long.toString(retention.streamBytes() / Limits.OUTPUT_FILE_BYTES_MAX)));
+        fields.add(new LaunchPlan.Field(
+                "parts", Long.toString(retention.streamBytes() / AgentLimits.OUTPUT_FILE_BYTES_MAX)));
         if (!group.getImage().isEmpty()) {
             // The launcher of a container stays root, so it must get no path that the user named.
             return fields;

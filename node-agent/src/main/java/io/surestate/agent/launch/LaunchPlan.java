@@ -9,12 +9,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The directory, user, environment and command of a task. {@code launcher.pl} reads it from the task's folder.
+ * The directory, user, environment and command of a task. {@code launcher.pl} reads it from the task's directory.
  *
  * @param procsFiles of the control group to enter
  * @param deviceFilter to attach to that group first, as {@link io.surestate.agent.cgroup.ControlGroup#deviceFilter} has
  *     it; empty = none
- * @param folder to be in
+ * @param directory to be in
  * @param cores to be pinned to; empty = not
  * @param account to become; empty = the agent's
  * @param ownNetwork it sees no network but a loopback of its own
@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 public record LaunchPlan(
         List<Path> procsFiles,
         String deviceFilter,
-        Path folder,
+        Path directory,
         NavigableSet<Integer> cores,
         Optional<String> account,
         boolean ownNetwork,
@@ -40,7 +40,7 @@ public record LaunchPlan(
         return new LaunchPlan(
                 procsFiles,
                 deviceFilter,
-                folder,
+                directory,
                 cores,
                 account,
                 ownNetwork,
@@ -61,7 +61,7 @@ public record LaunchPlan(
         if (!deviceFilter.isEmpty()) {
             add(text, "filter", deviceFilter);
         }
-        add(text, "folder", folder.toString());
+        add(text, "folder", directory.toString());
         if (!cores.isEmpty()) {
             add(text, "cores", cores.stream().map(Object::toString).collect(Collectors.joining(",")));
         }

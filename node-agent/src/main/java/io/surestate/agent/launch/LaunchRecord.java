@@ -56,9 +56,9 @@ public record LaunchRecord(
         return copied ? Optional.empty() : launcher;
     }
 
-    /** The claim in this folder that a launcher won; there is one at most. */
-    public static Optional<Path> find(TaskFolder folder) throws IOException {
-        try (DirectoryStream<Path> claims = Files.newDirectoryStream(folder.path(), "claim-*")) {
+    /** The claim in this directory that a launcher won; there is one at most. */
+    public static Optional<Path> find(TaskDirectory directory) throws IOException {
+        try (DirectoryStream<Path> claims = Files.newDirectoryStream(directory.path(), "claim-*")) {
             for (Path claim : claims) {
                 if (Files.isRegularFile(claim)) {
                     return Optional.of(claim);

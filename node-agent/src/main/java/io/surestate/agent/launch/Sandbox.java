@@ -35,15 +35,15 @@ final class Sandbox {
     private final DriverSettings settings;
     private final SandboxPolicy policy;
     private final DesiredTask task;
-    private final TaskFolder folder;
+    private final TaskDirectory directory;
     private final Account account;
 
     /** @throws TaskDeniedException if this node has no account for the task, or cannot isolate it */
-    Sandbox(DriverSettings settings, DesiredTask task, TaskFolder folder) throws IOException {
+    Sandbox(DriverSettings settings, DesiredTask task, TaskDirectory directory) throws IOException {
         this.settings = settings;
         this.policy = settings.sandbox();
         this.task = task;
-        this.folder = folder;
+        this.directory = directory;
         this.account = policy.accounts()
                 .resolve(task.getPrincipal(), task.getTenant(), task.getGroup().getUser());
         if (policy.isolate() && !settings.tools().privileged()) {
@@ -59,24 +59,24 @@ final class Sandbox {
     /** Creates the task's directories, and hands them to the account only after the agent's last write. */
     void prepare(HostFiles hostFiles) throws IOException {
         // An abandoned start may have left it to the account already.
-        DurableFiles.removeTree(folder.work());
-        folder.make();
+        DurableFiles.removeTree(directory.work());
+        directory.make();
         if (policy.isolate() || hasImage()) {
             // The task reaches its working directory through a mount.
-            Files.setPosixFilePermissions(folder.path(), PosixFilePermissions.fromString("rwx------"));
+            Files.setPosixFilePermissions(directory.path(), PosixFilePermissions.fromString("rwx------"));
         }
         if (task.hasGang()) {
             hostFiles.write(task.getGang());
             if (policy.credentials().isPresent() && !hasImage()) {
-                policy.credentials().get().write(task, hostFiles.folder(), account);
+                policy.credentials().get().write(task, hostFiles.directory(), account);
             }
         }
         if (task.hasCheckpoint()) {
             prepareCheckpoints();
         }
         if (settings.tools().privileged()) {
-            Files.setAttribute(folder.work(), "unix:gid", (int) account.gid());
-            Files.setAttribute(folder.work(), "unix:uid", (int) account.uid());
+            Files.setAttribute(directory.work(), "unix:gid", (int) account.gid());
+            Files.setAttribute(directory.work(), "unix:uid", (int) account.uid());
         }
     }
 
@@ -118,13 +118,13 @@ final class Sandbox {
 
     private Path createTenantCheckpoints() throws IOException {
         Path own = settings.tenantCheckpoints().resolve(task.getTenant());
-        for (Path directory : List.of(settings.tenantCheckpoints(), own)) {
-            if (!Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
-                TaskFolder.letPass(directory);
+        for (Path level : List.of(settings.tenantCheckpoints(), own)) {
+            if (!Files.exists(level, LinkOption.NOFOLLOW_LINKS)) {
+                TaskDirectory.letPass(level);
             }
-            if (Files.isSymbolicLink(directory) || !Files.getOwner(directory).equals(Files.getOwner(folder.path()))) {
+            if (Files.isSymbolicLink(level) || !Files.getOwner(level).equals(Files.getOwner(directory.path()))) {
                 throw new IOException(
-                        "checkpoint directory: " + directory + " (expected: a directory that the agent owns)");
+                        "checkpoint directory: " + level + " (expected: a directory that the agent owns)");
             }
         }
         return own;
@@ -161,7 +161,7 @@ final class Sandbox {
     }
 
     private List<Path> exposed() {
-        List<Path> paths = new ArrayList<>(List.of(settings.scriptsDir(), folder.work()));
+        List<Path> paths = new ArrayList<>(List.of(settings.scriptsDir(), directory.work()));
         // Also without checkpoints of its own: only a directory that exists can be hidden.
         try {
             if (CheckpointMounts.of(settings.dataDir())
@@ -173,7 +173,7 @@ final class Sandbox {
             LOG.warn(
                     "Checkpoints of tenant {} are unavailable to allocation {}: {}",
                     task.getTenant(),
-                    folder.id(),
+                    directory.id(),
                     e.toString());
         }
         return paths;
@@ -197,8 +197,8 @@ final class Sandbox {
             // Links below the base are the job's, and must not be resolved.
             trusted.put(base.resolve(member), base.toRealPath().resolve(member));
         }
-        trusted.put(folder.work(), folder.work().toRealPath());
-        return new PinnedSources(folder.bundle().resolve("pinned"), account, hidden(), trusted);
+        trusted.put(directory.work(), directory.work().toRealPath());
+        return new PinnedSources(directory.bundle().resolve("pinned"), account, hidden(), trusted);
     }
 
     private static void add(List<LaunchPlan.Field> fields, String kind, List<Path> paths) {

@@ -1,7 +1,7 @@
 package io.surestate.agent.launch;
 
 import io.surestate.agent.host.Scripts;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.AgentLimits;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -40,13 +40,13 @@ public final class Spawner implements AutoCloseable {
     }
 
     /** Has the task's launcher started as soon as the machine gets to it. May wait for a busy machine. */
-    synchronized void launch(TaskFolder folder, String incarnation) throws IOException {
+    synchronized void launch(TaskDirectory directory, String incarnation) throws IOException {
         if (closed) {
             throw new IOException("spawner: closed (expected: no start after the end)");
         }
-        reported.put(folder.id(), folder.claim(incarnation));
+        reported.put(directory.id(), directory.claim(incarnation));
         if (running.filter(Process::isAlive).isPresent()) {
-            deliver(folder.id());
+            deliver(directory.id());
         } else {
             restart();
         }
@@ -82,7 +82,7 @@ public final class Spawner implements AutoCloseable {
                         script.toString(),
                         "spawn",
                         tasksDir.toString(),
-                        Long.toString(Limits.OUTPUT_FILE_BYTES_MAX)),
+                        Long.toString(AgentLimits.OUTPUT_FILE_BYTES_MAX)),
                 ProcessBuilder.Redirect.PIPE));
         // A duplicate request is harmless: the claim is won only once.
         reported.keySet().forEach(this::deliver);

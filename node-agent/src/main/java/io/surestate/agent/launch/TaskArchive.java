@@ -17,12 +17,12 @@ public record TaskArchive(DriverSettings settings) {
      * @throws IOException if they are not kept
      */
     public Optional<Process> open(String allocationId, String path) throws IOException {
-        if (!TaskFolder.isId(allocationId)) {
+        if (!TaskDirectory.isId(allocationId)) {
             throw new IOException(Names.message("allocation", allocationId, "an id"));
         }
-        TaskFolder folder = new TaskFolder(settings.tasksDir().resolve(allocationId));
-        if (!Files.exists(folder.work())) {
-            if (Files.exists(folder.path()) && folder.endedMark().toFile().length() == 0) {
+        TaskDirectory directory = new TaskDirectory(settings.tasksDir().resolve(allocationId));
+        if (!Files.exists(directory.work())) {
+            if (Files.exists(directory.path()) && directory.endedMark().toFile().length() == 0) {
                 return Optional.empty();
             }
             throw new IOException(
@@ -33,7 +33,7 @@ public record TaskArchive(DriverSettings settings) {
         }
         Path script = settings.scriptsDir().toAbsolutePath().resolve(Spawner.LAUNCHER);
         ProcessBuilder builder = new ProcessBuilder(
-                "perl", script.toString(), "archive", folder.work().toString(), path);
+                "perl", script.toString(), "archive", directory.work().toString(), path);
         builder.environment().clear();
         builder.environment().putAll(Map.of("PATH", Tools.PATH, "LC_ALL", "C.UTF-8"));
         return Optional.of(builder.start());

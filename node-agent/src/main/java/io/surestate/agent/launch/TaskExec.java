@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Executes a command inside a running task, with its control group, folder, environment, account and network, and
+ * Executes a command inside a running task, with its control group, directory, environment, account and network, and
  * within its container where it has one. Everything is read from disk, so that it also works for tasks of an earlier
  * agent process. Thread-safe; may be slow.
  */
@@ -36,10 +36,10 @@ public final class TaskExec {
      * @throws IOException if it could not be started, such as for want of {@code script} of util-linux for a terminal
      */
     public Process enter(String allocationId, ExecStart start) throws IOException {
-        TaskFolder folder = folder(allocationId)
+        TaskDirectory directory = directory(allocationId)
                 .orElseThrow(() -> new IllegalStateException("allocation: " + allocationId + " is not on this node"));
-        ProcessId leader = leader(folder)
-                .filter(ignored -> !ends(folder))
+        ProcessId leader = leader(directory)
+                .filter(ignored -> !ends(directory))
                 .orElseThrow(() -> new IllegalStateException(
                         "allocation: " + allocationId + " does not run (expected: a task that runs)"));
         List<String> command = new ArrayList<>(start.getCommandList());
@@ -47,18 +47,18 @@ public final class TaskExec {
             String type = start.getTerminal().getType();
             command.addAll(0, List.of("env", "TERM=" + (type.isEmpty() ? "dumb" : type)));
         }
-        List<String> inside = Files.exists(folder.image())
-                ? inContainer(folder, command, start.hasTerminal())
+        List<String> inside = Files.exists(directory.image())
+                ? inContainer(directory, command, start.hasTerminal())
                 : beside(leader, command);
         ProcessBuilder builder = new ProcessBuilder(
                         start.hasTerminal() ? onTerminal(inside, start.getTerminal()) : inside)
-                .directory(folder.path().toFile());
+                .directory(directory.path().toFile());
         Map<String, String> environment = builder.environment();
         environment.clear();
         environment.put("PATH", Tools.PATH);
         environment.put("SHELL", "/bin/sh");
         // Its processes belong to the task from the first moment on.
-        environment.put(ProcessTable.TOKEN, settings.token(start(folder).task()));
+        environment.put(ProcessTable.TOKEN, settings.token(start(directory).task()));
         return builder.start();
     }
 
@@ -69,19 +69,19 @@ public final class TaskExec {
      * @param exitCode of the process
      */
     public int exitCode(String allocationId, ExecStart start, int exitCode) {
-        Optional<TaskFolder> folder = folder(allocationId).filter(task -> Files.exists(task.image()));
-        if (exitCode == 0 || start.hasTerminal() || folder.isEmpty()) {
+        Optional<TaskDirectory> directory = directory(allocationId).filter(task -> Files.exists(task.image()));
+        if (exitCode == 0 || start.hasTerminal() || directory.isEmpty()) {
             return exitCode;
         }
         try {
-            Optional<ProcessId> leader = leader(folder.get());
+            Optional<ProcessId> leader = leader(directory.get());
             if (leader.isEmpty()) {
                 return exitCode;
             }
             // The runtime sees the task's files where nobody else does.
             Path root = Path.of(
-                    "/proc/" + leader.get().pid() + "/root" + folder.get().rootfs());
-            int refusal = new ContainerPrograms(folder.get().bundle(), root).exitCodeOf(start.getCommand(0));
+                    "/proc/" + leader.get().pid() + "/root" + directory.get().rootfs());
+            int refusal = new ContainerPrograms(directory.get().bundle(), root).exitCodeOf(start.getCommand(0));
             return refusal == 0 ? exitCode : refusal;
         } catch (IOException unreadable) {
             return exitCode;
@@ -95,14 +95,15 @@ public final class TaskExec {
         return words;
     }
 
-    private List<String> inContainer(TaskFolder folder, List<String> command, boolean terminal) throws IOException {
+    private List<String> inContainer(TaskDirectory directory, List<String> command, boolean terminal)
+            throws IOException {
         Containers containers = settings.containers()
                 .orElseThrow(() -> new IllegalStateException("runtime: none on this node any more"));
         List<String> words = new ArrayList<>(List.of(
                 "sh",
                 "-c",
                 "echo \"$0\" >/proc/self/oom_score_adj; exec \"$@\"",
-                Integer.toString(Journal.oomScore(start(folder).task())),
+                Integer.toString(Journal.oomScore(start(directory).task())),
                 containers.runtime().toString(),
                 "--root",
                 containers.state().toString(),
@@ -110,7 +111,7 @@ public final class TaskExec {
         if (terminal) {
             words.add("--tty");
         }
-        words.add(folder.id());
+        words.add(directory.id());
         words.addAll(command);
         return words;
     }
@@ -130,38 +131,39 @@ public final class TaskExec {
 
     /** Whether the task has ended or is being ended. */
     public boolean over(String allocationId) {
-        Optional<TaskFolder> folder = folder(allocationId);
+        Optional<TaskDirectory> directory = directory(allocationId);
         try {
-            return folder.isEmpty()
-                    || ends(folder.get())
-                    || leader(folder.get()).isEmpty();
+            return directory.isEmpty()
+                    || ends(directory.get())
+                    || leader(directory.get()).isEmpty();
         } catch (IOException unreadable) {
             return true;
         }
     }
 
-    private static boolean ends(TaskFolder folder) {
-        return Files.exists(folder.stopMark()) || Files.exists(folder.fenceMark());
+    private static boolean ends(TaskDirectory directory) {
+        return Files.exists(directory.stopMark()) || Files.exists(directory.fenceMark());
     }
 
     /** The live process that the task's program is. */
-    private Optional<ProcessId> leader(TaskFolder folder) throws IOException {
-        Optional<Path> claim = LaunchRecord.find(folder);
+    private Optional<ProcessId> leader(TaskDirectory directory) throws IOException {
+        Optional<Path> claim = LaunchRecord.find(directory);
         return claim.isEmpty()
                 ? Optional.empty()
                 : LaunchRecord.read(claim.get()).leader().filter(table::isLive);
     }
 
-    private static Journal.Start start(TaskFolder folder) throws IOException {
-        return Journal.read(folder)
-                .orElseThrow(() -> new IllegalStateException("allocation: " + folder.id() + " has no journal"));
+    private static Journal.Start start(TaskDirectory directory) throws IOException {
+        return Journal.read(directory)
+                .orElseThrow(() -> new IllegalStateException("allocation: " + directory.id() + " has no journal"));
     }
 
-    /** Whatever a server asks for, it stays within one folder. */
-    private Optional<TaskFolder> folder(String allocationId) {
+    /** Whatever a server asks for, it stays within one directory. */
+    private Optional<TaskDirectory> directory(String allocationId) {
         return Optional.of(allocationId)
-                .filter(TaskFolder::isId)
-                .map(id -> new TaskFolder(settings.tasksDir().toAbsolutePath().resolve(id)))
-                .filter(folder -> Files.exists(folder.journal()));
+                .filter(TaskDirectory::isId)
+                .map(id ->
+                        new TaskDirectory(settings.tasksDir().toAbsolutePath().resolve(id)))
+                .filter(directory -> Files.exists(directory.journal()));
     }
 }

@@ -2,7 +2,7 @@ package io.surestate.agent.launch;
 
 import io.surestate.agent.cgroup.CgroupLimits;
 import io.surestate.agent.cgroup.ControlGroup;
-import io.surestate.agent.checkpoint.CheckpointFolder;
+import io.surestate.agent.checkpoint.CheckpointDirectory;
 import io.surestate.agent.environment.GrantedDevices;
 import io.surestate.agent.environment.HostFiles;
 import io.surestate.agent.environment.RankVariables;
@@ -60,7 +60,7 @@ public final class TaskStart {
                 && (group.getCommandCount() == 0 || group.getCommand(0).isEmpty())) {
             throw new IllegalArgumentException(Names.message("command", "", "a program"));
         }
-        boolean plain = TaskFolder.isId(ref.getJobUid())
+        boolean plain = TaskDirectory.isId(ref.getJobUid())
                 && Names.labelProblem("group", ref.getGroup()).isEmpty();
         if (!plain) {
             throw new IllegalArgumentException(
@@ -101,18 +101,19 @@ public final class TaskStart {
      *
      * @throws IOException if it was not launched
      */
-    public void launch(DesiredTask task, TaskFolder folder, Optional<CheckpointFolder> checkpoints) throws IOException {
+    public void launch(DesiredTask task, TaskDirectory directory, Optional<CheckpointDirectory> checkpoints)
+            throws IOException {
         Optional<Sandbox> sandbox =
-                task.getPrincipal().isEmpty() ? Optional.empty() : Optional.of(new Sandbox(settings, task, folder));
+                task.getPrincipal().isEmpty() ? Optional.empty() : Optional.of(new Sandbox(settings, task, directory));
         Optional<String> account = sandbox.isEmpty()
                 ? settings.accounts().of(task.getGroup().getUser())
                 : sandbox.map(own -> own.account().name())
                         .filter(name -> settings.tools().privileged());
         MpsLimits mps = MpsLimits.of(task, settings.isolation().devices(task), account, settings);
         if (sandbox.isPresent()) {
-            sandbox.get().prepare(hostFiles(folder));
+            sandbox.get().prepare(hostFiles(directory));
         } else {
-            prepareAnonymous(task, folder, checkpoints, account);
+            prepareAnonymous(task, directory, checkpoints, account);
         }
         if (task.getGang().getMasterPort() == 0
                 && task.getGang().getTasks() > 1
@@ -121,39 +122,42 @@ public final class TaskStart {
                     "MASTER_PORT of job {} is not reserved: masterPorts is exhausted, or the feature level is below 4",
                     task.getJobName());
         }
-        Optional<ControlGroup> control = settings.isolation().group(folder.id());
+        Optional<ControlGroup> control = settings.isolation().group(directory.id());
         String deviceFilter = "";
         if (control.isPresent()) {
             CgroupLimits bounds = settings.isolation().bounds(task);
             control.get().create(bounds);
             deviceFilter = control.get().deviceFilter(bounds.denied());
-            writeProcsFiles(folder, control.get().procsFiles());
+            writeProcsFiles(directory, control.get().procsFiles());
         }
         String home = sandbox.map(own -> own.account().home()).orElse(account.isPresent() ? "" : settings.home());
         String user = account.orElseGet(() -> System.getProperty("user.name"));
         LaunchPlan plan = task.getGroup().getImage().isEmpty()
                 ? plan(
                         task,
-                        folder,
+                        directory,
                         sandbox.isPresent() ? Optional.empty() : account,
                         control,
                         deviceFilter,
                         mps.applyTo(
-                                environment(task, folder, home, checkpoints, Map.of("USER", user, "LOGNAME", user))),
+                                environment(task, directory, home, checkpoints, Map.of("USER", user, "LOGNAME", user))),
                         sandbox.isPresent() ? sandbox.get().hostFields(mps) : List.of())
-                : fromImage(task, folder, checkpoints, mps, sandbox);
+                : fromImage(task, directory, checkpoints, mps, sandbox);
         Journal.write(
-                folder,
+                directory,
                 new Journal.Start(task.toBuilder().clearGang().build(), settings.incarnation(), settings.bootId()),
                 plan.with(LaunchOptions.of(task, user, settings.retention())));
         DurableFiles.sync(settings.tasksDir());
-        spawner.launch(folder, settings.incarnation());
+        spawner.launch(directory, settings.incarnation());
     }
 
     private void prepareAnonymous(
-            DesiredTask task, TaskFolder folder, Optional<CheckpointFolder> checkpoints, Optional<String> account)
+            DesiredTask task,
+            TaskDirectory directory,
+            Optional<CheckpointDirectory> checkpoints,
+            Optional<String> account)
             throws IOException {
-        folder.make();
+        directory.make();
         if (checkpoints.isPresent()) {
             checkpoints
                     .get()
@@ -161,13 +165,16 @@ public final class TaskStart {
                             task.getResumeStep(), task.getAllocation().getTask().getAttempt());
         }
         if (task.hasGang()) {
-            hostFiles(folder).write(task.getGang());
+            hostFiles(directory).write(task.getGang());
             if (settings.sandbox().credentials().isPresent()) {
-                settings.sandbox().credentials().get().writeCa(hostFiles(folder).folder());
+                settings.sandbox()
+                        .credentials()
+                        .get()
+                        .writeCa(hostFiles(directory).directory());
             }
         }
         if (account.isPresent()) {
-            Accounts.give(folder.work(), account.get());
+            Accounts.give(directory.work(), account.get());
             if (checkpoints.isPresent()) {
                 Accounts.give(checkpoints.get().path(), account.get());
             }
@@ -176,7 +183,7 @@ public final class TaskStart {
 
     private LaunchPlan plan(
             DesiredTask task,
-            TaskFolder folder,
+            TaskDirectory directory,
             Optional<String> account,
             Optional<ControlGroup> control,
             String deviceFilter,
@@ -186,7 +193,7 @@ public final class TaskStart {
         return new LaunchPlan(
                 control.map(ControlGroup::procsFiles).orElse(List.of()),
                 deviceFilter,
-                group.getWorkingDir().isEmpty() ? folder.work() : Path.of(group.getWorkingDir()),
+                group.getWorkingDir().isEmpty() ? directory.work() : Path.of(group.getWorkingDir()),
                 control.isPresent() ? new TreeSet<>() : pinned(task),
                 account,
                 group.getNetwork() == NetworkMode.NETWORK_MODE_NONE,
@@ -198,33 +205,33 @@ public final class TaskStart {
     /** The runtime itself runs as the agent does, outside of the task's control group, in which it makes one of its own. */
     private LaunchPlan fromImage(
             DesiredTask task,
-            TaskFolder folder,
-            Optional<CheckpointFolder> checkpoints,
+            TaskDirectory directory,
+            Optional<CheckpointDirectory> checkpoints,
             MpsLimits mps,
             Optional<Sandbox> sandbox)
             throws IOException {
-        List<Path> folders = new ArrayList<>(List.of(folder.work()));
-        checkpoints.ifPresent(published -> folders.add(published.path()));
-        folders.addAll(mps.mounts());
+        List<Path> directories = new ArrayList<>(List.of(directory.work()));
+        checkpoints.ifPresent(published -> directories.add(published.path()));
+        directories.addAll(mps.mounts());
         Optional<PinnedSources> pins =
                 sandbox.isPresent() ? Optional.of(sandbox.get().containerSources()) : Optional.empty();
         List<String> command = settings.containers()
                 .orElseThrow()
                 .prepare(
                         task,
-                        folder,
+                        directory,
                         new Containers.Start(
-                                Accounts.Numbers.of(folder.work()),
-                                image -> mps.applyTo(
-                                        environment(task, folder, folder.work().toString(), checkpoints, image)),
-                                folders,
+                                Accounts.Numbers.of(directory.work()),
+                                image -> mps.applyTo(environment(
+                                        task, directory, directory.work().toString(), checkpoints, image)),
+                                directories,
                                 settings.isolation().devices(task),
-                                settings.isolation().inner(folder.id()),
+                                settings.isolation().inner(directory.id()),
                                 pins));
         return new LaunchPlan(
                 List.of(),
                 "",
-                folder.bundle(),
+                directory.bundle(),
                 new TreeSet<>(),
                 Optional.empty(),
                 false,
@@ -236,16 +243,16 @@ public final class TaskStart {
     /** Precedence, lowest first: node, defaults of the image or account, user, reserved variables. */
     private Map<String, String> environment(
             DesiredTask task,
-            TaskFolder folder,
+            TaskDirectory directory,
             String home,
-            Optional<CheckpointFolder> checkpoints,
+            Optional<CheckpointDirectory> checkpoints,
             Map<String, String> defaults) {
         Map<String, String> usual = new LinkedHashMap<>(RankVariables.of(task, settings.masterPorts()));
         GrantedDevices devices = settings.isolation().devices(task);
         usual.putAll(VisibleDevices.indexes(devices));
         usual.put("SSCTL_SERVER", String.join(",", settings.servers()));
         if (task.hasGang()) {
-            usual.putAll(hostFiles(folder).variables());
+            usual.putAll(hostFiles(directory).variables());
         }
         usual.putAll(defaults);
         Map<String, String> environment =
@@ -254,7 +261,7 @@ public final class TaskStart {
                 "SURESTATE_STOP_GRACE_MILLIS",
                 Long.toString(settings.stopGrace().millisFor(task)));
         if (task.hasGang()) {
-            environment.put("SURESTATE_HOSTFILE", hostFiles(folder).hostFile());
+            environment.put("SURESTATE_HOSTFILE", hostFiles(directory).hostFile());
             if (task.getGroup().getImage().isEmpty()) {
                 environment.put("PATH", environment.get("PATH") + ":" + mpiLauncher.getParent());
             }
@@ -262,8 +269,8 @@ public final class TaskStart {
         return environment;
     }
 
-    private HostFiles hostFiles(TaskFolder folder) {
-        return HostFiles.in(folder.work(), mpiLauncher);
+    private HostFiles hostFiles(TaskDirectory directory) {
+        return HostFiles.in(directory.work(), mpiLauncher);
     }
 
     private NavigableSet<Integer> pinned(DesiredTask task) {
@@ -277,8 +284,8 @@ public final class TaskStart {
     }
 
     /** For the watchdog, which must find everything of the task without the agent. */
-    private static void writeProcsFiles(TaskFolder folder, List<Path> procsFiles) throws IOException {
+    private static void writeProcsFiles(TaskDirectory directory, List<Path> procsFiles) throws IOException {
         String text = procsFiles.stream().map(procsFile -> procsFile + "\n").collect(Collectors.joining());
-        Files.writeString(folder.procsFiles(), text, StandardCharsets.UTF_8);
+        Files.writeString(directory.procsFiles(), text, StandardCharsets.UTF_8);
     }
 }

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 /**
  * A content-addressed blob of an image layout. Immutable.
  *
- * @param layout the layout's folder
+ * @param layout the layout's directory
  * @param digest {@code sha256:} and 64 hexadecimal digits
  */
 record Blob(Path layout, String digest) {

@@ -31,9 +31,9 @@ public final class ContainerPrograms {
             PosixFilePermission.OWNER_EXECUTE, PosixFilePermission.GROUP_EXECUTE, PosixFilePermission.OTHERS_EXECUTE);
 
     private final Path root;
-    private final Path folder;
+    private final Path directory;
     private final List<String> searched;
-    /** Where on the node a folder or file comes from, by its path within. */
+    /** Where on the node a directory or file comes from, by its path within. */
     private final Map<Path, Path> mounts = new LinkedHashMap<>();
 
     /**
@@ -45,7 +45,7 @@ public final class ContainerPrograms {
         JsonNode spec =
                 new ObjectMapper().readTree(bundle.resolve("config.json").toFile());
         this.root = root;
-        this.folder = ROOT.resolve(spec.path("process").path("cwd").asText());
+        this.directory = ROOT.resolve(spec.path("process").path("cwd").asText());
         this.searched = path(spec.path("process").path("env"));
         for (JsonNode mount : spec.path("mounts")) {
             if (mount.path("type").asText().equals("bind")) {
@@ -69,11 +69,11 @@ public final class ContainerPrograms {
     /** 0 = it is there, or nothing is known against it; otherwise {@link #NOT_FOUND} or {@link #NOT_RUNNABLE}. */
     public int exitCodeOf(String program) throws IOException {
         if (program.contains("/")) {
-            return refresh(folder.resolve(program));
+            return refresh(directory.resolve(program));
         }
         int best = NOT_FOUND;
         for (String place : searched) {
-            int found = refresh(folder.resolve(place).resolve(program));
+            int found = refresh(directory.resolve(place).resolve(program));
             if (found == 0) {
                 return 0;
             }

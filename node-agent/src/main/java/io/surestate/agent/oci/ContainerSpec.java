@@ -16,7 +16,7 @@ import java.util.NavigableMap;
  *
  * @param command program and arguments
  * @param environment all that the program gets
- * @param folder that it is in, within the image
+ * @param directory that it is in, within the image
  * @param uid that it runs as; likewise gid
  * @param mounts beside the usual ones
  * @param devices files that it may open beside the usual ones
@@ -27,7 +27,7 @@ import java.util.NavigableMap;
 public record ContainerSpec(
         List<String> command,
         Map<String, String> environment,
-        String folder,
+        String directory,
         int uid,
         int gid,
         List<Mount> mounts,
@@ -82,7 +82,7 @@ public record ContainerSpec(
     }
 
     private void process(ObjectNode process) {
-        process.put("terminal", false).put("cwd", folder).put("noNewPrivileges", true);
+        process.put("terminal", false).put("cwd", directory).put("noNewPrivileges", true);
         process.putObject("user").put("uid", uid).put("gid", gid);
         strings(process.putArray("args"), command);
         strings(

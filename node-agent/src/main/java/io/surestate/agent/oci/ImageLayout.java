@@ -38,51 +38,51 @@ record ImageLayout(String digest, List<Layer> layers, Map<String, String> enviro
     /** One layer's blob, and whether it is compressed with gzip. */
     record Layer(Blob blob, boolean gzip) {}
 
-    /** Whether the folder is a layout rather than a root file system. */
-    static boolean isThere(Path folder) {
-        return Files.isRegularFile(folder.resolve("oci-layout"));
+    /** Whether the directory is a layout rather than a root file system. */
+    static boolean isThere(Path directory) {
+        return Files.isRegularFile(directory.resolve("oci-layout"));
     }
 
     /** Finds the image in its layout. @throws ImageException if it is not there or not whole */
     static ImageLayout read(ImageName name) throws IOException {
-        Path folder = Path.of(name.path());
-        JsonNode index = parse(folder.resolve("index.json"), index(folder));
-        String digest = choose(folder, name, index.path("manifests"));
-        JsonNode manifest = document(folder, digest);
+        Path directory = Path.of(name.path());
+        JsonNode index = parse(directory.resolve("index.json"), index(directory));
+        String digest = choose(directory, name, index.path("manifests"));
+        JsonNode manifest = document(directory, digest);
         for (int depth = 0; manifest.has("manifests"); depth++) {
             if (depth == NESTED_MAX) {
                 throw new ImageException(
-                        "image " + folder + ": indexes within indexes (expected: at most " + NESTED_MAX + ")");
+                        "image " + directory + ": indexes within indexes (expected: at most " + NESTED_MAX + ")");
             }
-            digest = ofThisMachine(folder, manifest.path("manifests"));
-            manifest = document(folder, digest);
+            digest = ofThisMachine(directory, manifest.path("manifests"));
+            manifest = document(directory, digest);
         }
-        List<Layer> layers = layers(folder, manifest);
+        List<Layer> layers = layers(directory, manifest);
         JsonNode config = document(
-                        folder, manifest.path("config").path("digest").asText())
+                        directory, manifest.path("config").path("digest").asText())
                 .path("config");
         return new ImageLayout(digest, layers, environment(config), ImageProcess.of(config));
     }
 
-    private static String choose(Path folder, ImageName name, JsonNode manifests) throws ImageException {
+    private static String choose(Path directory, ImageName name, JsonNode manifests) throws ImageException {
         List<String> tags = new ArrayList<>();
         for (JsonNode entry : manifests) {
             String tag = entry.path("annotations").path(TAG).asText();
             String digest = entry.path("digest").asText();
             tags.add(tag.isEmpty() ? digest : tag);
-            boolean asked = name.digest().isEmpty()
+            boolean requested = name.digest().isEmpty()
                     ? name.tag().equals(tag) || (name.tag().isEmpty() && manifests.size() == 1)
                     : name.digest().equals(digest);
-            if (asked) {
+            if (requested) {
                 return digest;
             }
         }
-        String asked = name.digest().isEmpty() ? "tag \"" + name.tag() + "\"" : name.digest();
+        String requested = name.digest().isEmpty() ? "tag \"" + name.tag() + "\"" : name.digest();
         throw new ImageException(
-                "image " + folder + ": no " + asked + " (expected: one of " + String.join(", ", tags) + ")");
+                "image " + directory + ": no " + requested + " (expected: one of " + String.join(", ", tags) + ")");
     }
 
-    private static String ofThisMachine(Path folder, JsonNode manifests) throws ImageException {
+    private static String ofThisMachine(Path directory, JsonNode manifests) throws ImageException {
         String architecture = ARCHITECTURES.getOrDefault(System.getProperty("os.arch"), System.getProperty("os.arch"));
         for (JsonNode entry : manifests) {
             if (entry.path("platform").path("architecture").asText().equals(architecture)
@@ -90,23 +90,23 @@ record ImageLayout(String digest, List<Layer> layers, Map<String, String> enviro
                 return entry.path("digest").asText();
             }
         }
-        throw new ImageException("image " + folder + ": none for linux/" + architecture);
+        throw new ImageException("image " + directory + ": none for linux/" + architecture);
     }
 
-    private static List<Layer> layers(Path folder, JsonNode manifest) throws ImageException {
+    private static List<Layer> layers(Path directory, JsonNode manifest) throws ImageException {
         List<Layer> layers = new ArrayList<>();
         for (JsonNode entry : manifest.path("layers")) {
             String type = entry.path("mediaType").asText();
             boolean gzip = type.endsWith("+gzip") || type.endsWith(".gzip");
             if (!gzip && !type.endsWith(".tar")) {
                 throw new ImageException(
-                        "image " + folder + ": a layer of type " + type + " (expected: tar, plain or with gzip)");
+                        "image " + directory + ": a layer of type " + type + " (expected: tar, plain or with gzip)");
             }
-            layers.add(new Layer(blob(folder, entry.path("digest").asText()), gzip));
+            layers.add(new Layer(blob(directory, entry.path("digest").asText()), gzip));
         }
         if (layers.isEmpty() || layers.size() > LAYERS_MAX) {
             throw new ImageException(
-                    "image " + folder + ": " + layers.size() + " layers (expected: 1-" + LAYERS_MAX + ")");
+                    "image " + directory + ": " + layers.size() + " layers (expected: 1-" + LAYERS_MAX + ")");
         }
         return layers;
     }
@@ -124,23 +124,23 @@ record ImageLayout(String digest, List<Layer> layers, Map<String, String> enviro
         return environment;
     }
 
-    private static byte[] index(Path folder) throws ImageException {
+    private static byte[] index(Path directory) throws ImageException {
         try {
-            return Files.readAllBytes(folder.resolve("index.json"));
+            return Files.readAllBytes(directory.resolve("index.json"));
         } catch (IOException e) {
-            throw new ImageException("image " + folder + ": index.json cannot be read: " + e);
+            throw new ImageException("image " + directory + ": index.json cannot be read: " + e);
         }
     }
 
-    private static JsonNode document(Path folder, String digest) throws IOException {
-        return parse(folder, blob(folder, digest).read(in -> in.readNBytes(DOCUMENT_BYTES_MAX)));
+    private static JsonNode document(Path directory, String digest) throws IOException {
+        return parse(directory, blob(directory, digest).read(in -> in.readNBytes(DOCUMENT_BYTES_MAX)));
     }
 
-    private static Blob blob(Path folder, String digest) throws ImageException {
+    private static Blob blob(Path directory, String digest) throws ImageException {
         try {
-            return new Blob(folder, digest);
+            return new Blob(directory, digest);
         } catch (IllegalArgumentException e) {
-            throw new ImageException("image " + folder + ": " + e.getMessage());
+            throw new ImageException("image " + directory + ": " + e.getMessage());
         }
     }
 

@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The images of a node, unpacked once each: {@code FOLDER/DIGEST/rootfs}. Whatever is unpacked was checked against its digest first. Not thread-safe.
+ * The images of a node, unpacked once each: {@code DIRECTORY/DIGEST/rootfs}. Whatever is unpacked was checked against its digest first. Not thread-safe.
  */
 public final class ImageStore {
     private static final Logger LOG = LoggerFactory.getLogger(ImageStore.class);
@@ -36,13 +36,13 @@ public final class ImageStore {
     /**
      * What images there may be.
      *
-     * @param folder of this store alone
+     * @param directory of this store alone
      * @param allowed below which images lie
      * @param owners files get the owners that layers say; takes root
      * @param bytesMax of one image's files
      * @param keptMax images that are kept unpacked beside those in use
      */
-    public record Settings(Path folder, AllowedFolders allowed, boolean owners, long bytesMax, int keptMax) {}
+    public record Settings(Path directory, AllowedDirectories allowed, boolean owners, long bytesMax, int keptMax) {}
 
     /** Begins with what is unpacked already; {@code used} gives the digests of images that something runs from. */
     public ImageStore(Settings settings, Supplier<Set<String>> used) {
@@ -66,19 +66,19 @@ public final class ImageStore {
 
     /** As {@link #resolve(ImageName)}, with a check before a layout is read. */
     public RootFs resolve(ImageName name, LayoutCheck access) throws IOException {
-        Path folder = allowed(name.path());
-        if (!Files.isDirectory(folder)) {
-            throw new ImageException("image: " + folder + " is not there (expected: a folder on this node)");
+        Path directory = allowed(name.path());
+        if (!Files.isDirectory(directory)) {
+            throw new ImageException("image: " + directory + " is not there (expected: a directory on this node)");
         }
-        if (!ImageLayout.isThere(folder)) {
+        if (!ImageLayout.isThere(directory)) {
             if (!name.tag().isEmpty() || !name.digest().isEmpty()) {
-                throw new ImageException("image: " + folder
-                        + " is a plain folder (expected: an image layout, as a tag or digest is given)");
+                throw new ImageException("image: " + directory
+                        + " is a plain directory (expected: an image layout, as a tag or digest is given)");
             }
-            return new RootFs(folder, "", Map.of(), ImageProcess.NONE);
+            return new RootFs(directory, "", Map.of(), ImageProcess.NONE);
         }
-        access.check(folder);
-        ImageLayout image = ImageLayout.read(new ImageName(folder.toString(), name.tag(), name.digest()));
+        access.check(directory);
+        ImageLayout image = ImageLayout.read(new ImageName(directory.toString(), name.tag(), name.digest()));
         return new RootFs(unpacked(image), image.digest(), image.environment(), image.process());
     }
 
@@ -98,7 +98,7 @@ public final class ImageStore {
     }
 
     private Path unpacked(ImageLayout image) throws IOException {
-        Path home = settings.folder().resolve(image.digest().replace(':', '-'));
+        Path home = settings.directory().resolve(image.digest().replace(':', '-'));
         if (!Files.isDirectory(home)) {
             unpack(image, home);
             Files.write(home.resolve(LAST_USE), new byte[0]);
@@ -112,7 +112,7 @@ public final class ImageStore {
         Path fresh = home.resolveSibling(home.getFileName() + BEING_MADE);
         DurableFiles.removeTree(Files.createDirectories(fresh));
         // Images may be private, and may hold set-user-ID programs.
-        Files.setPosixFilePermissions(settings.folder(), PosixFilePermissions.fromString("rwx------"));
+        Files.setPosixFilePermissions(settings.directory(), PosixFilePermissions.fromString("rwx------"));
         Path root = Files.createDirectories(fresh.resolve("rootfs"));
         LayerUnpacker unpacker = new LayerUnpacker(root, settings.owners(), settings.bytesMax());
         try {
@@ -137,7 +137,7 @@ public final class ImageStore {
     private void forgetOldest() throws IOException {
         Set<String> inUse = used.get();
         List<Path> idle = new ArrayList<>();
-        try (DirectoryStream<Path> homes = Files.newDirectoryStream(settings.folder(), "sha256-*")) {
+        try (DirectoryStream<Path> homes = Files.newDirectoryStream(settings.directory(), "sha256-*")) {
             for (Path home : homes) {
                 if (!inUse.contains(home.getFileName().toString().replace('-', ':'))) {
                     idle.add(home);

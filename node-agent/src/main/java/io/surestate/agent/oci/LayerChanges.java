@@ -13,24 +13,24 @@ import java.util.Set;
 final class LayerChanges {
     private final Path root;
     private final Set<Path> all = new HashSet<>();
-    /** Folders in which no lower layer has anything. */
+    /** Directories in which no lower layer has anything. */
     private final Set<Path> fresh = new HashSet<>();
 
     LayerChanges(Path root) {
         this.root = root;
     }
 
-    /** Makes a folder and those that it is in, where they are not there. */
-    void folders(Path folder) throws IOException {
-        if (RootedPathResolver.isFolder(folder)) {
+    /** Makes a directory and those that it is in, where they are not there. */
+    void directories(Path directory) throws IOException {
+        if (RootedPathResolver.isDirectory(directory)) {
             return;
         }
-        folders(folder.resolve("..").normalize());
-        Files.createDirectories(folder);
-        add(folder, true);
+        directories(directory.resolve("..").normalize());
+        Files.createDirectories(directory);
+        add(directory, true);
     }
 
-    /** @param isFresh it is a folder that was not there */
+    /** @param isFresh it is a directory that was not there */
     void add(Path made, boolean isFresh) {
         if (isNew(made.resolve("..").normalize())) {
             return;
@@ -41,9 +41,9 @@ final class LayerChanges {
         }
     }
 
-    /** Whether no lower layer has anything in this folder. */
-    boolean isNew(Path folder) {
-        for (Path step = folder;
+    /** Whether no lower layer has anything in this directory. */
+    boolean isNew(Path directory) {
+        for (Path step = directory;
                 step.startsWith(root);
                 step = step.resolve("..").normalize()) {
             if (fresh.contains(step)) {

@@ -17,7 +17,7 @@ import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 /**
  * Applies an image's layers to a directory, in order. Not thread-safe.
  *
- * <p>What a layer says stays within the folder, whatever its names and links are. Device nodes and pipes are left out:
+ * <p>What a layer says stays within the directory, whatever its names and links are. Device nodes and pipes are left out:
  * a task gets its own {@code /dev}. Source: OCI Image Format Specification 1.1, image layer filesystem changeset.
  */
 final class LayerUnpacker {
@@ -36,7 +36,7 @@ final class LayerUnpacker {
     private long bytes;
 
     /**
-     * Begins with an empty folder.
+     * Begins with an empty directory.
      *
      * @param owners files are given to whom the layers say; takes root
      * @param bytesMax of all files of all layers
@@ -78,14 +78,14 @@ final class LayerUnpacker {
     private void apply(InputStream content, TarArchiveEntry entry, String name, LayerChanges made) throws IOException {
         Path target = RootedPathResolver.of(root, name);
         Path parent = target.resolve("..").normalize();
-        made.folders(parent);
+        made.directories(parent);
         String last = target.getFileName().toString();
         if (last.equals(OPAQUE)) {
             clear(parent, made);
         } else if (last.startsWith(WHITEOUT)) {
             remove(hidden(parent, last.substring(WHITEOUT.length())));
         } else {
-            boolean before = RootedPathResolver.isFolder(target);
+            boolean before = RootedPathResolver.isDirectory(target);
             if (make(content, entry, target)) {
                 made.add(target, entry.isDirectory() && !before);
                 own(entry, target);
@@ -103,7 +103,7 @@ final class LayerUnpacker {
     /** Whether there is something now. */
     private boolean make(InputStream content, TarArchiveEntry entry, Path target) throws IOException {
         if (entry.isDirectory()) {
-            if (!RootedPathResolver.isFolder(target)) {
+            if (!RootedPathResolver.isDirectory(target)) {
                 remove(target);
                 Files.createDirectory(target);
             }
@@ -134,7 +134,7 @@ final class LayerUnpacker {
             skip(target);
             return false;
         }
-        if (!RootedPathResolver.exists(to) || RootedPathResolver.isFolder(to)) {
+        if (!RootedPathResolver.exists(to) || RootedPathResolver.isDirectory(to)) {
             throw new ImageException(
                     "layer: " + entry.getName() + " is a link to " + entry.getLinkName() + " (expected: to a file)");
         }
@@ -167,12 +167,12 @@ final class LayerUnpacker {
         }
     }
 
-    /** What lower layers have in a folder is not seen any more. */
-    private static void clear(Path folder, LayerChanges made) throws IOException {
-        if (made.isNew(folder)) {
+    /** What lower layers have in a directory is not seen any more. */
+    private static void clear(Path directory, LayerChanges made) throws IOException {
+        if (made.isNew(directory)) {
             return;
         }
-        try (DirectoryStream<Path> children = Files.newDirectoryStream(folder)) {
+        try (DirectoryStream<Path> children = Files.newDirectoryStream(directory)) {
             for (Path child : children) {
                 if (!made.has(child)) {
                     remove(child);

@@ -15,7 +15,7 @@ final class RootedPathResolver {
     private RootedPathResolver() {}
 
     /**
-     * The folder that {@code name} lies in, with every symbolic link on the way followed within {@code root}, and its own last part, not followed.
+     * The directory that {@code name} lies in, with every symbolic link on the way followed within {@code root}, and its own last part, not followed.
      *
      * @throws ImageException if links lead round in a circle
      */
@@ -60,7 +60,7 @@ final class RootedPathResolver {
         return Files.exists(path, LinkOption.NOFOLLOW_LINKS);
     }
 
-    static boolean isFolder(Path path) {
+    static boolean isDirectory(Path path) {
         return Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS);
     }
 }

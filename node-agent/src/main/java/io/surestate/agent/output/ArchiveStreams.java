@@ -4,7 +4,8 @@ import com.google.protobuf.ByteString;
 import io.grpc.StatusException;
 import io.grpc.stub.BlockingClientCall;
 import io.surestate.agent.launch.TaskArchive;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.AgentLimits;
+import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.AgentsGrpc;
 import io.surestate.api.v1.OutputChunk;
 import io.surestate.api.v1.OutputRequest;
@@ -27,7 +28,7 @@ public final class ArchiveStreams {
     private final ClusterClient client;
     private final TaskArchive archives;
     private final Executor threads;
-    private final Semaphore slots = new Semaphore(Limits.FETCHES_PER_NODE_MAX);
+    private final Semaphore slots = new Semaphore(AgentLimits.FETCHES_PER_NODE_MAX);
 
     /** Each archive occupies two of the threads. */
     public ArchiveStreams(ClusterClient client, TaskArchive archives, Executor threads) {
@@ -70,7 +71,7 @@ public final class ArchiveStreams {
     private String upload(OutputRequest request, BlockingClientCall<OutputChunk, ?> call, OutputChunk header)
             throws StatusException, InterruptedException {
         if (!slots.tryAcquire()) {
-            return "fetches from this node: " + Limits.FETCHES_PER_NODE_MAX + " (expected: fewer at one time)";
+            return "fetches from this node: " + AgentLimits.FETCHES_PER_NODE_MAX + " (expected: fewer at one time)";
         }
         try {
             Optional<Process> tar = archives.open(request.getAllocationId(), request.getArchivePath());
@@ -87,7 +88,7 @@ public final class ArchiveStreams {
         try (InputStream archive = tar.getInputStream()) {
             CompletableFuture<String> error = CompletableFuture.supplyAsync(() -> firstError(tar), threads);
             while (true) {
-                byte[] data = archive.readNBytes(Limits.OUTPUT_CHUNK_BYTES_MAX);
+                byte[] data = archive.readNBytes(AgentLimits.OUTPUT_CHUNK_BYTES_MAX);
                 if (data.length == 0) {
                     return tar.waitFor() <= FILES_CHANGED ? "" : error.join();
                 }
@@ -103,7 +104,7 @@ public final class ArchiveStreams {
 
     private static String firstError(Process tar) {
         try (InputStream errors = tar.getErrorStream()) {
-            String start = new String(errors.readNBytes(Limits.REASON_CHARS_MAX), StandardCharsets.UTF_8);
+            String start = new String(errors.readNBytes(ApiLimits.REASON_CHARS_MAX), StandardCharsets.UTF_8);
             errors.transferTo(OutputStream.nullOutputStream());
             return start.lines().findFirst().orElse("tar: killed").replaceFirst("^surestate: ", "");
         } catch (IOException e) {

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.surestate.agent.launch.TaskExec;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.ExecEnd;
 import io.surestate.api.v1.ExecOrder;
 import io.surestate.api.v1.ExecOutput;
@@ -132,7 +132,7 @@ final class ExecSession implements ClientResponseObserver<ExecOutput, ExecReques
     /** What is there now. The stream is closed for a moment while what is left in it after the command's end is put aside. */
     private static ByteString refresh(InputStream stream) {
         try {
-            int available = Math.min(stream.available(), Limits.EXEC_CHUNK_BYTES_MAX);
+            int available = Math.min(stream.available(), AgentLimits.EXEC_CHUNK_BYTES_MAX);
             return available == 0 ? ByteString.EMPTY : ByteString.copyFrom(stream.readNBytes(available));
         } catch (IOException closed) {
             return ByteString.EMPTY;

@@ -1,7 +1,7 @@
 package io.surestate.agent.output;
 
 import io.surestate.agent.launch.TaskExec;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.AgentsGrpc;
 import io.surestate.api.v1.ExecOrder;
 import io.surestate.client.ClusterClient;
@@ -13,7 +13,7 @@ public final class ExecSessions {
     private final ClusterClient client;
     private final TaskExec entry;
     private final Executor threads;
-    private final Semaphore places = new Semaphore(Limits.EXECS_PER_NODE_MAX);
+    private final Semaphore places = new Semaphore(AgentLimits.EXECS_PER_NODE_MAX);
 
     /** @param threads takes four pieces of work for each command at one time, some of which wait long */
     public ExecSessions(ClusterClient client, TaskExec entry, Executor threads) {
@@ -26,8 +26,8 @@ public final class ExecSessions {
         ExecSession session = new ExecSession(order, entry, threads);
         AgentsGrpc.newStub(client.channel(client.endpoints().current())).attachExec(session);
         if (!places.tryAcquire()) {
-            session.refuse(
-                    "commands in tasks of this node: " + Limits.EXECS_PER_NODE_MAX + " (expected: fewer at one time)");
+            session.refuse("commands in tasks of this node: " + AgentLimits.EXECS_PER_NODE_MAX
+                    + " (expected: fewer at one time)");
             return;
         }
         threads.execute(() -> {

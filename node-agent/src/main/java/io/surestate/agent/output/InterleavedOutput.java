@@ -19,10 +19,10 @@ final class InterleavedOutput {
     private long stdoutEnd;
     private long stderrEnd;
 
-    InterleavedOutput(Path folder, long stdoutOffset, long stderrOffset) {
-        this.stdout = new OutputTail(new OutputParts(folder, "stdout"), stdoutOffset);
-        this.stderr = new OutputTail(new OutputParts(folder, "stderr"), stderrOffset);
-        this.order = new OutputTail(new OutputParts(folder, "order"), 0);
+    InterleavedOutput(Path directory, long stdoutOffset, long stderrOffset) {
+        this.stdout = new OutputTail(new OutputParts(directory, "stdout"), stdoutOffset);
+        this.stderr = new OutputTail(new OutputParts(directory, "stderr"), stderrOffset);
+        this.order = new OutputTail(new OutputParts(directory, "order"), 0);
     }
 
     /** Empty if there is nothing new. */

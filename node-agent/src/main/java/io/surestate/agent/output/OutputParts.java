@@ -1,7 +1,7 @@
 package io.surestate.agent.output;
 
 import com.google.protobuf.ByteString;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.OutputChunk;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -16,11 +16,11 @@ import java.util.TreeMap;
 /**
  * The rotated files of one output stream of a task attempt. A part's number tells its offset. Stateless.
  *
- * @param folder where the parts are, in the attempt's own; made with the first of them
+ * @param directory where the parts are, in the attempt's own; made with the first of them
  * @param name {@code stdout} or {@code stderr}
  * @param partBytes bytes of every part but the last
  */
-public record OutputParts(Path folder, String name, long partBytes) {
+public record OutputParts(Path directory, String name, long partBytes) {
     private static final int LAST_LINE_BYTES_MAX = 1_024;
 
     /** Bytes from {@code offset} on; never empty. */
@@ -30,18 +30,18 @@ public record OutputParts(Path folder, String name, long partBytes) {
         }
     }
 
-    public OutputParts(Path folder, String name) {
-        this(folder, name, Limits.OUTPUT_FILE_BYTES_MAX);
+    public OutputParts(Path directory, String name) {
+        this(directory, name, AgentLimits.OUTPUT_FILE_BYTES_MAX);
     }
 
     /** Whether the attempt is known, if it wrote nothing. */
     boolean exists() {
-        return Files.isDirectory(folder.resolveSibling(""));
+        return Files.isDirectory(directory.resolveSibling(""));
     }
 
-    /** Whether retention has deleted the logs of an ended attempt, which leaves their folder empty. */
+    /** Whether retention has deleted the logs of an ended attempt, which leaves their directory empty. */
     boolean isDeleted() {
-        String[] names = folder.toFile().list();
+        String[] names = directory.toFile().list();
         return names != null && names.length == 0;
     }
 
@@ -80,7 +80,7 @@ public record OutputParts(Path folder, String name, long partBytes) {
     }
 
     private Optional<Piece> read(Path part, long from) throws IOException {
-        byte[] buffer = new byte[Limits.OUTPUT_CHUNK_BYTES_MAX];
+        byte[] buffer = new byte[AgentLimits.OUTPUT_CHUNK_BYTES_MAX];
         try (RandomAccessFile file = new RandomAccessFile(part.toFile(), "r")) {
             file.seek(from % partBytes);
             int count = file.read(buffer);
@@ -96,7 +96,7 @@ public record OutputParts(Path folder, String name, long partBytes) {
 
     private TreeMap<Long, Path> parts() throws IOException {
         TreeMap<Long, Path> parts = new TreeMap<>();
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, name + ".[0-9]*")) {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, name + ".[0-9]*")) {
             for (Path file : files) {
                 String number = file.getFileName().toString().substring(name.length() + 1);
                 parts.put(Long.parseLong(number), file);

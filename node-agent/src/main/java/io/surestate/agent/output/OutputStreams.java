@@ -3,7 +3,7 @@ package io.surestate.agent.output;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.surestate.agent.core.OutputService;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.AgentsGrpc;
 import io.surestate.api.v1.OutputChunk;
 import io.surestate.api.v1.OutputRequest;
@@ -32,19 +32,19 @@ public final class OutputStreams implements OutputService {
 
     private final ClusterClient client;
     private final Executor outputThread;
-    private final Function<String, Path> folders;
+    private final Function<String, Path> directories;
     private final Predicate<String> runs;
     private final Map<String, Stream> streams = new HashMap<>();
 
     /**
-     * @param folders where an allocation's output lies; may be asked for anything
+     * @param directories where an allocation's output lies; may be asked for anything
      * @param runs whether an allocation may still write; thread-safe
      */
     public OutputStreams(
-            ClusterClient client, Executor outputThread, Function<String, Path> folders, Predicate<String> runs) {
+            ClusterClient client, Executor outputThread, Function<String, Path> directories, Predicate<String> runs) {
         this.client = client;
         this.outputThread = outputThread;
-        this.folders = folders;
+        this.directories = directories;
         this.runs = runs;
     }
 
@@ -61,12 +61,12 @@ public final class OutputStreams implements OutputService {
 
     private void open(OutputRequest request) {
         String name = request.getSource() == OutputSource.OUTPUT_SOURCE_STDERR ? "stderr" : "stdout";
-        OutputParts parts = new OutputParts(folders.apply(request.getAllocationId()), name);
+        OutputParts parts = new OutputParts(directories.apply(request.getAllocationId()), name);
         Stream stream = new Stream(request, reader(request, parts));
         AgentsGrpc.newStub(client.channel(client.endpoints().current())).sendOutput(stream);
-        if (streams.size() >= Limits.OUTPUT_STREAMS_MAX) {
-            stream.refuse("output streams: " + streams.size() + " (expected: fewer than " + Limits.OUTPUT_STREAMS_MAX
-                    + " at one time)");
+        if (streams.size() >= AgentLimits.OUTPUT_STREAMS_MAX) {
+            stream.refuse("output streams: " + streams.size() + " (expected: fewer than "
+                    + AgentLimits.OUTPUT_STREAMS_MAX + " at one time)");
         } else if (!parts.exists() && !(request.getFollow() && runs.test(request.getAllocationId()))) {
             stream.refuse("output of allocation " + request.getAllocationId()
                     + ": not kept on this node (expected: a task that started, within the agent's retention.age)");
@@ -85,7 +85,7 @@ public final class OutputStreams implements OutputService {
 
     private static ChunkReader reader(OutputRequest request, OutputParts parts) {
         if (request.getInterleave()) {
-            return new InterleavedOutput(parts.folder(), request.getOffset(), request.getStderrOffset())::next;
+            return new InterleavedOutput(parts.directory(), request.getOffset(), request.getStderrOffset())::next;
         }
         OutputTail tail = new OutputTail(parts, request.getOffset());
         return () -> tail.next().map(OutputParts.Piece::toChunk);

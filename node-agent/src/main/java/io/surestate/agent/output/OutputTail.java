@@ -7,17 +7,17 @@ import java.util.Optional;
 /** Reads one output from an offset on, piece by piece. One thread only. */
 final class OutputTail {
     private final OutputParts parts;
-    private final long asked;
+    private final long requested;
     private long position;
     private boolean placed;
     private Optional<OutputParts.Piece> buffered = Optional.empty();
 
     /**
-     * @param asked bytes from the start; negative = that many before the end
+     * @param requested bytes from the start; negative = that many before the end
      */
-    OutputTail(OutputParts parts, long asked) {
+    OutputTail(OutputParts parts, long requested) {
         this.parts = parts;
-        this.asked = asked;
+        this.requested = requested;
     }
 
     /** The next bytes; empty if there are none yet. */
@@ -28,7 +28,7 @@ final class OutputTail {
     /** The next bytes before the offset {@code end}. */
     Optional<OutputParts.Piece> next(long end) throws IOException {
         if (!placed) {
-            position = parts.position(asked);
+            position = parts.position(requested);
             placed = true;
         }
         if (buffered.isEmpty() && position < end) {

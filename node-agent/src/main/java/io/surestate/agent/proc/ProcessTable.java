@@ -61,9 +61,9 @@ public final class ProcessTable {
     /** Every live process. */
     public List<Entry> scan() {
         List<Entry> entries = new ArrayList<>();
-        try (DirectoryStream<Path> folders = Files.newDirectoryStream(proc, "[0-9]*")) {
-            for (Path folder : folders) {
-                entry(Long.parseLong(folder.getFileName().toString())).ifPresent(entries::add);
+        try (DirectoryStream<Path> directories = Files.newDirectoryStream(proc, "[0-9]*")) {
+            for (Path directory : directories) {
+                entry(Long.parseLong(directory.getFileName().toString())).ifPresent(entries::add);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

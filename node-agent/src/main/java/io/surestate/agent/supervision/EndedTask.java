@@ -4,7 +4,7 @@ import io.surestate.agent.environment.HostFiles;
 import io.surestate.agent.host.DurableFiles;
 import io.surestate.agent.host.MountCleanup;
 import io.surestate.agent.launch.Journal;
-import io.surestate.agent.launch.TaskFolder;
+import io.surestate.agent.launch.TaskDirectory;
 import io.surestate.daemon.Program;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -21,56 +21,56 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** What stays on disk of an ended task: its logs, and its working directory unless that is empty. */
-record EndedTask(TaskFolder folder, Instant ended, long logBytes, long fileBytes) {
+record EndedTask(TaskDirectory directory, Instant ended, long logBytes, long fileBytes) {
     private static final Program.Bounds DU_BOUNDS = Program.Bounds.ofSystem(Duration.ofMinutes(10));
     private static final Pattern SIZE = Pattern.compile("[0-9]{1,18}");
     private static final int SIZE_DIGITS_MAX = 18;
 
     /** Deletes all else but a corrupt journal; can be repeated. Empty if the directory must stay, for that journal or a live task. */
-    static Optional<EndedTask> of(TaskFolder folder) throws IOException {
-        List<Path> entries = list(folder.path());
-        if (entries.contains(folder.journal())
-                || !(entries.contains(folder.endedMark()) || entries.equals(List.of(folder.output())))) {
+    static Optional<EndedTask> of(TaskDirectory directory) throws IOException {
+        List<Path> entries = list(directory.path());
+        if (entries.contains(directory.journal())
+                || !(entries.contains(directory.endedMark()) || entries.equals(List.of(directory.output())))) {
             return Optional.empty();
         }
         boolean damaged = false;
         for (Path entry : entries) {
             if (entry.toString().endsWith(Journal.CORRUPT)) {
                 damaged = true;
-            } else if (!List.of(folder.output(), folder.work(), folder.endedMark())
+            } else if (!List.of(directory.output(), directory.work(), directory.endedMark())
                     .contains(entry)) {
                 DurableFiles.removeTree(entry);
             }
         }
-        long fileBytes = entries.contains(folder.endedMark()) ? keepFiles(folder) : 0;
+        long fileBytes = entries.contains(directory.endedMark()) ? keepFiles(directory) : 0;
         long logBytes = 0;
-        for (Path part : entries.contains(folder.output()) ? list(folder.output()) : List.<Path>of()) {
+        for (Path part : entries.contains(directory.output()) ? list(directory.output()) : List.<Path>of()) {
             logBytes += Files.size(part);
         }
-        Instant ended = Files.getLastModifiedTime(folder.path()).toInstant();
-        return damaged ? Optional.empty() : Optional.of(new EndedTask(folder, ended, logBytes, fileBytes));
+        Instant ended = Files.getLastModifiedTime(directory.path()).toInstant();
+        return damaged ? Optional.empty() : Optional.of(new EndedTask(directory, ended, logBytes, fileBytes));
     }
 
     /** Measures the working directory once, and notes the size in the end mark. */
-    private static long keepFiles(TaskFolder folder) throws IOException {
-        Path mark = folder.endedMark();
+    private static long keepFiles(TaskDirectory directory) throws IOException {
+        Path mark = directory.endedMark();
         if (Files.size(mark) > SIZE_DIGITS_MAX) {
             // It was the journal, with the task's variables.
             Files.write(mark, new byte[0]);
         }
-        if (!Files.isDirectory(folder.work(), LinkOption.NOFOLLOW_LINKS)) {
+        if (!Files.isDirectory(directory.work(), LinkOption.NOFOLLOW_LINKS)) {
             return 0;
         }
         String noted = Files.readString(mark, StandardCharsets.ISO_8859_1);
         if (SIZE.matcher(noted).matches()) {
             return Long.parseLong(noted);
         }
-        HostFiles.remove(folder.work());
-        if (folder.work().toFile().delete()) {
+        HostFiles.remove(directory.work());
+        if (directory.work().toFile().delete()) {
             return 0;
         }
-        MountCleanup.release(folder.work());
-        long bytes = diskUsage(folder.work());
+        MountCleanup.release(directory.work());
+        long bytes = diskUsage(directory.work());
         try {
             Files.writeString(mark, Long.toString(bytes));
         } catch (IOException diskFull) {
@@ -95,21 +95,21 @@ record EndedTask(TaskFolder folder, Instant ended, long logBytes, long fileBytes
 
     /** Deletes the working directory; the logs keep their age. */
     void deleteFiles() throws IOException {
-        DurableFiles.removeTree(folder.work());
-        Files.setLastModifiedTime(folder.path(), FileTime.from(ended));
+        DurableFiles.removeTree(directory.work());
+        Files.setLastModifiedTime(directory.path(), FileTime.from(ended));
     }
 
     /** Deletes the logs but keeps their directory, which tells readers that there were some. */
     void deleteLogs() throws IOException {
-        for (Path part : list(folder.output())) {
+        for (Path part : list(directory.output())) {
             Files.delete(part);
         }
     }
 
     void delete() throws IOException {
         // First and apart, as it may belong to another account.
-        DurableFiles.removeTree(folder.work());
-        Files.deleteIfExists(folder.endedMark());
-        DurableFiles.removeTree(folder.path());
+        DurableFiles.removeTree(directory.work());
+        Files.deleteIfExists(directory.endedMark());
+        DurableFiles.removeTree(directory.path());
     }
 }

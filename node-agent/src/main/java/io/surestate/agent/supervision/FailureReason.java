@@ -2,7 +2,7 @@ package io.surestate.agent.supervision;
 
 import io.surestate.agent.launch.Exit;
 import io.surestate.agent.launch.LaunchRecord;
-import io.surestate.agent.launch.TaskFolder;
+import io.surestate.agent.launch.TaskDirectory;
 import io.surestate.agent.oci.ContainerPrograms;
 import io.surestate.agent.output.OutputParts;
 import io.surestate.api.Signals;
@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Says why a task's program failed. */
-record FailureReason(TaskGroup group, TaskFolder folder, LaunchRecord launch) {
+record FailureReason(TaskGroup group, TaskDirectory directory, LaunchRecord launch) {
     private static final int SHELL_SIGNAL_BASE = 128;
 
     /** As Python, Perl, shells and coreutils report a missing file. */
@@ -40,13 +40,13 @@ record FailureReason(TaskGroup group, TaskFolder folder, LaunchRecord launch) {
                 group.getCommandCount() > 0 && !group.getImageEntrypoint() ? group.getCommand(0) : "its program";
         Optional<String> missing = missingFile().filter(file -> !file.equals(program));
         if (missing.isPresent()) {
-            return ": no such file: " + missing.get() + directory();
+            return ": no such file: " + missing.get() + workingDirectoryHint();
         }
         return switch (code) {
             case ContainerPrograms.NOT_FOUND ->
-                ": command not found: " + program + ", or one that it runs" + directory();
+                ": command not found: " + program + ", or one that it runs" + workingDirectoryHint();
             case ContainerPrograms.NOT_RUNNABLE ->
-                ": cannot be run: " + program + ", or one that it runs" + directory();
+                ": cannot be run: " + program + ", or one that it runs" + workingDirectoryHint();
             default ->
                 Signals.name(code - SHELL_SIGNAL_BASE)
                         .map(name -> " (a shell's code for " + name + ")")
@@ -57,16 +57,16 @@ record FailureReason(TaskGroup group, TaskFolder folder, LaunchRecord launch) {
     private Optional<String> missingFile() {
         boolean merged = !group.getOutput().isEmpty()
                 && (group.getError().isEmpty() || group.getError().equals(group.getOutput()));
-        String line = new OutputParts(folder.output(), merged ? "stdout" : "stderr").lastLine();
+        String line = new OutputParts(directory.output(), merged ? "stdout" : "stderr").lastLine();
         return MISSING_FILE.stream()
                 .flatMap(pattern -> pattern.matcher(line).results())
                 .map(match -> match.group(1))
                 .findFirst();
     }
 
-    private String directory() {
+    private String workingDirectoryHint() {
         String named = launch.inSubmitDirectory() ? group.getSubmitDir() : group.getWorkingDir();
-        String otherwise = group.getImageWorkingDir() ? "the image's" : folder.work() + ", which starts empty";
+        String otherwise = group.getImageWorkingDir() ? "the image's" : directory.work() + ", which starts empty";
         return " (working directory: " + (named.isEmpty() ? otherwise : named) + ")";
     }
 }

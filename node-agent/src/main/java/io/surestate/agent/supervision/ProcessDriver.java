@@ -1,7 +1,7 @@
 package io.surestate.agent.supervision;
 
 import io.surestate.agent.cgroup.ControlGroup;
-import io.surestate.agent.checkpoint.CheckpointFolder;
+import io.surestate.agent.checkpoint.CheckpointDirectory;
 import io.surestate.agent.checkpoint.CheckpointPreflight;
 import io.surestate.agent.checkpoint.CheckpointWatch;
 import io.surestate.agent.driver.KnownTask;
@@ -11,12 +11,12 @@ import io.surestate.agent.host.TaskDeniedException;
 import io.surestate.agent.launch.BatchScripts;
 import io.surestate.agent.launch.DriverSettings;
 import io.surestate.agent.launch.Spawner;
-import io.surestate.agent.launch.TaskFolder;
+import io.surestate.agent.launch.TaskDirectory;
 import io.surestate.agent.launch.TaskStart;
 import io.surestate.agent.oci.ImageException;
 import io.surestate.agent.proc.ProcessScans;
 import io.surestate.agent.proc.ProcessTable;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.TaskState;
 import java.io.IOException;
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 public final class ProcessDriver implements TaskDriver, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ProcessDriver.class);
 
-    private static final long QUEUED_BYTES_MAX = 4L * Limits.LAUNCH_BYTES_MAX;
+    private static final long QUEUED_BYTES_MAX = 4L * AgentLimits.LAUNCH_BYTES_MAX;
 
     private final DriverSettings settings;
     private final ProcessTable table;
@@ -54,7 +54,7 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
      *
      * @param files launches tasks and looks at checkpoints, both on file systems that may hang
      * @param images launches tasks with an image, which may have to be unpacked first
-     * @param housekeeping removes the folders of forgotten tasks
+     * @param housekeeping removes the directories of forgotten tasks
      */
     public record Workers(Executor files, Executor images, Executor housekeeping) {}
 
@@ -83,7 +83,7 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
         this.starts = new TaskStart(settings, spawner, mpiLauncher);
         this.retention = new TaskRetention(settings.tasksDir(), settings.retention());
         for (ProcessTask task : new Recovery(settings, table, workers.files()).recover()) {
-            tasks.put(task.folder().id(), task);
+            tasks.put(task.directory().id(), task);
         }
         Set<String> known = Set.copyOf(tasks.keySet());
         workers.housekeeping().execute(() -> {
@@ -98,19 +98,19 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
         if (tasks.containsKey(id)) {
             return;
         }
-        if (!TaskFolder.isId(id)) {
+        if (!TaskDirectory.isId(id)) {
             LOG.error("Task start refused: invalid allocation id \"{}\"", id);
             return;
         }
-        TaskFolder folder = new TaskFolder(settings.tasksDir().resolve(id));
-        Optional<CheckpointFolder> checkpoints = settings.checkpoints(task);
+        TaskDirectory directory = new TaskDirectory(settings.tasksDir().resolve(id));
+        Optional<CheckpointDirectory> checkpoints = settings.checkpoints(task);
         ProcessTask fresh = new ProcessTask(
-                folder,
+                directory,
                 task,
                 settings.token(task),
                 settings.isolation().group(id),
                 checkpoints.map(found -> new CheckpointWatch(found, workers.files())),
-                ProcessTask.Origin.journalled(folder, settings.incarnation(), settings.stopGrace()));
+                ProcessTask.Origin.journalled(directory, settings.incarnation(), settings.stopGrace()));
         tasks.put(id, fresh);
         try {
             starts.check(task);
@@ -130,7 +130,7 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
                             settings.checkpointRoot(task),
                             settings.tasksDir().resolve(".."));
                 }
-                starts.launch(task, folder, checkpoints);
+                starts.launch(task, directory, checkpoints);
                 fresh.prepared();
             } catch (IOException | RuntimeException e) {
                 fresh.launchFailed(explain(e), e instanceof TaskDeniedException);
@@ -179,12 +179,12 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
             return;
         }
         try {
-            retention.forget(task.folder());
+            retention.forget(task.directory());
             tasks.remove(allocationId);
             spawner.forget(allocationId);
             workers.housekeeping().execute(() -> {
                 cleanUp(allocationId);
-                retention.retire(task.folder());
+                retention.retire(task.directory());
             });
         } catch (IOException e) {
             LOG.warn("Cleanup of allocation {} failed: {}", allocationId, e.toString());

@@ -7,11 +7,12 @@ import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.launch.Exit;
 import io.surestate.agent.launch.LaunchRecord;
 import io.surestate.agent.launch.StopGrace;
-import io.surestate.agent.launch.TaskFolder;
+import io.surestate.agent.launch.TaskDirectory;
 import io.surestate.agent.proc.ProcessId;
 import io.surestate.agent.proc.ProcessScans;
 import io.surestate.agent.proc.ProcessTable;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.ApiLimits;
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.TaskReport;
 import io.surestate.api.v1.TaskState;
@@ -42,7 +43,7 @@ final class ProcessTask {
     private static final long FINAL_POLL_MILLIS_MAX = 10_000;
     private static final long LAUNCHER_POLL_MILLIS = 500;
 
-    private final TaskFolder folder;
+    private final TaskDirectory directory;
     private final DesiredTask desired;
     private final String token;
     private final Optional<ControlGroup> group;
@@ -84,25 +85,25 @@ final class ProcessTask {
      * @param grace the node's
      */
     record Origin(String incarnation, Optional<Path> claim, boolean journalled, StopGrace grace) {
-        static Origin journalled(TaskFolder folder, String incarnation, StopGrace grace) {
-            return new Origin(incarnation, Optional.of(folder.claim(incarnation)), true, grace);
+        static Origin journalled(TaskDirectory directory, String incarnation, StopGrace grace) {
+            return new Origin(incarnation, Optional.of(directory.claim(incarnation)), true, grace);
         }
     }
 
     ProcessTask(
-            TaskFolder folder,
+            TaskDirectory directory,
             DesiredTask desired,
             String token,
             Optional<ControlGroup> group,
             Optional<CheckpointWatch> checkpoints,
             Origin origin) {
-        this.folder = folder;
+        this.directory = directory;
         this.desired = KnownTask.withoutLaunchData(desired);
         this.token = token;
         this.group = group;
         this.checkpoints = checkpoints;
         this.origin = origin;
-        this.warning = new TimeLimitWarning(folder, desired);
+        this.warning = new TimeLimitWarning(directory, desired);
         this.oom = new OomWatch(group, desired.getAllocation().getClaim().getMemoryBytes());
         this.claim = origin.claim().map(Path::toFile);
         this.signal = CheckpointSignal.of(desired);
@@ -122,8 +123,8 @@ final class ProcessTask {
         return known().ended();
     }
 
-    TaskFolder folder() {
-        return folder;
+    TaskDirectory directory() {
+        return directory;
     }
 
     /** Nothing of it runs or ever will. */
@@ -143,7 +144,7 @@ final class ProcessTask {
     }
 
     void stop(long nowMillis, long graceMillis) throws IOException {
-        endFromOutside(nowMillis, graceMillis, folder.stopMark());
+        endFromOutside(nowMillis, graceMillis, directory.stopMark());
     }
 
     /** As {@link #stop}, once it had the chance to publish a checkpoint. */
@@ -156,12 +157,12 @@ final class ProcessTask {
             stop(nowMillis, graceMillis);
         } else {
             retireGraceMillis = graceMillis;
-            folder.mark(folder.stopMark());
+            directory.mark(directory.stopMark());
         }
     }
 
     void fence(long nowMillis) throws IOException {
-        endFromOutside(nowMillis, 0, folder.fenceMark());
+        endFromOutside(nowMillis, 0, directory.fenceMark());
     }
 
     private void endFromOutside(long nowMillis, long graceMillis, Path mark) throws IOException {
@@ -174,13 +175,13 @@ final class ProcessTask {
         }
         refresh();
         if (record.exit().isEmpty()) {
-            Files.createDirectories(folder.path());
-            folder.mark(mark);
+            Files.createDirectories(directory.path());
+            directory.mark(mark);
             report = report.toBuilder().setState(TaskState.TASK_STATE_STOPPING).build();
         }
         killer.begin(nowMillis, graceMillis);
-        if (record.launcher().isEmpty() && origin.journalled() && folder.winClaim(origin.incarnation())) {
-            boolean fenced = mark.equals(folder.fenceMark());
+        if (record.launcher().isEmpty() && origin.journalled() && directory.winClaim(origin.incarnation())) {
+            boolean fenced = mark.equals(directory.fenceMark());
             end(
                     fenced ? TaskState.TASK_STATE_LOST : TaskState.TASK_STATE_CANCELLED,
                     fenced ? "the node's lease expired before it started" : "stopped before it started");
@@ -198,7 +199,7 @@ final class ProcessTask {
         }
         if (firstPollMillis < 0) {
             firstPollMillis = nowMillis;
-            fencedBefore = Files.exists(folder.fenceMark());
+            fencedBefore = Files.exists(directory.fenceMark());
         }
         refresh();
         publishCheckpoint(nowMillis);
@@ -277,7 +278,7 @@ final class ProcessTask {
         }
         Optional<String> failure =
                 launchFailure.isEmpty() ? unprepared(nowMillis) : Optional.of("cannot be started: " + launchFailure);
-        if (failure.isPresent() && folder.winClaim(origin.incarnation())) {
+        if (failure.isPresent() && directory.winClaim(origin.incarnation())) {
             report = report.toBuilder().setDenied(denied).build();
             end(TaskState.TASK_STATE_FAILED, failure.get());
             return true;
@@ -294,7 +295,7 @@ final class ProcessTask {
             return true;
         }
         // The starting process checks for the mark after recording its PID.
-        folder.mark(folder.voidMark());
+        directory.mark(directory.voidMark());
         refresh();
         return false;
     }
@@ -311,7 +312,7 @@ final class ProcessTask {
     private void publishCheckpoint(long nowMillis) {
         checkpoints.ifPresent(watch -> {
             if (nowMillis >= nextCheckpointMillis && watch.refresh()) {
-                nextCheckpointMillis = nowMillis + Limits.HEARTBEAT_MILLIS_DEFAULT;
+                nextCheckpointMillis = nowMillis + NodeLimits.HEARTBEAT_MILLIS_DEFAULT;
             }
             if (watch.newestStep() > report.getCheckpointStep()) {
                 report =
@@ -340,20 +341,20 @@ final class ProcessTask {
         if (killer.outlasts(nowMillis)) {
             // Its launcher may have gone on to another task: either it is seen here, or the launcher sees the mark and
             // does not.
-            folder.mark(folder.abandonedMark());
+            directory.mark(directory.abandonedMark());
             refresh();
         }
         List<ProcessId> members = members(processes, table);
-        if (orphan && !members.isEmpty() && !Files.exists(folder.fenceMark())) {
+        if (orphan && !members.isEmpty() && !Files.exists(directory.fenceMark())) {
             return;
         }
-        if (Files.exists(folder.fenceMark())) {
+        if (Files.exists(directory.fenceMark())) {
             killer.begin(nowMillis, 0);
         } else if (!killer.begun()) {
             // The mark is of a stop that an earlier agent began.
             killer.begin(
                     nowMillis,
-                    Files.exists(folder.stopMark())
+                    Files.exists(directory.stopMark())
                             ? origin.grace().millisFor(desired)
                             : origin.grace().leftoverMillis());
         }
@@ -417,9 +418,9 @@ final class ProcessTask {
         boolean killed = exit.isEmpty() || exit.get().signal() == KILL;
         exit.ifPresent(e -> report =
                 report.toBuilder().setExitCode(e.code()).setSignal(e.signal()).build());
-        if (killed && Files.exists(folder.fenceMark())) {
+        if (killed && Files.exists(directory.fenceMark())) {
             end(TaskState.TASK_STATE_LOST, "the node's lease expired; the task was killed");
-        } else if (Files.exists(folder.stopMark())) {
+        } else if (Files.exists(directory.stopMark())) {
             end(TaskState.TASK_STATE_CANCELLED, "stopped");
         } else if (exit.isEmpty()) {
             end(TaskState.TASK_STATE_FAILED, "its launcher was killed; how the program ended is unknown");
@@ -431,11 +432,11 @@ final class ProcessTask {
     }
 
     private String explain(Exit exit) {
-        return new FailureReason(desired.getGroup(), folder, record).of(exit)
+        return new FailureReason(desired.getGroup(), directory, record).of(exit)
                 + (exit.signal() == KILL ? oom.detail() : "");
     }
 
     private static String cut(String reason) {
-        return reason.length() <= Limits.REASON_CHARS_MAX ? reason : reason.substring(0, Limits.REASON_CHARS_MAX);
+        return reason.length() <= ApiLimits.REASON_CHARS_MAX ? reason : reason.substring(0, ApiLimits.REASON_CHARS_MAX);
     }
 }

@@ -5,7 +5,7 @@ import io.surestate.agent.environment.TaskEnvironment;
 import io.surestate.agent.launch.DriverSettings;
 import io.surestate.agent.launch.Journal;
 import io.surestate.agent.launch.LaunchRecord;
-import io.surestate.agent.launch.TaskFolder;
+import io.surestate.agent.launch.TaskDirectory;
 import io.surestate.agent.proc.ProcessTable;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.DesiredTask;
@@ -41,19 +41,19 @@ final class Recovery {
         List<ProcessTask> found = new ArrayList<>();
         Set<String> known = new HashSet<>();
         try {
-            TaskFolder.letPass(settings.tasksDir());
-            for (TaskFolder folder : TaskFolder.all(settings.tasksDir())) {
-                journalled(folder).ifPresent(task -> {
+            TaskDirectory.letPass(settings.tasksDir());
+            for (TaskDirectory directory : TaskDirectory.all(settings.tasksDir())) {
+                journalled(directory).ifPresent(task -> {
                     found.add(task);
-                    known.add(task.folder().id());
+                    known.add(task.directory().id());
                 });
             }
             for (ProcessTable.Entry process : table.scan()) {
                 Optional<ProcessTask> task = orphan(process);
-                if (task.isPresent() && known.add(task.get().folder().id())) {
+                if (task.isPresent() && known.add(task.get().directory().id())) {
                     LOG.warn(
                             "Orphaned task found: allocation={} pid={}",
-                            task.get().folder().id(),
+                            task.get().directory().id(),
                             process.id().pid());
                     found.add(task.get());
                 }
@@ -64,35 +64,35 @@ final class Recovery {
         return found;
     }
 
-    private Optional<ProcessTask> journalled(TaskFolder folder) throws IOException {
+    private Optional<ProcessTask> journalled(TaskDirectory directory) throws IOException {
         try {
-            Optional<Journal.Start> start = Journal.read(folder);
-            return start.isEmpty() ? Optional.empty() : adopt(folder, start.get());
+            Optional<Journal.Start> start = Journal.read(directory);
+            return start.isEmpty() ? Optional.empty() : adopt(directory, start.get());
         } catch (IOException e) {
-            LOG.error("Corrupt journal in {} set aside: {}", folder.path(), e.toString());
-            Journal.setAside(folder);
+            LOG.error("Corrupt journal in {} set aside: {}", directory.path(), e.toString());
+            Journal.setAside(directory);
             return Optional.empty();
         }
     }
 
-    private Optional<ProcessTask> adopt(TaskFolder folder, Journal.Start start) throws IOException {
+    private Optional<ProcessTask> adopt(TaskDirectory directory, Journal.Start start) throws IOException {
         DesiredTask desired = start.task();
         ProcessTask task = new ProcessTask(
-                folder,
+                directory,
                 desired,
                 settings.token(desired),
-                settings.isolation().group(folder.id()),
+                settings.isolation().group(directory.id()),
                 settings.checkpoints(desired).map(found -> new CheckpointWatch(found, files)),
-                ProcessTask.Origin.journalled(folder, start.incarnation(), settings.stopGrace()));
+                ProcessTask.Origin.journalled(directory, start.incarnation(), settings.stopGrace()));
         if (!start.bootId().equals(settings.bootId())) {
             task.end(TaskState.TASK_STATE_LOST, "the machine was restarted");
-        } else if (folder.winClaim(start.incarnation())) {
-            LOG.info("Recovered allocation {}: its task never started", folder.id());
-            Files.deleteIfExists(folder.journal());
+        } else if (directory.winClaim(start.incarnation())) {
+            LOG.info("Recovered allocation {}: its task never started", directory.id());
+            Files.deleteIfExists(directory.journal());
             return Optional.empty();
         }
         task.prepared();
-        LOG.info("Reattached to the task of allocation {}", folder.id());
+        LOG.info("Reattached to the task of allocation {}", directory.id());
         return Optional.of(task);
     }
 
@@ -100,7 +100,7 @@ final class Recovery {
     private Optional<ProcessTask> orphan(ProcessTable.Entry process) throws IOException {
         String token = process.token().orElse("");
         String[] parts = token.split("/", -1);
-        if (parts.length != 3 || !parts[2].equals(settings.nodeId()) || !TaskFolder.isId(parts[0])) {
+        if (parts.length != 3 || !parts[2].equals(settings.nodeId()) || !TaskDirectory.isId(parts[0])) {
             return Optional.empty();
         }
         long epoch;
@@ -116,14 +116,14 @@ final class Recovery {
                         .setTask(TaskEnvironment.task(process.environment())))
                 .setOnLeaseEnd(LeaseEnd.LEASE_END_STOP)
                 .build();
-        TaskFolder folder = new TaskFolder(settings.tasksDir().resolve(parts[0]));
+        TaskDirectory directory = new TaskDirectory(settings.tasksDir().resolve(parts[0]));
         return Optional.of(new ProcessTask(
-                folder,
+                directory,
                 desired,
                 token,
-                settings.isolation().group(folder.id()),
+                settings.isolation().group(directory.id()),
                 Optional.empty(),
                 new ProcessTask.Origin(
-                        settings.incarnation(), LaunchRecord.find(folder), false, settings.stopGrace())));
+                        settings.incarnation(), LaunchRecord.find(directory), false, settings.stopGrace())));
     }
 }

@@ -1,8 +1,8 @@
 package io.surestate.agent.supervision;
 
 import io.surestate.agent.launch.RetentionPolicy;
-import io.surestate.agent.launch.TaskFolder;
-import io.surestate.api.Limits;
+import io.surestate.agent.launch.TaskDirectory;
+import io.surestate.api.limits.AgentLimits;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,24 +38,24 @@ final class TaskRetention {
     }
 
     /** From here on no later agent takes the task for a live one. */
-    void forget(TaskFolder folder) throws IOException {
-        if (Files.exists(folder.journal())) {
-            Files.move(folder.journal(), folder.endedMark(), StandardCopyOption.ATOMIC_MOVE);
-        } else if (Files.exists(folder.path())) {
-            folder.mark(folder.endedMark());
+    void forget(TaskDirectory directory) throws IOException {
+        if (Files.exists(directory.journal())) {
+            Files.move(directory.journal(), directory.endedMark(), StandardCopyOption.ATOMIC_MOVE);
+        } else if (Files.exists(directory.path())) {
+            directory.mark(directory.endedMark());
         }
     }
 
     /** Cleans up after a forgotten task, then applies the size limits. */
-    void retire(TaskFolder folder) {
-        read(folder).ifPresent(this::keep);
+    void retire(TaskDirectory directory) {
+        read(directory).ifPresent(this::keep);
     }
 
     /** Finishes what an earlier agent began, and counts what it kept. To be called before anything is retired. */
     void sweep() {
         try {
-            TaskFolder.all(tasksDir).stream()
-                    .flatMap(folder -> read(folder).stream())
+            TaskDirectory.all(tasksDir).stream()
+                    .flatMap(directory -> read(directory).stream())
                     .sorted(Comparator.comparing(EndedTask::ended))
                     .forEach(this::keep);
         } catch (IOException e) {
@@ -74,11 +74,11 @@ final class TaskRetention {
         }
     }
 
-    private static Optional<EndedTask> read(TaskFolder folder) {
+    private static Optional<EndedTask> read(TaskDirectory directory) {
         try {
-            return Files.exists(folder.path()) ? EndedTask.of(folder) : Optional.empty();
+            return Files.exists(directory.path()) ? EndedTask.of(directory) : Optional.empty();
         } catch (IOException e) {
-            LOG.warn("Cleanup of task directory {} failed: {}", folder.path(), e.toString());
+            LOG.warn("Cleanup of task directory {} failed: {}", directory.path(), e.toString());
             return Optional.empty();
         }
     }
@@ -88,7 +88,7 @@ final class TaskRetention {
             logs.add(task, policy.logBytes());
             files.add(task, policy.fileBytes());
         }
-        if (kept.size() > Limits.ENDED_TASKS_KEPT) {
+        if (kept.size() > AgentLimits.ENDED_TASKS_KEPT) {
             drop(kept.iterator().next());
         }
     }
@@ -104,7 +104,7 @@ final class TaskRetention {
         try {
             deletion.apply(task);
         } catch (IOException e) {
-            LOG.warn("Cleanup of task directory {} failed: {}", task.folder().path(), e.toString());
+            LOG.warn("Cleanup of task directory {} failed: {}", task.directory().path(), e.toString());
         }
     }
 

@@ -1,6 +1,6 @@
 package io.surestate.agent.supervision;
 
-import io.surestate.agent.launch.TaskFolder;
+import io.surestate.agent.launch.TaskDirectory;
 import io.surestate.agent.proc.Kill;
 import io.surestate.agent.proc.ProcessId;
 import io.surestate.agent.proc.ProcessTable;
@@ -16,13 +16,13 @@ final class TimeLimitWarning {
     /** USER_HZ is 100 on every supported architecture. */
     private static final long TICK_MILLIS = 10;
 
-    private final TaskFolder folder;
+    private final TaskDirectory directory;
     private final TimeLimitSignal signal;
     private final long afterMillis;
     private boolean done;
 
-    TimeLimitWarning(TaskFolder folder, DesiredTask task) {
-        this.folder = folder;
+    TimeLimitWarning(TaskDirectory directory, DesiredTask task) {
+        this.directory = directory;
         this.signal = task.getTimeLimitSignal();
         this.afterMillis = task.getTimeLimitMillis() - signal.getBeforeMillis();
         // With no time before the warning, it would kill a program that has yet to install its handler.
@@ -36,12 +36,12 @@ final class TimeLimitWarning {
         }
         done = true;
         Optional<Integer> number = Signals.number(signal.getSignal());
-        if (number.isEmpty() || Files.exists(folder.warnedMark())) {
+        if (number.isEmpty() || Files.exists(directory.warnedMark())) {
             return;
         }
         if (table.isLive(leader)) {
             Kill.send(number.get(), leader.pid());
         }
-        folder.mark(folder.warnedMark());
+        directory.mark(directory.warnedMark());
     }
 }

@@ -9,16 +9,16 @@ import java.nio.file.Path;
  *
  * @param bytesMin that must be free
  */
-public record DiskSpaceCheck(Path folder, long bytesMin) {
+public record DiskSpaceCheck(Path directory, long bytesMin) {
     /** A stable description of the problem; empty if none. */
     public String shortage() {
         try {
-            return Files.getFileStore(folder).getUsableSpace() >= bytesMin
+            return Files.getFileStore(directory).getUsableSpace() >= bytesMin
                     ? ""
-                    : folder + ": less than " + bytesMin
+                    : directory + ": less than " + bytesMin
                             + " bytes are free (expected: more; on a full disk no task can start)";
         } catch (IOException e) {
-            return folder + ": cannot be used: " + e;
+            return directory + ": cannot be used: " + e;
         }
     }
 }

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The watchdog as a Perl process in a session of its own. Agent thread only.
  *
- * <p>Agent and watchdog share one small folder. The agent replaces {@code state} when other tasks are to be guarded, and writes {@code deadline} in place: a task
+ * <p>Agent and watchdog share one small directory. The agent replaces {@code state} when other tasks are to be guarded, and writes {@code deadline} in place: a task
  * that fills the disk must not end the lease for all others. The watchdog writes {@code pid} once and {@code beat}, the time it saw, every round. Each agent process starts a watchdog of its own version; the older one leaves when it finds another's
  * number in {@code pid}, so that there is no moment without one.
  */
@@ -44,20 +44,20 @@ public final class ProcessWatchdog implements TaskWatchdog {
     /**
      * The watchdog's settings.
      *
-     * @param folder of the watchdog alone
-     * @param tasksDir the tasks' folders
+     * @param directory of the watchdog alone
+     * @param tasksDir the tasks' directories
      * @param nodeId part of each task's token
      * @param agent this process
      * @param own whether the agent starts it; false = a service manager does
      */
-    public record Settings(Path folder, Path tasksDir, String nodeId, String bootId, ProcessId agent, boolean own) {}
+    public record Settings(Path directory, Path tasksDir, String nodeId, String bootId, ProcessId agent, boolean own) {}
 
     public ProcessWatchdog(Settings settings, ProcessTable table) {
         this.settings = settings;
         this.table = table;
         try {
-            Files.createDirectories(settings.folder());
-            script = Scripts.install(ProcessWatchdog.class, "keeper.pl", settings.folder());
+            Files.createDirectories(settings.directory());
+            script = Scripts.install(ProcessWatchdog.class, "keeper.pl", settings.directory());
             List<String> before = stateOfThisBoot();
             long renewed = text(deadline())
                     .flatMap(line -> number(line.split(" ", -1)[0]))
@@ -74,15 +74,15 @@ public final class ProcessWatchdog implements TaskWatchdog {
     }
 
     private List<String> stateOfThisBoot() throws IOException {
-        Path boot = settings.folder().resolve("boot");
+        Path boot = settings.directory().resolve("boot");
         boolean same = text(boot).filter(settings.bootId()::equals).isPresent();
         if (!same) {
             for (String name : List.of("state", "deadline", "beat", "pid")) {
-                Files.deleteIfExists(settings.folder().resolve(name));
+                Files.deleteIfExists(settings.directory().resolve(name));
             }
             Files.writeString(boot, settings.bootId() + "\n");
         }
-        Path state = settings.folder().resolve("state");
+        Path state = settings.directory().resolve("state");
         return Files.exists(state) ? Files.readAllLines(state, StandardCharsets.UTF_8) : List.of();
     }
 
@@ -108,7 +108,7 @@ public final class ProcessWatchdog implements TaskWatchdog {
         launched = true;
         launchedMillis = nowMillis;
         try {
-            Scripts.launch(script, List.of(settings.folder().toAbsolutePath().toString()));
+            Scripts.launch(script, List.of(settings.directory().toAbsolutePath().toString()));
         } catch (IOException e) {
             LOG.error("Task watchdog failed to start: {}", e.toString());
         }
@@ -116,8 +116,10 @@ public final class ProcessWatchdog implements TaskWatchdog {
 
     private boolean isHealthy(long nowMillis) {
         // The watchdog writes its beat in place: what is read in the middle of that is no number.
-        text(settings.folder().resolve("beat")).flatMap(ProcessWatchdog::number).ifPresent(beat -> beatMillis = beat);
-        boolean running = text(settings.folder().resolve("pid"))
+        text(settings.directory().resolve("beat"))
+                .flatMap(ProcessWatchdog::number)
+                .ifPresent(beat -> beatMillis = beat);
+        boolean running = text(settings.directory().resolve("pid"))
                 .flatMap(ProcessId::parse)
                 .filter(table::isRunning)
                 .isPresent();
@@ -147,7 +149,7 @@ public final class ProcessWatchdog implements TaskWatchdog {
     }
 
     private Path deadline() {
-        return settings.folder().resolve("deadline");
+        return settings.directory().resolve("deadline");
     }
 
     /** Fixed length, so that it needs no new disk space; written twice, so that the watchdog detects a torn read. */
@@ -168,11 +170,11 @@ public final class ProcessWatchdog implements TaskWatchdog {
                 .append(settings.agent().startTicks())
                 .append('\n');
         tasks.forEach(task -> text.append(task).append('\n'));
-        Path fresh = settings.folder().resolve("state.tmp");
+        Path fresh = settings.directory().resolve("state.tmp");
         Files.writeString(fresh, text);
         Files.move(
                 fresh,
-                settings.folder().resolve("state"),
+                settings.directory().resolve("state"),
                 StandardCopyOption.ATOMIC_MOVE,
                 StandardCopyOption.REPLACE_EXISTING);
     }

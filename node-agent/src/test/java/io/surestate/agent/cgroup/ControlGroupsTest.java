@@ -23,13 +23,13 @@ class ControlGroupsTest {
     @TempDir
     Path root;
 
-    /** A machine's view of its mounts, and folders in which plain files stand for the kernel's. */
+    /** A machine's view of its mounts, and directories in which plain files stand for the kernel's. */
     private Path unifiedMachine() throws IOException {
         Path mount = Files.createDirectories(root.resolve("cgroup"));
         Path nodeCgroup = Files.createDirectories(mount.resolve("surestate/n1"));
-        for (Path folder : List.of(mount, mount.resolve("surestate"), nodeCgroup)) {
-            Files.writeString(folder.resolve("cgroup.controllers"), "cpuset cpu io memory pids\n");
-            Files.writeString(folder.resolve("cgroup.subtree_control"), "memory\n");
+        for (Path directory : List.of(mount, mount.resolve("surestate"), nodeCgroup)) {
+            Files.writeString(directory.resolve("cgroup.controllers"), "cpuset cpu io memory pids\n");
+            Files.writeString(directory.resolve("cgroup.subtree_control"), "memory\n");
         }
         return proc("31 23 0:28 / " + mount + " rw,relatime shared:9 - cgroup2 cgroup2 rw\n");
     }
@@ -42,32 +42,32 @@ class ControlGroupsTest {
     }
 
     @Test
-    void aGroupOfTheSecondVersionIsOneFolderWithAllItsBounds() throws IOException {
+    void aGroupOfTheSecondVersionIsOneDirectoryWithAllItsBounds() throws IOException {
         ControlGroups groups = ControlGroups.open(unifiedMachine(), "surestate", "n1");
         assertThat(groups.version()).isEqualTo("v2");
         ControlGroup group = groups.of("a-1");
         group.create(ALL);
-        Path folder = root.resolve("cgroup/surestate/n1/a-1");
-        assertThat(folder.resolve("cpuset.cpus")).hasContent("2,3");
-        assertThat(folder.resolve("cpuset.mems")).hasContent("1");
-        assertThat(folder.resolve("cpu.max")).hasContent("150000 100000");
-        assertThat(folder.resolve("memory.max")).hasContent("1048576");
-        assertThat(folder.resolve("pids.max")).hasContent("7");
-        assertThat(group.procsFiles()).containsExactly(folder.resolve("cgroup.procs"));
+        Path directory = root.resolve("cgroup/surestate/n1/a-1");
+        assertThat(directory.resolve("cpuset.cpus")).hasContent("2,3");
+        assertThat(directory.resolve("cpuset.mems")).hasContent("1");
+        assertThat(directory.resolve("cpu.max")).hasContent("150000 100000");
+        assertThat(directory.resolve("memory.max")).hasContent("1048576");
+        assertThat(directory.resolve("pids.max")).hasContent("7");
+        assertThat(group.procsFiles()).containsExactly(directory.resolve("cgroup.procs"));
         assertThat(groups.present()).containsExactly("a-1");
-        Files.writeString(folder.resolve("memory.events"), "low 0\noom 2\noom_kill 1\n");
+        Files.writeString(directory.resolve("memory.events"), "low 0\noom 2\noom_kill 1\n");
         assertThat(group.shortage()).isEqualTo(ControlGroup.Shortage.KILLED);
-        Files.writeString(folder.resolve("cgroup.kill"), "");
+        Files.writeString(directory.resolve("cgroup.kill"), "");
         group.blockForks();
-        assertThat(folder.resolve("cgroup.kill")).hasContent("1");
+        assertThat(directory.resolve("cgroup.kill")).hasContent("1");
     }
 
     @Test
     void theSecondVersionHandsItsControllersDownToTheGroups() throws IOException {
         ControlGroups.open(unifiedMachine(), "surestate", "n1");
-        for (String folder : List.of("cgroup", "cgroup/surestate", "cgroup/surestate/n1")) {
+        for (String directory : List.of("cgroup", "cgroup/surestate", "cgroup/surestate/n1")) {
             // A plain file keeps the last word only.
-            assertThat(root.resolve(folder).resolve("cgroup.subtree_control"))
+            assertThat(root.resolve(directory).resolve("cgroup.subtree_control"))
                     .content()
                     .startsWith("+");
         }
@@ -106,14 +106,14 @@ class ControlGroupsTest {
         assumeTrue(groups.version().equals("v1"), "the kernel's second version sees to it by itself");
         ControlGroup group = groups.of("a-1");
         group.create(new CgroupLimits(new TreeSet<>(List.of(0)), new TreeSet<>(), 0, 0, 0, List.of()));
-        Path folder = group.procsFiles().stream()
+        Path directory = group.procsFiles().stream()
                 .map(Path::getParent)
                 .filter(cpuset -> Files.exists(cpuset.resolve("cpuset.cpus")))
                 .findFirst()
                 .orElseThrow();
-        Path machine = folder.resolve("../../..");
-        assertThat(GroupFolder.get(folder, GroupFolder.BALANCED))
-                .isNotEqualTo(GroupFolder.get(machine, GroupFolder.BALANCED));
+        Path machine = directory.resolve("../../..");
+        assertThat(GroupDirectory.get(directory, GroupDirectory.BALANCED))
+                .isNotEqualTo(GroupDirectory.get(machine, GroupDirectory.BALANCED));
         assertThat(group.remove()).isTrue();
     }
 
@@ -206,15 +206,15 @@ class ControlGroupsTest {
             ControlGroup group = groups.of("a-1");
             group.create(ALL_ON_CORE_0);
             group.create(new CgroupLimits(new TreeSet<>(), new TreeSet<>(), 0, 2 << 20, 0, List.of()));
-            Path folder = group.procsFiles().stream()
+            Path directory = group.procsFiles().stream()
                     .map(Path::getParent)
                     .filter(cgroup -> Files.exists(cgroup.resolve("memory.stat")))
                     .findFirst()
                     .orElseThrow();
             boolean unified = groups.version().equals("v2");
-            assertThat(folder.resolve(unified ? "memory.oom.group" : "memory.swappiness"))
+            assertThat(directory.resolve(unified ? "memory.oom.group" : "memory.swappiness"))
                     .hasContent(unified ? "1" : "0");
-            Path swap = folder.resolve(unified ? "memory.swap.max" : "memory.memsw.limit_in_bytes");
+            Path swap = directory.resolve(unified ? "memory.swap.max" : "memory.memsw.limit_in_bytes");
             if (Files.exists(swap)) {
                 assertThat(swap).hasContent(unified ? "0" : "2097152");
             }

@@ -20,7 +20,7 @@ public final class KernelGroups {
     }
 
     /**
-     * A new folder of the kernel's second version, which guards devices also where the first has all controllers. Skips the test, saying why, where there can
+     * A new directory of the kernel's second version, which guards devices also where the first has all controllers. Skips the test, saying why, where there can
      * be none.
      */
     public static Path unifiedOrSkip() throws IOException {

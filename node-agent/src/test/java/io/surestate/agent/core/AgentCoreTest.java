@@ -8,7 +8,7 @@ import io.surestate.agent.driver.Tasks;
 import io.surestate.agent.fake.SimulatedDriver;
 import io.surestate.agent.fake.TaskScript;
 import io.surestate.agent.watchdog.GuardedTask;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.AgentMessage;
 import io.surestate.api.v1.Claim;
 import io.surestate.api.v1.CoreShare;
@@ -278,7 +278,7 @@ class AgentCoreTest {
         StatusReport first = link.reports().get(0);
         assertThat(first.getSequence()).isEqualTo(1);
         assertThat(first.getNodeEpoch()).isEqualTo(9);
-        passAcknowledgingHeartbeats(Limits.REPORT_RESEND_MILLIS + 200);
+        passAcknowledgingHeartbeats(AgentLimits.REPORT_RESEND_MILLIS + 200);
         assertThat(link.reports()).hasSize(2);
         assertThat(link.reports().get(1)).isEqualTo(first);
         acknowledgeReport(1);
@@ -409,7 +409,7 @@ class AgentCoreTest {
         core.closed(link.stream, notLeader(""), now);
         core.poll(now);
         assertThat(link.hellos()).hasSize(2);
-        pass(Limits.AGENT_RECONNECT_MILLIS_MAX);
+        pass(AgentLimits.AGENT_RECONNECT_MILLIS_MAX);
         assertThat(link.hellos()).hasSize(3);
     }
 
@@ -429,7 +429,7 @@ class AgentCoreTest {
         desire(Tasks.shell(1, "x"));
         pass(300);
         core.closed(link.stream, ErrorDetail.getDefaultInstance(), now);
-        pass(Limits.AGENT_RECONNECT_MILLIS_MAX);
+        pass(AgentLimits.AGENT_RECONNECT_MILLIS_MAX);
         assertThat(link.hellos()).hasSize(2);
         assertThat(link.hellos().get(1).getInventory(0).getState()).isEqualTo(TaskState.TASK_STATE_RUNNING);
         receive(ServerMessage.newBuilder()
@@ -457,7 +457,7 @@ class AgentCoreTest {
     void givesUpAServerThatDoesNotAnswer() {
         pass(100);
         long first = link.stream;
-        pass(Limits.HELLO_MILLIS_MAX + Limits.AGENT_RECONNECT_MILLIS_MAX);
+        pass(AgentLimits.HELLO_MILLIS_MAX + AgentLimits.AGENT_RECONNECT_MILLIS_MAX);
         assertThat(link.closedAsFailed).containsExactly(first);
         assertThat(link.hellos()).hasSizeGreaterThan(1);
         receive(ServerMessage.newBuilder()
@@ -472,7 +472,7 @@ class AgentCoreTest {
         lease(9);
         long old = link.stream;
         core.closed(old, ErrorDetail.getDefaultInstance(), now);
-        pass(Limits.AGENT_RECONNECT_MILLIS_MAX);
+        pass(AgentLimits.AGENT_RECONNECT_MILLIS_MAX);
         core.message(
                 old,
                 ServerMessage.newBuilder()

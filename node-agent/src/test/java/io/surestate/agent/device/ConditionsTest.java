@@ -2,7 +2,7 @@ package io.surestate.agent.device;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.NodeCondition;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -39,12 +39,12 @@ class ConditionsTest {
 
     @Test
     void numberAndLengthAreBounded() {
-        for (int i = 0; i < 2 * Limits.CONDITIONS_PER_NODE_MAX; i++) {
+        for (int i = 0; i < 2 * NodeLimits.CONDITIONS_PER_NODE_MAX; i++) {
             setCondition("name" + i, "x".repeat(10_000), 1);
         }
         assertThat(reasons())
-                .hasSize(Limits.CONDITIONS_PER_NODE_MAX)
-                .allMatch(reason -> reason.length() == Limits.CONDITION_REASON_CHARS_MAX);
+                .hasSize(NodeLimits.CONDITIONS_PER_NODE_MAX)
+                .allMatch(reason -> reason.length() == NodeLimits.CONDITION_REASON_CHARS_MAX);
     }
 
     private void setCondition(String name, String reason, int times) {

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** Device discovery as the agent assembles it, with tools, kernel files and data directory in one test folder. */
+/** Device discovery as the agent assembles it, with tools, kernel files and data directory in one test directory. */
 final class FakeNode {
     private final Path root;
     private List<DeviceSource> sources;

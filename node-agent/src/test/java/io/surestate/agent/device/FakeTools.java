@@ -13,21 +13,21 @@ public final class FakeTools {
     private FakeTools() {}
 
     /** Replaces it in one step, so that no half of it is ever run. */
-    public static void write(Path folder, String name, String script) {
+    public static void write(Path directory, String name, String script) {
         try {
-            Path fresh = folder.resolve(name + ".new");
+            Path fresh = directory.resolve(name + ".new");
             Files.writeString(fresh, "#!/bin/sh\n" + script + "\n");
             if (!fresh.toFile().setExecutable(true)) {
                 throw new IllegalStateException("cannot be made executable: " + fresh);
             }
-            Files.move(fresh, folder.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+            Files.move(fresh, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     /** An {@code nvidia-smi} that lists these GPUs, joined by NVLinks with an error each. */
-    public static void nvidia(Path folder, Gpu... gpus) {
+    public static void nvidia(Path directory, Gpu... gpus) {
         String table = "\\t" + columns(gpus.length) + "\\tCPU Affinity\\tNUMA Affinity\\tGPU NUMA ID\\n";
         StringBuilder rows = new StringBuilder(table);
         for (int row = 0; row < gpus.length; row++) {
@@ -38,7 +38,7 @@ public final class FakeTools {
             rows.append("\\t0-3\\t0\\t\\tN/A\\n");
         }
         write(
-                folder,
+                directory,
                 "nvidia-smi",
                 "case $1 in topo) printf '" + rows + "'; exit;; nvlink) printf '" + links(gpus)
                         + "'; exit;; esac\ncat <<'END'\n" + xml(gpus) + "END");

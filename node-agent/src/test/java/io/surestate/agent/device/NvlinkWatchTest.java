@@ -101,22 +101,22 @@ class NvlinkWatchTest {
     @Test
     void aToolThatCountsNothingIsNotAskedEachTime() throws IOException {
         refresh(0, 1, 0);
-        Path asked = Files.createFile(root.resolve("asked"));
-        FakeTools.write(root, "nvidia-smi", "echo \"$*\" >> " + asked + "; exit 6");
+        Path requested = Files.createFile(root.resolve("asked"));
+        FakeTools.write(root, "nvidia-smi", "echo \"$*\" >> " + requested + "; exit 6");
         for (int i = 0; i < NvlinkWatch.POLLS_UNTIL_RETRY; i++) {
             assertThat(refreshAgain()).isEmpty();
         }
         assertThat(reported().get(0).getDeviceLinkErrors()).isZero();
-        assertThat(Files.readAllLines(asked)).containsExactly("nvlink -gt d", "nvlink -e");
+        assertThat(Files.readAllLines(requested)).containsExactly("nvlink -gt d", "nvlink -e");
         refresh(60, 2, 0);
         assertThat(reported().get(0).getDeviceLinkErrors()).isEqualTo(2);
     }
 
     @Test
     void aNodeWithoutSuchDevicesIsNotAsked() throws IOException {
-        Path asked = root.resolve("asked");
-        FakeTools.write(root, "nvidia-smi", "touch " + asked);
+        Path requested = root.resolve("asked");
+        FakeTools.write(root, "nvidia-smi", "touch " + requested);
         assertThat(watch.refresh(NodeSpec.getDefaultInstance())).isEmpty();
-        assertThat(asked).doesNotExist();
+        assertThat(requested).doesNotExist();
     }
 }

@@ -2,7 +2,7 @@ package io.surestate.agent.device;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.NodeLimits;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -36,7 +36,7 @@ class OrdinalsTest {
     @Test
     void whenAllNumbersAreGivenThatOfTheDeviceThatWasAwayLongestIsTaken() {
         Ordinals ordinals = Ordinals.NONE;
-        for (int device = 0; device < Limits.DEVICES_PER_NODE_MAX; device++) {
+        for (int device = 0; device < NodeLimits.DEVICES_PER_NODE_MAX; device++) {
             ordinals = ordinals.with(List.of("stays", "mig-" + device), Set.of("kept"))
                     .orElseThrow();
         }
@@ -55,7 +55,7 @@ class OrdinalsTest {
 
     @Test
     void moreDevicesThanNumbersAreRefused() {
-        List<String> many = IntStream.rangeClosed(0, Limits.DEVICES_PER_NODE_MAX)
+        List<String> many = IntStream.rangeClosed(0, NodeLimits.DEVICES_PER_NODE_MAX)
                 .mapToObj(device -> "d" + device)
                 .toList();
         assertThat(Ordinals.NONE.with(many, Set.of())).isEmpty();

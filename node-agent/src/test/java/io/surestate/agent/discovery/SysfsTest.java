@@ -111,11 +111,11 @@ class SysfsTest {
     }
 
     private void cache(int core, int index, int level, String type, String size, String cores) throws IOException {
-        String folder = "devices/system/cpu/cpu" + core + "/cache/index" + index + "/";
-        write(folder + "level", Integer.toString(level));
-        write(folder + "type", type);
-        write(folder + "size", size);
-        write(folder + "shared_cpu_list", cores);
+        String directory = "devices/system/cpu/cpu" + core + "/cache/index" + index + "/";
+        write(directory + "level", Integer.toString(level));
+        write(directory + "type", type);
+        write(directory + "size", size);
+        write(directory + "shared_cpu_list", cores);
     }
 
     @Test

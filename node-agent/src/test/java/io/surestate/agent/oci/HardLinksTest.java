@@ -42,7 +42,7 @@ class HardLinksTest {
 
     @Test
     void aHardLinkToADirectoryIsRefused() {
-        assertThatThrownBy(() -> unpack(new Layouts.Layer().folder("a").link("b", "a")))
+        assertThatThrownBy(() -> unpack(new Layouts.Layer().directory("a").link("b", "a")))
                 .isInstanceOf(ImageException.class);
     }
 

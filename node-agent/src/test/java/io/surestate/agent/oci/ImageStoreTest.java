@@ -27,14 +27,15 @@ class ImageStoreTest {
     private Path store;
 
     @BeforeEach
-    void folders() throws IOException {
+    void directories() throws IOException {
         images = Files.createDirectories(root.resolve("images"));
         store = root.resolve("store");
     }
 
     private ImageStore store() {
         return new ImageStore(
-                new ImageStore.Settings(store, new AllowedFolders(List.of(images)), false, BYTES_MAX, 1), () -> used);
+                new ImageStore.Settings(store, new AllowedDirectories(List.of(images)), false, BYTES_MAX, 1),
+                () -> used);
     }
 
     private Layouts layout(String name) throws IOException {
@@ -62,7 +63,7 @@ class ImageStoreTest {
     void layersLieOneOverTheOther() throws IOException {
         String digest = layout("app")
                 .with(new Layouts.Layer()
-                        .folder("etc")
+                        .directory("etc")
                         .file("etc/a", "one")
                         .file("etc/b", "one")
                         .file("opt/x/deep", "one")
@@ -72,7 +73,7 @@ class ImageStoreTest {
                         .file("etc/.wh.b", "")
                         .file("opt/.wh..wh..opq", "")
                         .file("opt/z", "two")
-                        .folder("opt/new")
+                        .directory("opt/new")
                         .file("opt/new/.wh..wh..opq", "")
                         .file("opt/new/deep/a", "two")
                         .symlink("lib", "usr/lib")
@@ -81,30 +82,30 @@ class ImageStoreTest {
         RootFs image = resolve("app:v1");
         assertThat(image.digest()).isEqualTo(digest);
         assertThat(image.environment()).containsEntry("PATH", "/app").containsEntry("MODE", "fast");
-        assertThat(image.folder().resolve("etc/a")).hasContent("two");
-        assertThat(image.folder().resolve("etc/hard")).hasContent("two");
-        assertThat(image.folder().resolve("etc/b")).doesNotExist();
-        assertThat(image.folder().resolve("opt/x")).doesNotExist();
-        assertThat(image.folder().resolve("opt/y")).doesNotExist();
-        assertThat(image.folder().resolve("opt/z")).hasContent("two");
-        assertThat(image.folder().resolve("opt/new/deep/a")).hasContent("two");
-        assertThat(image.folder().resolve("lib")).isSymbolicLink();
+        assertThat(image.directory().resolve("etc/a")).hasContent("two");
+        assertThat(image.directory().resolve("etc/hard")).hasContent("two");
+        assertThat(image.directory().resolve("etc/b")).doesNotExist();
+        assertThat(image.directory().resolve("opt/x")).doesNotExist();
+        assertThat(image.directory().resolve("opt/y")).doesNotExist();
+        assertThat(image.directory().resolve("opt/z")).hasContent("two");
+        assertThat(image.directory().resolve("opt/new/deep/a")).hasContent("two");
+        assertThat(image.directory().resolve("lib")).isSymbolicLink();
     }
 
     @Test
     void anImageIsUnpackedOnce() throws IOException {
         layout("app").with(new Layouts.Layer().file("a", "1")).tagged("v1");
-        Path first = resolve("app:v1").folder();
+        Path first = resolve("app:v1").directory();
         Files.writeString(first.resolve("mark"), "");
-        assertThat(resolve("app").folder().resolve("mark")).exists();
+        assertThat(resolve("app").directory().resolve("mark")).exists();
     }
 
     @Test
-    void aPlainFolderIsTakenAsItIs() throws IOException {
+    void aPlainDirectoryIsTakenAsItIs() throws IOException {
         Files.createDirectories(images.resolve("tree/bin"));
         assertThat(resolve("tree"))
                 .isEqualTo(new RootFs(images.resolve("tree").toRealPath(), "", java.util.Map.of(), ImageProcess.NONE));
-        refused("tree:v1", "is a plain folder (expected: an image layout");
+        refused("tree:v1", "is a plain directory (expected: an image layout");
     }
 
     @Test
@@ -141,8 +142,9 @@ class ImageStoreTest {
                 .tagged("v1");
         RootFs image = resolve("app:v1");
         assertThat(root.resolve("outside")).doesNotExist();
-        assertThat(image.folder().resolve("outside")).hasContent("in");
-        assertThat(Path.of(image.folder() + root.toString()).resolve("outside")).hasContent("in");
+        assertThat(image.directory().resolve("outside")).hasContent("in");
+        assertThat(Path.of(image.directory() + root.toString()).resolve("outside"))
+                .hasContent("in");
     }
 
     @Test

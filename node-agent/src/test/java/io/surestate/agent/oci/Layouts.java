@@ -17,11 +17,11 @@ import org.apache.commons.compress.archivers.tar.TarConstants;
 
 /** Writes OCI image layouts. */
 public final class Layouts {
-    private final Path folder;
+    private final Path directory;
     private final List<String> layers = new ArrayList<>();
 
-    public Layouts(Path folder) {
-        this.folder = folder;
+    public Layouts(Path directory) {
+        this.directory = directory;
     }
 
     /** A layer in the making. */
@@ -43,7 +43,7 @@ public final class Layouts {
             return this;
         }
 
-        public Layer folder(String name) throws IOException {
+        public Layer directory(String name) throws IOException {
             return put(new TarArchiveEntry(name + "/", true), "", 0755);
         }
 
@@ -98,9 +98,9 @@ public final class Layouts {
                         "{\"mediaType\":\"application/vnd.oci.image.layer.v1.tar+gzip\",\"digest\":\"" + digest + "\"}")
                 .collect(Collectors.joining(","));
         String manifest = blob(text("{\"config\":{\"digest\":\"" + config + "\"},\"layers\":[" + all + "]}"));
-        Files.writeString(folder.resolve("oci-layout"), "{\"imageLayoutVersion\":\"1.0.0\"}");
+        Files.writeString(directory.resolve("oci-layout"), "{\"imageLayoutVersion\":\"1.0.0\"}");
         Files.writeString(
-                folder.resolve("index.json"),
+                directory.resolve("index.json"),
                 "{\"manifests\":[{\"digest\":\"" + manifest
                         + "\",\"annotations\":{\"org.opencontainers.image.ref.name\":\"" + tag + "\"}}]}");
         return manifest;
@@ -111,7 +111,7 @@ public final class Layouts {
     }
 
     Path file(String digest) {
-        return folder.resolve("blobs/sha256").resolve(digest.substring("sha256:".length()));
+        return directory.resolve("blobs/sha256").resolve(digest.substring("sha256:".length()));
     }
 
     String blob(byte[] content) throws IOException {
@@ -121,8 +121,8 @@ public final class Layouts {
         } catch (java.security.NoSuchAlgorithmException e) {
             throw new IllegalStateException(e);
         }
-        Files.createDirectories(folder.resolve("blobs/sha256"));
-        Files.write(folder.resolve("blobs/sha256").resolve(hex), content);
+        Files.createDirectories(directory.resolve("blobs/sha256"));
+        Files.write(directory.resolve("blobs/sha256").resolve(hex), content);
         return "sha256:" + hex;
     }
 }

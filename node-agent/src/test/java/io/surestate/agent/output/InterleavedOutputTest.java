@@ -11,10 +11,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 class InterleavedOutputTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private String read(long stdoutOffset, long stderrOffset) throws IOException {
-        InterleavedOutput output = new InterleavedOutput(folder, stdoutOffset, stderrOffset);
+        InterleavedOutput output = new InterleavedOutput(directory, stdoutOffset, stderrOffset);
         StringBuilder text = new StringBuilder();
         for (var chunk = output.next(); chunk.isPresent(); chunk = output.next()) {
             text.append(chunk.get().getData().toStringUtf8());
@@ -24,15 +24,15 @@ class InterleavedOutputTest {
 
     @Test
     void followsTheMarksFromAnyOffsetAndReadsOlderLogsWithout() throws IOException {
-        Files.writeString(folder.resolve("stdout.000000000"), "bce");
-        Files.writeString(folder.resolve("stderr.000000000"), "AD");
+        Files.writeString(directory.resolve("stdout.000000000"), "bce");
+        Files.writeString(directory.resolve("stderr.000000000"), "AD");
         assertThat(read(0, 0)).isEqualTo("bceAD");
         ByteBuffer marks = ByteBuffer.allocate(48);
         marks.asLongBuffer().put(new long[] {0, 1, 2, 1, 2, 2});
-        Files.write(folder.resolve("order.000000000"), marks.array());
+        Files.write(directory.resolve("order.000000000"), marks.array());
         assertThat(read(0, 0)).isEqualTo("AbcDe");
         assertThat(read(1, 1)).isEqualTo("cDe");
-        Files.writeString(folder.resolve("stdout.000000001"), " after a full disk");
+        Files.writeString(directory.resolve("stdout.000000001"), " after a full disk");
         assertThat(read(0, 0)).isEqualTo("AbcDe after a full disk");
     }
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class OutputPartsTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void readsAcrossParts() throws IOException {
@@ -47,13 +47,13 @@ class OutputPartsTest {
     @Test
     void nothingIsWrittenYet() throws IOException {
         assertThat(tail(-10).next()).isEmpty();
-        assertThat(new OutputParts(folder.resolve("out"), "stdout").exists()).isTrue();
-        assertThat(new OutputParts(folder.resolve("none/out"), "stdout").exists())
+        assertThat(new OutputParts(directory.resolve("out"), "stdout").exists()).isTrue();
+        assertThat(new OutputParts(directory.resolve("none/out"), "stdout").exists())
                 .isFalse();
     }
 
     private OutputTail tail(long offset) {
-        return new OutputTail(new OutputParts(folder, "stdout", 10), offset);
+        return new OutputTail(new OutputParts(directory, "stdout", 10), offset);
     }
 
     private String all(long offset) throws IOException {
@@ -66,6 +66,6 @@ class OutputPartsTest {
     }
 
     private void part(int number, String text) throws IOException {
-        Files.writeString(folder.resolve(String.format("stdout.%09d", number)), text);
+        Files.writeString(directory.resolve(String.format("stdout.%09d", number)), text);
     }
 }

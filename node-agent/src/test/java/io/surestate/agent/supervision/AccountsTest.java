@@ -51,9 +51,9 @@ class AccountsTest {
     }
 
     private TaskReport ended(DesiredTask task, String user) {
-        DesiredTask.Builder asked = task.toBuilder();
-        asked.getGroupBuilder().setUser(user);
-        driver.start(asked.build());
+        DesiredTask.Builder requested = task.toBuilder();
+        requested.getGroupBuilder().setUser(user);
+        driver.start(requested.build());
         RealProcesses.await("ended", () -> {
             driver.poll(RealProcesses.nowMillis());
             return driver.tasks().stream().allMatch(KnownTask::ended);
@@ -62,13 +62,13 @@ class AccountsTest {
     }
 
     @Test
-    void aTaskRunsAsTheAccountThatItNamesInAFolderOfIts() throws IOException {
+    void aTaskRunsAsTheAccountThatItNamesInADirectoryOfIts() throws IOException {
         assumeTrue(Tools.find().privileged(), "only root can run tasks as others");
-        // The folder of the test is its owner's alone.
-        for (Path folder = root;
-                !folder.equals(Path.of("/tmp")) && folder.getNameCount() > 0;
-                folder = folder.resolve("..").normalize()) {
-            assumeTrue(folder.toFile().setExecutable(true, false));
+        // The directory of the test is its owner's alone.
+        for (Path directory = root;
+                !directory.equals(Path.of("/tmp")) && directory.getNameCount() > 0;
+                directory = directory.resolve("..").normalize()) {
+            assumeTrue(directory.toFile().setExecutable(true, false));
         }
         String script = "id -un; id -gn; echo $HOME; : >mine && echo wrote; ls ../.. .. ../out; cat ../task.journal";
         TaskReport report = ended(Tasks.shell(1, script + "; exit 0"), "nobody");

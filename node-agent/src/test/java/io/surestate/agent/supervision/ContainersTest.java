@@ -14,7 +14,7 @@ import io.surestate.agent.launch.Containers;
 import io.surestate.agent.launch.DriverSettings;
 import io.surestate.agent.launch.Isolation;
 import io.surestate.agent.launch.TaskExec;
-import io.surestate.agent.oci.AllowedFolders;
+import io.surestate.agent.oci.AllowedDirectories;
 import io.surestate.agent.oci.ImageStore;
 import io.surestate.agent.oci.Layouts;
 import io.surestate.agent.proc.ProcessScans;
@@ -90,11 +90,15 @@ class ContainersTest {
         containers = new Containers(
                 new ImageStore(
                         new ImageStore.Settings(
-                                root.resolve("images"), new AllowedFolders(List.of(Path.of("/"))), true, 1 << 30, 1),
+                                root.resolve("images"),
+                                new AllowedDirectories(List.of(Path.of("/"))),
+                                true,
+                                1 << 30,
+                                1),
                         Set::of),
                 runtime.get(),
                 root.resolve("containers"),
-                new AllowedFolders(List.of(root.resolve("data"))));
+                new AllowedDirectories(List.of(root.resolve("data"))));
         driver = driver("one");
     }
 
@@ -192,11 +196,11 @@ class ContainersTest {
     }
 
     private String output(String name) {
-        Path folder = root.resolve("tasks/a-1/out");
-        if (!Files.exists(folder)) {
+        Path directory = root.resolve("tasks/a-1/out");
+        if (!Files.exists(directory)) {
             return "";
         }
-        try (Stream<Path> parts = Files.list(folder)) {
+        try (Stream<Path> parts = Files.list(directory)) {
             return parts.filter(part -> part.getFileName().toString().startsWith(name))
                     .map(part -> {
                         try {

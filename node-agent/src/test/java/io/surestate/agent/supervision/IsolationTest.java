@@ -108,11 +108,11 @@ class IsolationTest {
     }
 
     private String output(String id) throws IOException {
-        Path folder = root.resolve("tasks").resolve(id).resolve("out");
-        if (!Files.exists(folder)) {
+        Path directory = root.resolve("tasks").resolve(id).resolve("out");
+        if (!Files.exists(directory)) {
             return "";
         }
-        try (Stream<Path> parts = Files.list(folder)) {
+        try (Stream<Path> parts = Files.list(directory)) {
             return parts.filter(part -> part.getFileName().toString().startsWith("stdout"))
                     .map(IsolationTest::text)
                     .collect(Collectors.joining());

@@ -11,7 +11,7 @@ import io.surestate.agent.launch.Journal;
 import io.surestate.agent.launch.LaunchPlan;
 import io.surestate.agent.launch.LaunchRecord;
 import io.surestate.agent.launch.Spawner;
-import io.surestate.agent.launch.TaskFolder;
+import io.surestate.agent.launch.TaskDirectory;
 import io.surestate.api.v1.DesiredTask;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -62,22 +62,23 @@ class LauncherScriptTest {
         }
     }
 
-    private TaskFolder task(String id, String... command) throws IOException {
+    private TaskDirectory task(String id, String... command) throws IOException {
         return task(id, 0, command);
     }
 
-    private TaskFolder task(String id, long memoryBytes, String... command) throws IOException {
+    private TaskDirectory task(String id, long memoryBytes, String... command) throws IOException {
         return task(id, memoryBytes, List.of(), "", command);
     }
 
-    private TaskFolder task(String id, long memoryBytes, List<Path> procsFiles, String deviceFilter, String... command)
+    private TaskDirectory task(
+            String id, long memoryBytes, List<Path> procsFiles, String deviceFilter, String... command)
             throws IOException {
-        TaskFolder folder = new TaskFolder(root.resolve("tasks").resolve(id));
-        Files.createDirectories(folder.work());
+        TaskDirectory directory = new TaskDirectory(root.resolve("tasks").resolve(id));
+        Files.createDirectories(directory.work());
         LaunchPlan plan = new LaunchPlan(
                 procsFiles,
                 deviceFilter,
-                folder.work(),
+                directory.work(),
                 new TreeSet<>(),
                 Optional.empty(),
                 false,
@@ -86,25 +87,25 @@ class LauncherScriptTest {
                 List.of());
         DesiredTask.Builder task = Tasks.command(1, List.of("x")).toBuilder();
         task.getAllocationBuilder().getClaimBuilder().setMemoryBytes(memoryBytes);
-        Journal.write(folder, new Journal.Start(task.build(), "x", "boot"), plan);
-        return folder;
+        Journal.write(directory, new Journal.Start(task.build(), "x", "boot"), plan);
+        return directory;
     }
 
-    private static Exit awaitEnd(TaskFolder folder) throws IOException {
-        RealProcesses.await("the end of " + folder.id(), () -> {
+    private static Exit awaitEnd(TaskDirectory directory) throws IOException {
+        RealProcesses.await("the end of " + directory.id(), () -> {
             try {
-                return LaunchRecord.read(folder.claim("x")).copied();
+                return LaunchRecord.read(directory.claim("x")).copied();
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
         });
-        return LaunchRecord.read(folder.claim("x")).exit().orElseThrow();
+        return LaunchRecord.read(directory.claim("x")).exit().orElseThrow();
     }
 
     @Test
     void startsTasksAndRecordsHowTheyEnded() throws IOException {
-        TaskFolder killed = task("a-1", "sh", "-c", "printf 'a\\0b\\n'; echo bad >&2; kill -9 $$");
-        TaskFolder ended = task("a-2", "sh", "-c", "exit 137");
+        TaskDirectory killed = task("a-1", "sh", "-c", "printf 'a\\0b\\n'; echo bad >&2; kill -9 $$");
+        TaskDirectory ended = task("a-2", "sh", "-c", "exit 137");
         spawn("a-1 claim-x", "a-2 claim-x");
         assertThat(awaitEnd(killed)).isEqualTo(new Exit(0, 9));
         assertThat(awaitEnd(ended)).isEqualTo(new Exit(137, 0));
@@ -115,8 +116,8 @@ class LauncherScriptTest {
 
     @Test
     void whoeverHasTheClaimFirstDecidesAndOnceIsEnough() throws IOException {
-        TaskFolder givenUp = task("a-1", "touch", "ran");
-        TaskFolder twice = task("a-2", "sh", "-c", "echo run");
+        TaskDirectory givenUp = task("a-1", "touch", "ran");
+        TaskDirectory twice = task("a-2", "sh", "-c", "echo run");
         assertThat(givenUp.winClaim("x")).isTrue();
         spawn("a-1 claim-x", "a-2 claim-x", "a-2 claim-x");
         awaitEnd(twice);
@@ -126,44 +127,44 @@ class LauncherScriptTest {
 
     @Test
     void howAProgramEndedIsKnownWhileItsChildrenStillWrite() throws IOException {
-        TaskFolder folder = task("a-1", "sh", "-c", "while [ ! -e go ]; do sleep 0.02; done & exit 3");
+        TaskDirectory directory = task("a-1", "sh", "-c", "while [ ! -e go ]; do sleep 0.02; done & exit 3");
         spawn("a-1 claim-x");
         RealProcesses.await("its exit", () -> {
             try {
-                return LaunchRecord.read(folder.claim("x")).exit().isPresent();
+                return LaunchRecord.read(directory.claim("x")).exit().isPresent();
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
         });
-        Files.createFile(folder.work().resolve("go"));
-        assertThat(awaitEnd(folder)).isEqualTo(new Exit(3, 0));
+        Files.createFile(directory.work().resolve("go"));
+        assertThat(awaitEnd(directory)).isEqualTo(new Exit(3, 0));
     }
 
     @Test
     void theNewestTwoPartsOfAnOutputAreKeptWhateverTheSizeOfAWrite() throws IOException {
-        TaskFolder folder = task("a-1", "sh", "-c", "head -c 2500 /dev/zero; head -c 1000 /dev/zero; printf end");
+        TaskDirectory directory = task("a-1", "sh", "-c", "head -c 2500 /dev/zero; head -c 1000 /dev/zero; printf end");
         spawn("a-1 claim-x");
-        awaitEnd(folder);
-        assertThat(folder.output().resolve("stdout.000000001")).doesNotExist();
-        assertThat(folder.output().resolve("stdout.000000002")).hasSize(PART_BYTES);
-        assertThat(folder.output().resolve("stdout.000000003")).hasSize(503);
+        awaitEnd(directory);
+        assertThat(directory.output().resolve("stdout.000000001")).doesNotExist();
+        assertThat(directory.output().resolve("stdout.000000002")).hasSize(PART_BYTES);
+        assertThat(directory.output().resolve("stdout.000000003")).hasSize(503);
     }
 
     @Test
     void aCommandWhoseNameLooksLikeAVariableIsACommand() throws IOException {
-        TaskFolder folder = task("a-1", "./a=b", "it's", "two\nlines");
-        Path program = folder.work().resolve("a=b");
+        TaskDirectory directory = task("a-1", "./a=b", "it's", "two\nlines");
+        Path program = directory.work().resolve("a=b");
         Files.writeString(program, "#!/bin/sh\nprintf '%s|' \"$@\"\n");
         Scripts.makeExecutable(program);
         spawn("a-1 claim-x");
-        assertThat(awaitEnd(folder)).isEqualTo(new Exit(0, 0));
-        assertThat(folder.output().resolve("stdout.000000000")).hasContent("it's|two\nlines|");
+        assertThat(awaitEnd(directory)).isEqualTo(new Exit(0, 0));
+        assertThat(directory.output().resolve("stdout.000000000")).hasContent("it's|two\nlines|");
     }
 
     @Test
     void whoHoldsNoMemoryIsKilledForItFirstAndNobodyIsSparedAsTheAgentIs() throws IOException {
-        TaskFolder holds = task("a-1", 1 << 20, "cat", "/proc/self/oom_score_adj");
-        TaskFolder holdsNone = task("a-2", 0, "cat", "/proc/self/oom_score_adj");
+        TaskDirectory holds = task("a-1", 1 << 20, "cat", "/proc/self/oom_score_adj");
+        TaskDirectory holdsNone = task("a-2", 0, "cat", "/proc/self/oom_score_adj");
         spawn("a-1 claim-x", "a-2 claim-x");
         awaitEnd(holds);
         awaitEnd(holdsNone);
@@ -175,7 +176,7 @@ class LauncherScriptTest {
     void theKernelRefusesTheDevicesOfOthersInGroupsOfTheSecondVersion() throws IOException {
         Path group = KernelGroups.unifiedOrSkip();
         try {
-            TaskFolder folder = task(
+            TaskDirectory directory = task(
                     "a-1",
                     0,
                     List.of(group.resolve("cgroup.procs")),
@@ -184,8 +185,8 @@ class LauncherScriptTest {
                     "-c",
                     "for d in full random zero urandom; do head -c 3 /dev/$d 2>/dev/null | wc -c; done; mknod full c 1 7 2>/dev/null || echo no");
             spawn("a-1 claim-x");
-            assertThat(awaitEnd(folder)).isEqualTo(new Exit(0, 0));
-            assertThat(folder.output().resolve("stdout.000000000")).hasContent("0\n0\n3\n3\nno\n");
+            assertThat(awaitEnd(directory)).isEqualTo(new Exit(0, 0));
+            assertThat(directory.output().resolve("stdout.000000000")).hasContent("0\n0\n3\n3\nno\n");
         } finally {
             Files.delete(group);
         }

@@ -6,7 +6,7 @@ import io.surestate.agent.driver.TaskDriver;
 import io.surestate.agent.driver.TaskDriverContract;
 import io.surestate.agent.driver.Tasks;
 import io.surestate.agent.host.Tools;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.CheckpointSignal;
 import io.surestate.api.v1.CoreShare;
 import io.surestate.api.v1.DesiredTask;
@@ -169,13 +169,14 @@ class ProcessDriverTest extends TaskDriverContract {
         assertThat(checkpoints).isDirectory();
     }
 
-    private static DesiredTask asked(DesiredTask task, long intervalMillis, long graceMillis) {
-        DesiredTask.Builder asked = Tasks.withCheckpoints(task, 0).toBuilder();
-        asked.getCheckpointBuilder()
+    private static DesiredTask requested(DesiredTask task, long intervalMillis, long graceMillis) {
+        DesiredTask.Builder requested = Tasks.withCheckpoints(task, 0).toBuilder();
+        requested
+                .getCheckpointBuilder()
                 .setIntervalMillis(intervalMillis)
                 .setSignal(CheckpointSignal.CHECKPOINT_SIGNAL_SIGUSR1)
                 .setGraceMillis(graceMillis);
-        return asked.build();
+        return requested.build();
     }
 
     private void awaitReady(String allocation) {
@@ -184,14 +185,14 @@ class ProcessDriverTest extends TaskDriverContract {
 
     @Test
     void aTaskIsAskedForCheckpointsAtTheIntervalByItsSignal() {
-        driver().start(asked(Tasks.shell(1, PUBLISH_WHEN_ASKED), 200, 60_000));
+        driver().start(requested(Tasks.shell(1, PUBLISH_WHEN_ASKED), 200, 60_000));
         await(d -> report("a-1").getCheckpointStep() >= 3);
         assertThat(report("a-1").getState()).isEqualTo(TaskState.TASK_STATE_RUNNING);
     }
 
     @Test
     void aPlannedStopWaitsForTheCheckpointThatItAskedFor() {
-        driver().start(asked(Tasks.shell(1, PUBLISH_WHEN_ASKED), 3_600_000, 3_600_000));
+        driver().start(requested(Tasks.shell(1, PUBLISH_WHEN_ASKED), 3_600_000, 3_600_000));
         awaitReady("a-1");
         driver().retire("a-1", 5_000);
         awaitState("a-1", TaskState.TASK_STATE_CANCELLED);
@@ -201,9 +202,9 @@ class ProcessDriverTest extends TaskDriverContract {
     @Test
     void aPlannedStopWaitsNoLongerThanItsGraceAndAnyOtherStopNotAtAll() {
         String ignores = "trap : USR1; : >ready; " + ENDLESS;
-        driver().start(asked(Tasks.shell(1, ignores), 3_600_000, 300));
-        driver().start(asked(Tasks.shell(2, ignores), 3_600_000, 3_600_000));
-        driver().start(asked(Tasks.shell(3, ignores), 3_600_000, 3_600_000));
+        driver().start(requested(Tasks.shell(1, ignores), 3_600_000, 300));
+        driver().start(requested(Tasks.shell(2, ignores), 3_600_000, 3_600_000));
+        driver().start(requested(Tasks.shell(3, ignores), 3_600_000, 3_600_000));
         Stream.of("a-1", "a-2", "a-3").forEach(this::awaitReady);
         driver().retire("a-1", 5_000);
         driver().retire("a-2", 5_000);
@@ -218,7 +219,7 @@ class ProcessDriverTest extends TaskDriverContract {
 
     @Test
     void aTaskThatDoesNotCatchTheSignalIsNotAsked() {
-        driver().start(asked(Tasks.shell(1, ": >ready; " + ENDLESS), 100, 3_600_000));
+        driver().start(requested(Tasks.shell(1, ": >ready; " + ENDLESS), 100, 3_600_000));
         awaitReady("a-1");
         long begun = RealProcesses.nowMillis();
         await(d -> RealProcesses.nowMillis() - begun > 500);
@@ -229,14 +230,14 @@ class ProcessDriverTest extends TaskDriverContract {
 
     @Test
     void putsAsideCheckpointsThatNobodyCommitted() throws IOException {
-        Path folder = Files.createDirectories(root.resolve("checkpoints/7-0/worker/1"));
-        Files.createDirectory(folder.resolve("5"));
-        Files.createDirectory(folder.resolve("6"));
+        Path directory = Files.createDirectories(root.resolve("checkpoints/7-0/worker/1"));
+        Files.createDirectory(directory.resolve("5"));
+        Files.createDirectory(directory.resolve("6"));
         driver().start(Tasks.withCheckpoints(Tasks.shell(1, ENDLESS), 5));
         await(d -> report("a-1").getCheckpointStep() > 0);
         assertThat(report("a-1").getCheckpointStep()).isEqualTo(5);
-        assertThat(folder.resolve("6")).doesNotExist();
-        assertThat(folder.resolve(".stale-6-before-attempt-1")).isDirectory();
+        assertThat(directory.resolve("6")).doesNotExist();
+        assertThat(directory.resolve(".stale-6-before-attempt-1")).isDirectory();
     }
 
     @Test
@@ -317,12 +318,12 @@ class ProcessDriverTest extends TaskDriverContract {
 
     @Test
     void keepsTheNewestPartsOfAnEndlessOutput() throws IOException {
-        long bytes = 3 * Limits.OUTPUT_FILE_BYTES_MAX + 1_000;
+        long bytes = 3 * AgentLimits.OUTPUT_FILE_BYTES_MAX + 1_000;
         driver().start(Tasks.shell(1, "head -c " + bytes + " /dev/zero; echo done"));
         awaitState("a-1", TaskState.TASK_STATE_SUCCEEDED);
         Path out = root.resolve("tasks/a-1/out");
         assertThat(out.resolve("stdout.000000001")).doesNotExist();
-        assertThat(Files.size(out.resolve("stdout.000000002"))).isEqualTo(Limits.OUTPUT_FILE_BYTES_MAX);
+        assertThat(Files.size(out.resolve("stdout.000000002"))).isEqualTo(AgentLimits.OUTPUT_FILE_BYTES_MAX);
         assertThat(Files.size(out.resolve("stdout.000000003"))).isEqualTo(1_005);
     }
 
@@ -360,7 +361,7 @@ class ProcessDriverTest extends TaskDriverContract {
     }
 
     @Test
-    void whatATaskMountedInItsFolderOutlivesIt() throws IOException {
+    void whatATaskMountedInItsDirectoryOutlivesIt() throws IOException {
         Assumptions.assumeTrue(Tools.find().privileged(), "only root can mount");
         Path data = Files.createDirectory(root.resolve("data of others"));
         Files.writeString(data.resolve("file"), "x");
@@ -374,7 +375,7 @@ class ProcessDriverTest extends TaskDriverContract {
     }
 
     @Test
-    void foldersDeeperThanAnyPathAreRemoved() throws IOException {
+    void directoriesDeeperThanAnyPathAreRemoved() throws IOException {
         String deeper = "i=0; while [ $i -lt 40 ]; do mkdir new; [ ! -e d ] || mv d new/" + "n".repeat(200)
                 + "; mv new d; i=$((i+1)); done";
         driver().start(Tasks.shell(1, deeper));
@@ -401,7 +402,7 @@ class ProcessDriverTest extends TaskDriverContract {
         driver().start(Tasks.command(2, List.of("grep", "SigIgn", "/proc/self/status")));
         awaitState("a-1", TaskState.TASK_STATE_SUCCEEDED);
         awaitState("a-2", TaskState.TASK_STATE_SUCCEEDED);
-        // The third is the folder that ls reads.
+        // The third is the directory that ls reads.
         assertThat(real.output("a-1", "stdout")).isEqualTo("0\n1\n2\n3\n");
         long ignored =
                 Long.parseUnsignedLong(real.output("a-2", "stdout").strip().substring("SigIgn:\t".length()), 16);
@@ -416,13 +417,13 @@ class ProcessDriverTest extends TaskDriverContract {
     }
 
     @Test
-    void aMissingWorkingFolderIsNamed() {
+    void aMissingWorkingDirectoryIsNamed() {
         DesiredTask.Builder task = Tasks.shell(1, "true").toBuilder();
-        task.getGroupBuilder().setWorkingDir("/no/such/folder");
+        task.getGroupBuilder().setWorkingDir("/no/such/directory");
         driver().start(task.build());
         awaitState("a-1", TaskState.TASK_STATE_FAILED);
-        assertThat(report("a-1").getReason()).contains("working directory /no/such/folder");
-        assertThat(real.output("a-1", "stderr")).contains("/no/such/folder");
+        assertThat(report("a-1").getReason()).contains("working directory /no/such/directory");
+        assertThat(real.output("a-1", "stderr")).contains("/no/such/directory");
     }
 
     private static void touch(Path file) {

@@ -3,7 +3,7 @@ package io.surestate.agent.supervision;
 import io.surestate.agent.driver.TaskDriver;
 import io.surestate.agent.launch.DriverSettings;
 import io.surestate.agent.launch.LaunchRecord;
-import io.surestate.agent.launch.TaskFolder;
+import io.surestate.agent.launch.TaskDirectory;
 import io.surestate.agent.proc.ProcessScans;
 import io.surestate.agent.proc.ProcessTable;
 import io.surestate.api.v1.TaskReport;
@@ -17,7 +17,7 @@ import java.util.UUID;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
-/** A driver over real processes in a folder, as one agent after the other has it. After {@link #close} none of them is left. */
+/** A driver over real processes in a directory, as one agent after the other has it. After {@link #close} none of them is left. */
 final class RealDriver implements AutoCloseable {
     private final Path root;
     private final String nodeId = UUID.randomUUID().toString();
@@ -81,7 +81,7 @@ final class RealDriver implements AutoCloseable {
     /** What the launcher of the first agent wrote down. */
     LaunchRecord record(String allocationId) {
         try {
-            return LaunchRecord.read(new TaskFolder(root.resolve("tasks/" + allocationId)).claim("one"));
+            return LaunchRecord.read(new TaskDirectory(root.resolve("tasks/" + allocationId)).claim("one"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -97,7 +97,7 @@ final class RealDriver implements AutoCloseable {
         }
     }
 
-    /** Those that are told of the folder: spawner and launchers. */
+    /** Those that are told of the directory: spawner and launchers. */
     List<ProcessHandle> processes() {
         return ProcessHandle.allProcesses()
                 .filter(process -> process.info().commandLine().orElse("").contains(root.toString()))
@@ -110,7 +110,7 @@ final class RealDriver implements AutoCloseable {
         driver.tasks().forEach(task -> driver.stop(task.allocationId(), 0));
         await(d -> d.tasks().stream().allMatch(task -> task.ended()));
         driver.close();
-        // Launchers still write into the folder that is about to be removed.
+        // Launchers still write into the directory that is about to be removed.
         RealProcesses.await("no process left", () -> processes().isEmpty());
     }
 }

@@ -13,8 +13,8 @@ import io.surestate.agent.launch.RetentionPolicy;
 import io.surestate.agent.launch.SandboxPolicy;
 import io.surestate.agent.launch.StopGrace;
 import io.surestate.agent.proc.ProcessTable;
-import io.surestate.api.Limits;
 import io.surestate.api.PortRange;
+import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.NodeSpec;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -85,7 +85,7 @@ public final class RealProcesses {
                 "boot",
                 incarnation,
                 "/tmp",
-                new StopGrace(300, Limits.STOP_GRACE_MILLIS_MAX),
+                new StopGrace(300, JobLimits.STOP_GRACE_MILLIS_MAX),
                 Tools.find(),
                 accounts,
                 sandbox,
@@ -97,10 +97,10 @@ public final class RealProcesses {
                 new RetentionPolicy(Duration.ofDays(1), 1L << 30, 32L << 20, 1L << 30));
     }
 
-    /** Kills the tasks of an agent that is dead and has no watchdog, and waits until nothing is left that writes into its folder. */
-    public static void killTasks(Path folder, String nodeId) {
+    /** Kills the tasks of an agent that is dead and has no watchdog, and waits until nothing is left that writes into its directory. */
+    public static void killTasks(Path directory, String nodeId) {
         ProcessTable table = new ProcessTable(Path.of("/proc"));
-        await("no process left of " + folder, () -> {
+        await("no process left of " + directory, () -> {
             List<ProcessTable.Entry> tasks = table.scan().stream()
                     .filter(process -> process.token()
                             .filter(token -> token.endsWith("/" + nodeId))
@@ -110,7 +110,7 @@ public final class RealProcesses {
             return tasks.isEmpty()
                     && ProcessHandle.allProcesses()
                             .noneMatch(process ->
-                                    process.info().commandLine().orElse("").contains(folder.toString()));
+                                    process.info().commandLine().orElse("").contains(directory.toString()));
         });
     }
 

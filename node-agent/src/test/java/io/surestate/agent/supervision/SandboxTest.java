@@ -17,7 +17,7 @@ import io.surestate.agent.launch.Isolation;
 import io.surestate.agent.launch.SandboxPolicy;
 import io.surestate.agent.launch.TaskArchive;
 import io.surestate.agent.launch.TaskExec;
-import io.surestate.agent.oci.AllowedFolders;
+import io.surestate.agent.oci.AllowedDirectories;
 import io.surestate.agent.oci.ImageStore;
 import io.surestate.agent.proc.ProcessTable;
 import io.surestate.api.v1.DesiredTask;
@@ -73,7 +73,7 @@ class SandboxTest {
 
     /** The test's directory is shared with all jobs, so that a private /tmp alone hides nothing in it. */
     private DriverSettings settings(String nodeId, String incarnation) {
-        AllowedFolders all = new AllowedFolders(List.of(Path.of("/")));
+        AllowedDirectories all = new AllowedDirectories(List.of(Path.of("/")));
         ImageStore images =
                 new ImageStore(new ImageStore.Settings(data.resolve("images"), all, true, 1 << 30, 1), Set::of);
         settings = RealProcesses.settings(

@@ -3,7 +3,7 @@ package io.surestate.agent.supervision;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.agent.launch.RetentionPolicy;
-import io.surestate.agent.launch.TaskFolder;
+import io.surestate.agent.launch.TaskDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,31 +28,31 @@ class TaskRetentionTest {
         return retention;
     }
 
-    private TaskFolder live(String id, int logBytes, int fileBytes) throws IOException {
-        TaskFolder folder = new TaskFolder(root.resolve(id));
-        Files.write(Files.createDirectories(folder.output()).resolve("stdout.000000000"), new byte[logBytes]);
+    private TaskDirectory live(String id, int logBytes, int fileBytes) throws IOException {
+        TaskDirectory directory = new TaskDirectory(root.resolve(id));
+        Files.write(Files.createDirectories(directory.output()).resolve("stdout.000000000"), new byte[logBytes]);
         Files.writeString(
-                Files.createDirectories(folder.work().resolve(".surestate")).resolve("job-token"), "secret");
-        Files.writeString(folder.journal(), "variable PASSWORD=secret");
+                Files.createDirectories(directory.work().resolve(".surestate")).resolve("job-token"), "secret");
+        Files.writeString(directory.journal(), "variable PASSWORD=secret");
         byte[] content = new byte[fileBytes];
         new Random(1).nextBytes(content);
         if (fileBytes > 0) {
-            Files.write(folder.work().resolve("result"), content);
+            Files.write(directory.work().resolve("result"), content);
         }
-        return folder;
+        return directory;
     }
 
-    private TaskFolder ended(TaskRetention retention, String id, int logBytes, int fileBytes) throws IOException {
-        TaskFolder folder = live(id, logBytes, fileBytes);
-        retention.forget(folder);
-        retention.retire(folder);
-        return folder;
+    private TaskDirectory ended(TaskRetention retention, String id, int logBytes, int fileBytes) throws IOException {
+        TaskDirectory directory = live(id, logBytes, fileBytes);
+        retention.forget(directory);
+        retention.retire(directory);
+        return directory;
     }
 
     @Test
     void keepsManyTasksWithoutTheirSecretsUntilTheyAreTooOld() throws IOException {
         TaskRetention retention = restart();
-        TaskFolder first = ended(retention, "first", 1, 1);
+        TaskDirectory first = ended(retention, "first", 1, 1);
         for (int i = 0; i < 100; i++) {
             ended(retention, "a-" + i, 1, 0);
         }
@@ -67,11 +67,11 @@ class TaskRetentionTest {
 
     @Test
     void logsAndFilesHaveSeparateSizesAndTheOldestGoFirst() throws IOException {
-        TaskFolder oldFiles = ended(restart(), "a", 0, 300 * KIBI);
-        TaskFolder oldLog = ended(restart(), "b", 600, 1);
+        TaskDirectory oldFiles = ended(restart(), "a", 0, 300 * KIBI);
+        TaskDirectory oldLog = ended(restart(), "b", 600, 1);
         Files.setLastModifiedTime(oldFiles.path(), FileTime.from(Instant.now().minusSeconds(60)));
-        TaskFolder newest = ended(restart(), "c", 600, 300 * KIBI);
-        TaskFolder oversized = ended(restart(), "d", 1, 600 * KIBI);
+        TaskDirectory newest = ended(restart(), "c", 600, 300 * KIBI);
+        TaskDirectory oversized = ended(restart(), "d", 1, 600 * KIBI);
         assertThat(List.of(oldFiles.work(), oversized.work())).noneMatch(Files::exists);
         assertThat(oldLog.output()).isEmptyDirectory();
         assertThat(List.of(oldLog.work(), newest.work(), newest.output(), oversized.output()))

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.surestate.agent.driver.Tasks;
 import io.surestate.agent.launch.Journal;
 import io.surestate.agent.launch.LaunchPlan;
-import io.surestate.agent.launch.TaskFolder;
+import io.surestate.agent.launch.TaskDirectory;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.TaskState;
 import java.io.IOException;
@@ -74,11 +74,11 @@ class TaskStartTest {
     @Test
     void aStartThatNeverLeftTheJournalIsNoTask() throws IOException {
         DesiredTask task = ENDLESS;
-        TaskFolder folder = new TaskFolder(Files.createDirectories(root.resolve("tasks/a-1")));
-        Journal.write(folder, new Journal.Start(task, "zero", "boot"), PLAN);
+        TaskDirectory directory = new TaskDirectory(Files.createDirectories(root.resolve("tasks/a-1")));
+        Journal.write(directory, new Journal.Start(task, "zero", "boot"), PLAN);
         real.restart("two");
         assertThat(real.driver().tasks()).isEmpty();
-        assertThat(folder.claim("zero")).isDirectory();
+        assertThat(directory.claim("zero")).isDirectory();
     }
 
     @Test
@@ -121,8 +121,8 @@ class TaskStartTest {
                 .allMatch(task -> task.report().getPid() > 0);
         real.driver().tasks().forEach(task -> real.driver().forget(task.allocationId()));
         assertThat(real.driver().tasks()).isEmpty();
-        try (Stream<Path> folders = Files.list(root.resolve("tasks"))) {
-            assertThat(folders).hasSize(BURST + 1);
+        try (Stream<Path> directories = Files.list(root.resolve("tasks"))) {
+            assertThat(directories).hasSize(BURST + 1);
         }
         assertThat(openFiles()).isLessThanOrEqualTo(files);
         RealProcesses.await("one process, the spawner", () -> {
@@ -185,7 +185,7 @@ class TaskStartTest {
         ProcessHandle.of(Long.parseLong(
                         Files.readString(root.resolve("tasks/a-1/work/left")).strip()))
                 .ifPresent(ProcessHandle::destroyForcibly);
-        assertThat(new TaskFolder(root.resolve("tasks/a-1")).abandonedMark()).exists();
+        assertThat(new TaskDirectory(root.resolve("tasks/a-1")).abandonedMark()).exists();
         long launcher = real.record("a-1").launcher().orElseThrow().pid();
         RealProcesses.await(
                 "the launcher's end", () -> ProcessHandle.of(launcher).isEmpty());
@@ -208,20 +208,20 @@ class TaskStartTest {
 
     @Test
     void aTaskThatIsAboutToBeginSeesThatItsLeaseEnded() throws IOException {
-        TaskFolder folder = new TaskFolder(Files.createDirectories(root.resolve("tasks/a-1")));
-        Files.createDirectories(folder.output());
-        Files.createFile(folder.fenceMark());
+        TaskDirectory directory = new TaskDirectory(Files.createDirectories(root.resolve("tasks/a-1")));
+        Files.createDirectories(directory.output());
+        Files.createFile(directory.fenceMark());
         real.driver().start(Tasks.shell(1, "touch ran; sleep 1000"));
         real.awaitState("a-1", TaskState.TASK_STATE_LOST);
         assertThat(real.report("a-1").getReason()).contains("lease");
-        assertThat(folder.work().resolve("ran")).doesNotExist();
+        assertThat(directory.work().resolve("ran")).doesNotExist();
     }
 
     @Test
     void aStartWhoseLauncherDiedOnTheWayIsGivenUp() throws IOException {
-        TaskFolder folder = new TaskFolder(Files.createDirectories(root.resolve("tasks/a-1")));
-        Journal.write(folder, new Journal.Start(ENDLESS, "zero", "boot"), PLAN);
-        Files.writeString(folder.claim("zero"), "launcher 4194304 1\n");
+        TaskDirectory directory = new TaskDirectory(Files.createDirectories(root.resolve("tasks/a-1")));
+        Journal.write(directory, new Journal.Start(ENDLESS, "zero", "boot"), PLAN);
+        Files.writeString(directory.claim("zero"), "launcher 4194304 1\n");
         real.restart("two");
         long later = RealProcesses.nowMillis() + 20_000;
         real.driver().poll(RealProcesses.nowMillis());
@@ -232,7 +232,7 @@ class TaskStartTest {
             return real.report("a-1").getState() == TaskState.TASK_STATE_FAILED;
         });
         assertThat(real.report("a-1").getReason()).contains("launcher was killed");
-        assertThat(folder.voidMark()).exists();
+        assertThat(directory.voidMark()).exists();
     }
 
     private static long openFiles() throws IOException {
@@ -243,8 +243,8 @@ class TaskStartTest {
 
     @Test
     void tasksOfAnEarlierBootAreLost() throws IOException {
-        TaskFolder folder = new TaskFolder(Files.createDirectories(root.resolve("tasks/a-1")));
-        Journal.write(folder, new Journal.Start(ENDLESS, "zero", "an earlier boot"), PLAN);
+        TaskDirectory directory = new TaskDirectory(Files.createDirectories(root.resolve("tasks/a-1")));
+        Journal.write(directory, new Journal.Start(ENDLESS, "zero", "an earlier boot"), PLAN);
         real.restart("two");
         assertThat(real.report("a-1").getState()).isEqualTo(TaskState.TASK_STATE_LOST);
     }

@@ -18,8 +18,8 @@ class MemoryBandwidthTest {
     Path root;
 
     private void count(String group, int domain, String bytes) throws IOException {
-        Path folder = Files.createDirectories(root.resolve(group).resolve("mon_data/mon_L3_0" + domain));
-        Files.writeString(folder.resolve("mbm_total_bytes"), bytes + "\n");
+        Path directory = Files.createDirectories(root.resolve(group).resolve("mon_data/mon_L3_0" + domain));
+        Files.writeString(directory.resolve("mbm_total_bytes"), bytes + "\n");
     }
 
     private void countAll(String bytes) throws IOException {

@@ -36,9 +36,9 @@ class ProcessWatchdogTest {
         ControlGroups groups = KernelGroups.orSkip(nodeId);
         ControlGroup group = groups.of("a-1");
         group.create(new CgroupLimits(new TreeSet<>(), new TreeSet<>(), 0, 0, 20, List.of()));
-        Path folder = Files.createDirectories(root.resolve("tasks/a-1"));
+        Path directory = Files.createDirectories(root.resolve("tasks/a-1"));
         Files.writeString(
-                folder.resolve("cgroup"),
+                directory.resolve("cgroup"),
                 group.procsFiles().stream().map(procsFile -> procsFile + "\n").collect(Collectors.joining()));
         String enter = group.procsFiles().stream()
                 .map(procsFile -> "echo 0 >" + procsFile + "; ")
@@ -54,7 +54,7 @@ class ProcessWatchdogTest {
         watchdog.alive(0);
 
         RealProcesses.await("its end", () -> !runaway.isAlive());
-        assertThat(folder.resolve("fenced")).exists();
+        assertThat(directory.resolve("fenced")).exists();
         RealProcesses.await("an empty group", () -> processes(group) == 0);
         assertThat(group.remove()).isTrue();
     }

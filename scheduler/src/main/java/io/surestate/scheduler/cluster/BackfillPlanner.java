@@ -86,7 +86,7 @@ final class BackfillPlanner {
         ClusterState state = tracker.state();
         Set<String> others = nodes(
                 openEnded,
-                PlacementViews.emptied(state, state.countables().capacity()),
+                PlacementViews.emptied(state, state.consumables().capacity()),
                 job.gang(tracker).smallest().avoiding(new AvoidedNodes(suspects, List.of())),
                 ReservationCalendar.outside(closedTo(job, now)));
         requests.excludedAt = tracker.inventory();
@@ -165,13 +165,13 @@ final class BackfillPlanner {
         NodeScope scope = ReservationCalendar.outside(closedTo(job, now));
         Set<String> names = clusterWide(job);
         Set<String> nodes = nodes(
-                openEnded, PlacementViews.emptied(state, state.countables().free()), gang, scope);
+                openEnded, PlacementViews.emptied(state, state.consumables().free()), gang, scope);
         boolean possible = !nodes.isEmpty()
                 || (!names.isEmpty()
                         && !nodes(
                                         openEnded,
                                         PlacementViews.emptied(
-                                                state, state.countables().capacity()),
+                                                state, state.consumables().capacity()),
                                         gang,
                                         scope)
                                 .isEmpty());
@@ -216,7 +216,7 @@ final class BackfillPlanner {
         return job.job().getSpec().getGroupsList().stream()
                 .flatMap(group -> group.getResources().getCountablesList().stream())
                 .map(Countable::getName)
-                .filter(tracker.state().countables()::counts)
+                .filter(tracker.state().consumables()::counts)
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 }

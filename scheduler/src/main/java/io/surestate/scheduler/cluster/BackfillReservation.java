@@ -30,12 +30,12 @@ public record BackfillReservation(Job job, Reserved reserved, OptionalLong start
     BackfillReservation withNodesOf(BackfillReservation other) {
         Set<String> nodes = new TreeSet<>(reserved.nodes());
         nodes.addAll(other.reserved.nodes());
-        return new BackfillReservation(job, new Reserved(nodes, reserved.countables()), start, tentative);
+        return new BackfillReservation(job, new Reserved(nodes, reserved.consumables()), start, tentative);
     }
 
     /** For display: {@code 2 nodes and licenses/ansys}. */
     public String describe() {
-        String names = String.join(", ", reserved.countables());
+        String names = String.join(", ", reserved.consumables());
         if (reserved.nodes().isEmpty()) {
             return names;
         }

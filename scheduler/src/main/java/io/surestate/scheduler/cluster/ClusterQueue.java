@@ -327,7 +327,7 @@ public final class ClusterQueue {
         ReservationCalendar.at(tracker.state().policy().reservations(), timestamp())
                 .closedTo(tracker.tree().path(job.getTenant()), JobFacts.limit(job))
                 .forEach(window -> nodes.addAll(window.reservation().getNodesList()));
-        return new Reserved(nodes, backfill.countables());
+        return new Reserved(nodes, backfill.consumables());
     }
 
     /** The present backfill reservation. */

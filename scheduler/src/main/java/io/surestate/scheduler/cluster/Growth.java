@@ -1,7 +1,7 @@
 package io.surestate.scheduler.cluster;
 
 import io.surestate.api.GroupSize;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.LedgerLimits;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
@@ -63,7 +63,7 @@ final class Growth {
         for (JobEntry entry : gangs) {
             Job job = entry.job();
             placements += GroupSize.places(job.getSpec());
-            if (!grown.isEmpty() && placements > Limits.PLACEMENTS_PER_PLAN_MAX) {
+            if (!grown.isEmpty() && placements > LedgerLimits.PLACEMENTS_PER_PLAN_MAX) {
                 break;
             }
             long expires = job.getStatus().getExpiresMillis();

@@ -15,7 +15,7 @@ record PlannedGang(QueuedJob job, GangPlacement placement) {
                 .mapToObj(i -> Allocation.newBuilder()
                         .setId(placement.getJobUid() + "/" + i)
                         .setNode(placement.getPlacements(i).getNode())
-                        .setClaim(state.countables()
+                        .setClaim(state.consumables()
                                 .assigned(placement.getPlacements(i).getClaim()))
                         .build())
                 .toList();

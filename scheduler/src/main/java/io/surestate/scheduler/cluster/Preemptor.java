@@ -1,6 +1,6 @@
 package io.surestate.scheduler.cluster;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.LedgerLimits;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
@@ -68,7 +68,7 @@ final class Preemptor {
                     .filter(entry -> Victim.isStoppable(entry.job()) && !expiresBy(entry.job(), soon))
                     .map(entry -> JobFacts.allocations(state, entry))
                     .orElse(List.of());
-            if (!allocations.isEmpty() && evictions + allocations.size() <= Limits.PLACEMENTS_PER_PLAN_MAX) {
+            if (!allocations.isEmpty() && evictions + allocations.size() <= LedgerLimits.PLACEMENTS_PER_PLAN_MAX) {
                 evictions += allocations.size();
                 gangs.add(GangPlacement.newBuilder()
                         .addAllEvictions(Victim.evictions(

@@ -1,5 +1,6 @@
 package io.surestate.scheduler.cluster;
 
+import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.TenantStatus;
 import io.surestate.scheduler.queue.RunHistory;
@@ -15,7 +16,7 @@ import java.util.OptionalLong;
  * @param clusterMillis when it was taken
  * @param history shared with the queue; only read
  * @param past a copy of its own
- * @param first the first jobs in queue order, at most {@link Limits#FORECAST_JOBS_MAX}
+ * @param first the first jobs in queue order, at most {@link SchedulingLimits#FORECAST_JOBS_MAX}
  * @param selected the first of the jobs that were asked for
  * @param selectedJobs how many such jobs are queued
  */

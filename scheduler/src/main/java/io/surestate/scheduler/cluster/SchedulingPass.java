@@ -1,7 +1,7 @@
 package io.surestate.scheduler.cluster;
 
 import io.surestate.api.GroupSize;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.LedgerLimits;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.scheduler.NodeScope;
@@ -130,7 +130,7 @@ final class SchedulingPass implements Capacity, Reservation {
             return false;
         }
         full = !planned.isEmpty()
-                && placements + GroupSize.places(requests.key.needs()) > Limits.PLACEMENTS_PER_PLAN_MAX;
+                && placements + GroupSize.places(requests.key.needs()) > LedgerLimits.PLACEMENTS_PER_PLAN_MAX;
         found = !full && parts.budget().allows(requests) && isCurrent(entry.job())
                 ? search(entry, restrictions(requests, job))
                 : Optional.empty();

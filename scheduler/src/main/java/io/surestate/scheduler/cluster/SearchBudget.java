@@ -2,44 +2,49 @@ package io.surestate.scheduler.cluster;
 
 /**
  * Bounds the failed placement searches of one pass, since the leader also serves heartbeats. Of the classes that can
- * run, the first in the queue are always searched and the rest take turns. The others are new, or did not fit the
+ * run, the first in the queue are always searched and the rest round-robin. The others are new, or did not fit the
  * cluster before it changed; thousands may be impossible, so they have a small share, and the newest do not wait for
  * the rest. Not thread-safe.
  */
 final class SearchBudget {
-    private static final int FAILURES_EACH = 96;
+    private static final int FAILURES_PER_SHARE_MAX = 96;
     /** Proving a request impossible costs time in proportion to the nodes. */
-    private static final int UNPROVEN_NODE_SEARCHES = 4_000;
+    private static final int UNKNOWN_FEASIBILITY_NODE_VISITS_MAX = 4_000;
 
-    private static final int UNPROVEN_MIN = 2;
+    private static final int UNKNOWN_FEASIBILITY_MIN = 2;
 
-    private int first;
-    private int inTurn;
-    private int unproven;
-    private int unprovenMax;
+    /** Failed searches of this pass: at the head of the queue, round-robin behind it, and of unknown feasibility. */
+    private int headFailures;
+
+    private int roundRobinFailures;
+    private int unknownFeasibilityFailures;
+    private int unknownFeasibilityMax;
     /** Classes with this serial number or a higher one are the newest. */
-    private long newestFrom;
+    private long newestSerialMin;
 
     private boolean exceeded;
-    /** The releases at which the present round of turns began. */
-    private long round;
+    /** The releases at which the present round began. */
+    private long roundStartReleases;
 
     void beginPass(long releases, int nodes, long classesCreated) {
-        if (inTurn < FAILURES_EACH) {
-            round = releases;
+        if (roundRobinFailures < FAILURES_PER_SHARE_MAX) {
+            roundStartReleases = releases;
         }
-        first = 0;
-        inTurn = 0;
-        unproven = 0;
-        unprovenMax = Math.max(UNPROVEN_MIN, Math.min(2 * FAILURES_EACH, UNPROVEN_NODE_SEARCHES / Math.max(1, nodes)));
-        newestFrom = classesCreated - unprovenMax;
+        headFailures = 0;
+        roundRobinFailures = 0;
+        unknownFeasibilityFailures = 0;
+        unknownFeasibilityMax = Math.max(
+                UNKNOWN_FEASIBILITY_MIN,
+                Math.min(2 * FAILURES_PER_SHARE_MAX, UNKNOWN_FEASIBILITY_NODE_VISITS_MAX / Math.max(1, nodes)));
+        newestSerialMin = classesCreated - unknownFeasibilityMax;
         exceeded = false;
     }
 
     boolean allows(RequestClass requests) {
         boolean allowed = requests.wasFeasible()
-                ? first < FAILURES_EACH || (requests.failedAt() < round && inTurn < FAILURES_EACH)
-                : unproven < unprovenMax || requests.serial >= newestFrom;
+                ? headFailures < FAILURES_PER_SHARE_MAX
+                        || (requests.failedAt() < roundStartReleases && roundRobinFailures < FAILURES_PER_SHARE_MAX)
+                : unknownFeasibilityFailures < unknownFeasibilityMax || requests.serial >= newestSerialMin;
         exceeded |= !allowed;
         return allowed;
     }
@@ -47,11 +52,11 @@ final class SearchBudget {
     /** Call before the class records the failure and its feasibility. */
     void failed(RequestClass requests) {
         if (!requests.wasFeasible()) {
-            unproven++;
-        } else if (first < FAILURES_EACH) {
-            first++;
+            unknownFeasibilityFailures++;
+        } else if (headFailures < FAILURES_PER_SHARE_MAX) {
+            headFailures++;
         } else {
-            inTurn++;
+            roundRobinFailures++;
         }
     }
 

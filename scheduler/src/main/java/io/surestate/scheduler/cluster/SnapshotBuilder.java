@@ -1,6 +1,6 @@
 package io.surestate.scheduler.cluster;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.Job;
 import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.queue.RunHistory;
@@ -39,7 +39,8 @@ final class SnapshotBuilder {
             Predicate<Job> selected,
             int limit) {
         FairShare shares = tracker.fairShare(now);
-        pending.queue().visit(now, shares, Limits.FORECAST_JOBS_MAX, job -> visit(job, shares, selected, limit));
+        pending.queue()
+                .visit(now, shares, SchedulingLimits.FORECAST_JOBS_MAX, job -> visit(job, shares, selected, limit));
         TenantReport report = new TenantReport(tracker.usage(), tracker.fairShare(now));
         pending.classes()
                 .forEach(requests -> report.addPending(requests.tenant(), requests.request(tracker), requests.jobs()));
@@ -59,7 +60,7 @@ final class SnapshotBuilder {
         PendingJobs.Entry entry = pending.of(queued);
         boolean feasible = entry.requests().infeasibleAt != tracker.inventory();
         visited++;
-        if (feasible && first.size() < Limits.FORECAST_JOBS_MAX) {
+        if (feasible && first.size() < SchedulingLimits.FORECAST_JOBS_MAX) {
             first.add(position(entry.job(), true));
             shares.charge(queued.tenant(), entry.requests().request(tracker));
         }

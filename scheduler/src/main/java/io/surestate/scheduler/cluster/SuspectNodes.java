@@ -1,6 +1,6 @@
 package io.surestate.scheduler.cluster;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.FailedNode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobStatus;
@@ -27,7 +27,7 @@ final class SuspectNodes {
         JobStatus status = job.getStatus();
         return status.getNotBeforeMillis() != 0
                         && status.getFailedNodesList().stream().anyMatch(SuspectNodes::isSuspect)
-                ? status.getNotBeforeMillis() + Limits.OTHER_NODES_WAIT_MILLIS_MAX
+                ? status.getNotBeforeMillis() + JobLimits.OTHER_NODES_WAIT_MILLIS_MAX
                 : 0;
     }
 

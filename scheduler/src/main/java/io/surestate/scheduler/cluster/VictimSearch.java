@@ -1,6 +1,6 @@
 package io.surestate.scheduler.cluster;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.LedgerLimits;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Placement;
 import io.surestate.scheduler.NodeScope;
@@ -9,7 +9,7 @@ import io.surestate.scheduler.tenant.Quantities;
 import io.surestate.scheduler.tenant.TenantTree;
 import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.scheduler.view.FutureViews;
-import io.surestate.statemachine.state.ClusterResources;
+import io.surestate.statemachine.state.ConsumableTable;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -88,7 +88,7 @@ final class VictimSearch {
                 .map(this::spare)
                 .filter(solution -> level > 0 || !solution.victims().isEmpty())
                 .map(this::plan)
-                .filter(gang -> gang.getEvictionsCount() <= Limits.PLACEMENTS_PER_PLAN_MAX);
+                .filter(gang -> gang.getEvictionsCount() <= LedgerLimits.PLACEMENTS_PER_PLAN_MAX);
     }
 
     private boolean outranks(Victim victim) {
@@ -137,7 +137,7 @@ final class VictimSearch {
                 victim -> victim.allocations().stream().anyMatch(allocation -> nodes.contains(allocation.getNode()));
         Predicate<Victim> related =
                 victim -> tracker.tree().commonDepth(tenant, victim.job().getTenant()) > 0
-                        || victim.allocations().stream().anyMatch(ClusterResources::in);
+                        || victim.allocations().stream().anyMatch(ConsumableTable::in);
         Solution best = probe(found.victims().stream().filter(onNodes).toList())
                 .or(() -> probe(
                         found.victims().stream().filter(onNodes.or(related)).toList()))

@@ -19,7 +19,7 @@ import io.surestate.scheduler.cluster.BackfillReservation;
 import io.surestate.scheduler.cluster.JobFacts;
 import io.surestate.scheduler.cluster.QuarantineReason;
 import io.surestate.scheduler.gang.TaskCapacity;
-import io.surestate.scheduler.pool.ConsumableResources;
+import io.surestate.scheduler.pool.ClusterConsumables;
 import io.surestate.scheduler.pool.NodeRow;
 import io.surestate.scheduler.pool.Shape;
 import io.surestate.scheduler.view.NodeSignals;
@@ -135,7 +135,7 @@ final class ConstraintEffects {
     }
 
     private void addGroup(TaskGroup group) {
-        Resources asked = group.getResources();
+        Resources request = group.getResources();
         if (group.getNodeSelectorCount() > 0) {
             add(
                     group,
@@ -144,33 +144,33 @@ final class ConstraintEffects {
                     empty,
                     only -> only.addAllNodeSelector(group.getNodeSelectorList()));
         }
-        if (asked.getDevicesCount() > 0) {
-            String devices = asked.getDevicesList().stream()
+        if (request.getDevicesCount() > 0) {
+            String devices = request.getDevicesList().stream()
                     .limit(LISTED_MAX)
                     .map(line -> line.getCount() + " " + Quotas.name(line.getKind()))
                     .collect(Collectors.joining(" and "));
             Consumer<TaskGroup.Builder> only =
-                    task -> task.getResourcesBuilder().addAllDevices(asked.getDevicesList());
+                    task -> task.getResourcesBuilder().addAllDevices(request.getDevicesList());
             add(group, "deviceModel", devices + " installed", empty, only);
             add(group, "devices", devices + " free", free, only);
         }
         addFree(
                 group,
                 "cpu",
-                asked.getCpuMillicores(),
+                request.getCpuMillicores(),
                 milli -> Quotas.format(Quotas.CPU, milli) + " cpu",
                 Resources.Builder::setCpuMillicores);
-        addFree(group, "memory", asked.getMemoryBytes(), Words::bytes, Resources.Builder::setMemoryBytes);
+        addFree(group, "memory", request.getMemoryBytes(), Words::bytes, Resources.Builder::setMemoryBytes);
         addFree(
                 group,
                 "network",
-                asked.getNetworkBitsPerSecond(),
+                request.getNetworkBitsPerSecond(),
                 Words::bitRate,
                 Resources.Builder::setNetworkBitsPerSecond);
-        addFree(group, "storage", asked.getStorageBytes(), Words::bytes, Resources.Builder::setStorageBytes);
+        addFree(group, "storage", request.getStorageBytes(), Words::bytes, Resources.Builder::setStorageBytes);
         for (Countable consumable :
-                asked.getCountablesList().stream().limit(LISTED_MAX).toList()) {
-            long all = ConsumableResources.times(consumable.getAmount(), GroupSize.min(group));
+                request.getCountablesList().stream().limit(LISTED_MAX).toList()) {
+            long all = ClusterConsumables.times(consumable.getAmount(), GroupSize.min(group));
             if (view.consumables().has(consumable.getName())) {
                 add(
                         "consumables",

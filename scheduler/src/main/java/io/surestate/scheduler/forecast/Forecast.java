@@ -1,7 +1,8 @@
 package io.surestate.scheduler.forecast;
 
 import io.surestate.api.JobGates;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.JobLimits;
+import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
@@ -239,14 +240,14 @@ public final class Forecast {
     /** The expected start of a queued job; beyond the horizon, by the work ahead of it at the present throughput. */
     public Start startOf(String uid, QueueSnapshot.Position position) {
         Start simulated = simulated(uid);
-        boolean inSample = position.position() <= Limits.FORECAST_JOBS_MAX
-                || snapshot.first().size() < Limits.FORECAST_JOBS_MAX;
+        boolean inSample = position.position() <= SchedulingLimits.FORECAST_JOBS_MAX
+                || snapshot.first().size() < SchedulingLimits.FORECAST_JOBS_MAX;
         if (simulated.basis() == StartBasis.START_BASIS_NOW
                 || (inSample && (simulated.time() != 0 || ends.isEmpty()))) {
             return simulated;
         }
         double wait = (runningWork + position.workAhead()) / runningSize;
-        return wait < Limits.TIME_LIMIT_MILLIS_MAX
+        return wait < JobLimits.TIME_LIMIT_MILLIS_MAX
                 ? new Start(
                         Math.max(inSample ? now() : simulated.time(), snapshot.now() + (long) wait),
                         StartBasis.START_BASIS_EXTRAPOLATED,

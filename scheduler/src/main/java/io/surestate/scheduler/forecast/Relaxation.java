@@ -1,9 +1,9 @@
 package io.surestate.scheduler.forecast;
 
 import io.surestate.api.GroupSize;
-import io.surestate.api.Limits;
 import io.surestate.api.Quotas;
 import io.surestate.api.Words;
+import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Resources;
@@ -59,7 +59,7 @@ record Relaxation(
                 step -> "set timeLimit to " + duration(minutes - step),
                 step -> spec.getTimeLimitMillis() == 0 ? DROPPED - 0.1 : (double) step / (double) minutes));
         head.map(reservation -> reservation.job().getSpec().getPriority() + 1)
-                .filter(priority -> priority > spec.getPriority() && priority <= Limits.PRIORITY_ABSOLUTE_MAX)
+                .filter(priority -> priority > spec.getPriority() && priority <= JobLimits.PRIORITY_ABSOLUTE_MAX)
                 .ifPresent(priority -> all.add(single(
                         "priority",
                         with(job, changed -> changed.setPriority(priority)),
@@ -95,7 +95,7 @@ record Relaxation(
 
         void addAmounts() {
             TaskGroup group = group();
-            Resources asked = group.getResources();
+            Resources requested = group.getResources();
             boolean elastic = GroupSize.elastic(group);
             amount(
                     "count",
@@ -111,22 +111,22 @@ record Relaxation(
                     });
             amount(
                     "cpu",
-                    asked.getCpuMillicores(),
+                    requested.getCpuMillicores(),
                     CORE_MILLI,
                     milli -> "set cpu to " + milli / CORE_MILLI,
                     (changed, milli) -> changed.getResourcesBuilder().setCpuMillicores(milli));
             amount(
                     "memory",
-                    asked.getMemoryBytes(),
-                    asked.getMemoryBytes() > 4 * GIBI ? GIBI : SMALL_MEMORY_STEP,
+                    requested.getMemoryBytes(),
+                    requested.getMemoryBytes() > 4 * GIBI ? GIBI : SMALL_MEMORY_STEP,
                     bytes -> "set memory to " + Words.bytes(bytes),
                     (changed, bytes) -> changed.getResourcesBuilder().setMemoryBytes(bytes));
-            for (int line = 0; line < Math.min(GROUPS_MAX, asked.getDevicesCount()); line++) {
+            for (int line = 0; line < Math.min(GROUPS_MAX, requested.getDevicesCount()); line++) {
                 int at = line;
-                String kind = Quotas.name(asked.getDevices(at).getKind());
+                String kind = Quotas.name(requested.getDevices(at).getKind());
                 amount(
                         "devices",
-                        asked.getDevices(at).getCount(),
+                        requested.getDevices(at).getCount(),
                         1,
                         count -> "request " + count + " " + kind + " per task",
                         (changed, count) -> changed.getResourcesBuilder()
@@ -174,11 +174,11 @@ record Relaxation(
         /** Lowers an amount unit by unit, down to one unit. */
         private void amount(
                 String constraint,
-                long asked,
+                long requested,
                 long unit,
                 LongFunction<String> text,
                 ObjLongConsumer<TaskGroup.Builder> set) {
-            long units = up(asked, unit);
+            long units = up(requested, unit);
             all.add(new Relaxation(
                     constraint,
                     (int) units - 1,

@@ -2,7 +2,7 @@ package io.surestate.scheduler.gang;
 
 import io.surestate.api.v1.Countable;
 import io.surestate.api.v1.Topology;
-import io.surestate.scheduler.pool.ConsumableResources;
+import io.surestate.scheduler.pool.ClusterConsumables;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -23,8 +23,11 @@ public record GangRequest(List<GroupRequest> groups, Topology topology, Arrangem
     SortedMap<String, Long> ofCluster() {
         TreeMap<String, Long> sums = new TreeMap<>();
         for (GroupRequest group : groups) {
-            for (Countable asked : group.shape().others().ofCluster()) {
-                sums.merge(asked.getName(), ConsumableResources.times(asked.getAmount(), group.places()), Long::sum);
+            for (Countable requested : group.shape().others().ofCluster()) {
+                sums.merge(
+                        requested.getName(),
+                        ClusterConsumables.times(requested.getAmount(), group.places()),
+                        Long::sum);
             }
         }
         return sums;

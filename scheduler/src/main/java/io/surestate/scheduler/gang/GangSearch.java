@@ -2,7 +2,7 @@ package io.surestate.scheduler.gang;
 
 import io.surestate.api.v1.Topology;
 import io.surestate.scheduler.fabric.Fabric;
-import io.surestate.scheduler.pool.ConsumableResources;
+import io.surestate.scheduler.pool.ClusterConsumables;
 import io.surestate.scheduler.pool.NodeSet;
 import io.surestate.scheduler.pool.Placer;
 import io.surestate.scheduler.pool.Pool;
@@ -32,7 +32,7 @@ public final class GangSearch {
 
     /** Searches all nodes, without cluster-wide resources. */
     public GangResult place(GangRequest gang) {
-        return place(gang, all, ConsumableResources.NONE);
+        return place(gang, all, ClusterConsumables.NONE);
     }
 
     /**
@@ -41,22 +41,22 @@ public final class GangSearch {
      * @param scope the candidate nodes
      * @param consumables the available cluster-wide resources
      */
-    public GangResult place(GangRequest gang, NodeSet scope, ConsumableResources consumables) {
+    public GangResult place(GangRequest gang, NodeSet scope, ClusterConsumables consumables) {
         return find(gang, scope, consumables)
                 .<GangResult>map(GangResult.Placed::new)
                 .orElseGet(() -> new GangResult.Waits(reason(gang, scope, consumables)));
     }
 
     /** As {@link #place}, without the cost of a reason. */
-    public Optional<List<TaskPlacement>> find(GangRequest gang, NodeSet scope, ConsumableResources consumables) {
+    public Optional<List<TaskPlacement>> find(GangRequest gang, NodeSet scope, ClusterConsumables consumables) {
         return whole(gang, scope, consumables)
                 .or(() -> gang.hasSpares() ? whole(gang.withoutSpares(), scope, consumables) : Optional.empty())
                 .or(() -> gang.elastic() ? part(gang, scope, consumables) : Optional.empty());
     }
 
     /** Why a gang does not fit at its minimum size. */
-    public String reason(GangRequest asked, NodeSet scope, ConsumableResources consumables) {
-        GangRequest gang = asked.smallest();
+    public String reason(GangRequest request, NodeSet scope, ClusterConsumables consumables) {
+        GangRequest gang = request.smallest();
         String lacking = lacking(gang, consumables);
         return !lacking.isEmpty() && fitsOnNodes(gang, scope)
                 ? lacking
@@ -64,38 +64,38 @@ public final class GangSearch {
     }
 
     /** Describes the insufficient cluster-wide resources, if any. */
-    private static String lacking(GangRequest gang, ConsumableResources consumables) {
+    private static String lacking(GangRequest gang, ClusterConsumables consumables) {
         return gang.ofCluster().entrySet().stream()
-                .filter(asked -> asked.getValue() > consumables.free(asked.getKey()))
-                .map(asked -> asked.getKey() + ": " + asked.getValue() + " (free: " + consumables.free(asked.getKey())
-                        + " of " + consumables.total(asked.getKey()) + ")")
+                .filter(request -> request.getValue() > consumables.free(request.getKey()))
+                .map(request -> request.getKey() + ": " + request.getValue() + " (free: "
+                        + consumables.free(request.getKey()) + " of " + consumables.total(request.getKey()) + ")")
                 .collect(Collectors.joining("; "));
     }
 
     /** Maximizes one group after another. */
-    private Optional<List<TaskPlacement>> part(GangRequest gang, NodeSet scope, ConsumableResources consumables) {
+    private Optional<List<TaskPlacement>> part(GangRequest gang, NodeSet scope, ClusterConsumables consumables) {
         GangRequest sized = gang.smallest();
         if (!fits(sized, scope, consumables)) {
             return Optional.empty();
         }
         for (int group = 0; group < gang.groups().size(); group++) {
-            GroupRequest asked = gang.groups().get(group);
-            int fits = asked.fewest() / asked.step();
-            int tooMany = asked.count() / asked.step() + 1;
+            GroupRequest request = gang.groups().get(group);
+            int fits = request.fewest() / request.step();
+            int tooMany = request.count() / request.step() + 1;
             while (tooMany - fits > 1) {
                 int middle = (fits + tooMany) >>> 1;
-                if (fits(sized.with(group, middle * asked.step()), scope, consumables)) {
+                if (fits(sized.with(group, middle * request.step()), scope, consumables)) {
                     fits = middle;
                 } else {
                     tooMany = middle;
                 }
             }
-            sized = sized.with(group, fits * asked.step());
+            sized = sized.with(group, fits * request.step());
         }
         return whole(sized, scope, consumables);
     }
 
-    private boolean fits(GangRequest gang, NodeSet scope, ConsumableResources consumables) {
+    private boolean fits(GangRequest gang, NodeSet scope, ClusterConsumables consumables) {
         return lacking(gang, consumables).isEmpty() && fitsOnNodes(gang, scope);
     }
 
@@ -106,7 +106,7 @@ public final class GangSearch {
         return tasks.isPresent();
     }
 
-    private Optional<List<TaskPlacement>> whole(GangRequest gang, NodeSet scope, ConsumableResources consumables) {
+    private Optional<List<TaskPlacement>> whole(GangRequest gang, NodeSet scope, ClusterConsumables consumables) {
         return lacking(gang, consumables).isEmpty() ? onNodes(gang, scope) : Optional.empty();
     }
 

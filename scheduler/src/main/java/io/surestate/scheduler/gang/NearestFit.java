@@ -60,7 +60,7 @@ final class NearestFit {
                         .orElse("no node of it is ready");
     }
 
-    /** Whether the node could fit one task if it were empty, ignoring named resources. */
+    /** Whether the node could fit one task if it were empty, ignoring consumables. */
     private static boolean couldHold(NodeRow row, Shape shape) {
         return row.cpuCapacityMilli() >= shape.cpuMilli()
                 && row.memoryCapacityBytes() >= shape.memoryBytes()

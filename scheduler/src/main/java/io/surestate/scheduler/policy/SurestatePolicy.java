@@ -162,11 +162,11 @@ public final class SurestatePolicy implements Policy {
         }
         double devices =
                 capacity.values().stream().mapToDouble(Double::doubleValue).sum();
-        double asked = 0;
+        double requested = 0;
         SortedMap<String, Double> load = new TreeMap<>();
         for (ShapeFrequencies.Part part : parts) {
             for (DeviceRequirement request : part.shape().devices()) {
-                asked += part.weight() * request.totalMilli();
+                requested += part.weight() * request.totalMilli();
                 for (String model : request.models()) {
                     load.merge(
                             model,
@@ -177,7 +177,7 @@ public final class SurestatePolicy implements Policy {
                 }
             }
         }
-        double scale = asked == 0 ? 0 : devices / asked * seen.total() / (seen.total() + UNCONSTRAINED_PRIOR);
+        double scale = requested == 0 ? 0 : devices / requested * seen.total() / (seen.total() + UNCONSTRAINED_PRIOR);
         load.replaceAll((model, milli) -> milli * scale / capacity.getOrDefault(model, 1.0));
         return load;
     }

@@ -9,7 +9,7 @@ import java.util.List;
  *
  * @param networkBits bit/s of the node's NICs, from one where one has it
  * @param storageBytes of one local storage
- * @param countables amounts by name, of the node
+ * @param consumables amounts by name, of the node
  * @param ofCluster amounts by name, of the whole cluster: they say nothing of the node
  * @param numaAligned all cores and devices of one NUMA node
  * @param deviceLinkBits bit/s that join each two of its devices; 0 = none need to
@@ -20,7 +20,7 @@ import java.util.List;
 public record ExtendedRequirements(
         long networkBits,
         long storageBytes,
-        List<Countable> countables,
+        List<Countable> consumables,
         List<Countable> ofCluster,
         boolean numaAligned,
         long deviceLinkBits,
@@ -31,7 +31,7 @@ public record ExtendedRequirements(
     public static final ExtendedRequirements NONE = new ExtendedRequirements(0, 0, List.of(), List.of(), false, 0);
 
     public ExtendedRequirements {
-        countables = List.copyOf(countables);
+        consumables = List.copyOf(consumables);
         ofCluster = List.copyOf(ofCluster);
     }
 
@@ -39,14 +39,14 @@ public record ExtendedRequirements(
     public ExtendedRequirements(
             long networkBits,
             long storageBytes,
-            List<Countable> countables,
+            List<Countable> consumables,
             List<Countable> ofCluster,
             boolean numaAligned,
             long deviceLinkBits) {
         this(
                 networkBits,
                 storageBytes,
-                countables,
+                consumables,
                 ofCluster,
                 numaAligned,
                 deviceLinkBits,
@@ -55,8 +55,8 @@ public record ExtendedRequirements(
                 false);
     }
 
-    /** Whether no named resource of the node is requested. */
+    /** Whether no consumable of the node is requested. */
     boolean takesNothing() {
-        return networkBits == 0 && storageBytes == 0 && countables.isEmpty();
+        return networkBits == 0 && storageBytes == 0 && consumables.isEmpty();
     }
 }

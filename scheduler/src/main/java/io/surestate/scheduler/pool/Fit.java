@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * What exactly one task takes on one node: shares of cores, memory, shares of devices by their position in the row, shares of named resources. Immutable. Of a node
+ * What exactly one task takes on one node: shares of cores, memory, shares of devices by their position in the row, shares of consumables. Immutable. Of a node
  * with flat CPU only the sum of millicores is known, and {@link #coreCount} is 0.
  */
 public final class Fit {
@@ -14,9 +14,9 @@ public final class Fit {
     private final long memoryBytes;
     private final int[] devicePositions;
     private final int[] deviceMilli;
-    private final List<NamedResourceShare> named;
+    private final List<ConsumableShare> named;
 
-    Fit(CoreShares cores, long memoryBytes, int[] devicePositions, int[] deviceMilli, List<NamedResourceShare> named) {
+    Fit(CoreShares cores, long memoryBytes, int[] devicePositions, int[] deviceMilli, List<ConsumableShare> named) {
         this.cpuMilli = cores.cpuMilli();
         this.coreIds = cores.ids();
         this.coreMilli = cores.milli();
@@ -64,7 +64,7 @@ public final class Fit {
         return deviceMilli[index];
     }
 
-    List<NamedResourceShare> named() {
+    List<ConsumableShare> named() {
         return named;
     }
 

@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * What is free on one node: cores by id (or, of planning nodes, a sum of millicores), bytes of memory, thousandths of each device, named resources. Mutable;
+ * What is free on one node: cores by id (or, of planning nodes, a sum of millicores), bytes of memory, thousandths of each device, consumables. Mutable;
  * changed only through its {@link Pool}; one thread. Devices are addressed by their position here, ascending by ordinal.
  */
 public final class NodeRow {
@@ -33,7 +33,7 @@ public final class NodeRow {
     private final Devices devices;
     private final long devicesUsableMilli;
     private final DeviceLinks links;
-    private final NamedResources named;
+    private final NodeConsumables named;
     private final PcieSwitches switches;
     private final int[] numaNodes;
     private long memoryFreeBytes;
@@ -73,7 +73,7 @@ public final class NodeRow {
                 from.devices.stream().mapToInt(NodeRowBuilder.Device::freeMilli).toArray());
         devicesUsableMilli = Math.max(from.devicesUsableMilli, devices.freeMilli());
         links = links(from.links);
-        named = new NamedResources(from.named);
+        named = new NodeConsumables(from.named);
         switches = switches(from.switches);
     }
 
@@ -90,7 +90,7 @@ public final class NodeRow {
                 ofDevices[devices.position(ordinal)] = at;
             }
             for (String nic : known.get(at).nics()) {
-                ofNamed[named.position(NamedResource.Kind.NIC, nic)] = at;
+                ofNamed[named.position(Consumable.Kind.NIC, nic)] = at;
             }
         }
         return new PcieSwitches(ofDevices, ofNamed);
@@ -219,12 +219,12 @@ public final class NodeRow {
         return cores.fitsIn(shape.cpuMilli(), numaNode);
     }
 
-    /** Describes the named resources missing for this many tasks, if any. */
+    /** Describes the consumables missing for this many tasks, if any. */
     public List<String> missingNamed(Shape shape, long tasks) {
         return named.missing(shape.others(), tasks);
     }
 
-    /** How many tasks can have their named resources here beside each other, at most. */
+    /** How many tasks can have their consumables here beside each other, at most. */
     public long timesNamed(Shape shape) {
         return named.times(shape.others());
     }
@@ -300,8 +300,8 @@ public final class NodeRow {
                     .setOrdinal(devices.ordinal(fit.devicePosition(i)))
                     .setMilli(fit.deviceMilli(i)));
         }
-        for (NamedResourceShare share : fit.named()) {
-            NamedResource resource = named.at(share.at());
+        for (ConsumableShare share : fit.named()) {
+            Consumable resource = named.at(share.at());
             switch (resource.kind()) {
                 case NIC ->
                     claim.addNics(NicShare.newBuilder().setNic(resource.name()).setBitsPerSecond(share.amount()));
@@ -309,7 +309,7 @@ public final class NodeRow {
                     claim.addStorage(StorageShare.newBuilder()
                             .setStorage(resource.name())
                             .setBytes(share.amount()));
-                case COUNTABLE ->
+                case GENERIC ->
                     claim.addCountables(
                             Countable.newBuilder().setName(resource.name()).setAmount(share.amount()));
             }
@@ -332,17 +332,17 @@ public final class NodeRow {
                 namedOf(claim));
     }
 
-    private List<NamedResourceShare> namedOf(Claim claim) {
-        List<NamedResourceShare> shares = new ArrayList<>();
+    private List<ConsumableShare> namedOf(Claim claim) {
+        List<ConsumableShare> shares = new ArrayList<>();
         claim.getNicsList()
-                .forEach(nic -> shares.add(new NamedResourceShare(
-                        named.position(NamedResource.Kind.NIC, nic.getNic()), nic.getBitsPerSecond())));
+                .forEach(nic -> shares.add(new ConsumableShare(
+                        named.position(Consumable.Kind.NIC, nic.getNic()), nic.getBitsPerSecond())));
         claim.getStorageList()
-                .forEach(storage -> shares.add(new NamedResourceShare(
-                        named.position(NamedResource.Kind.STORAGE, storage.getStorage()), storage.getBytes())));
+                .forEach(storage -> shares.add(new ConsumableShare(
+                        named.position(Consumable.Kind.STORAGE, storage.getStorage()), storage.getBytes())));
         claim.getCountablesList()
-                .forEach(countable -> shares.add(new NamedResourceShare(
-                        named.position(NamedResource.Kind.COUNTABLE, countable.getName()), countable.getAmount())));
+                .forEach(consumable -> shares.add(new ConsumableShare(
+                        named.position(Consumable.Kind.GENERIC, consumable.getName()), consumable.getAmount())));
         return List.copyOf(shares);
     }
 

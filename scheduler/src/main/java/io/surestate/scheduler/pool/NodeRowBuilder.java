@@ -22,7 +22,7 @@ public final class NodeRowBuilder {
     final List<int[]> coreFree = new ArrayList<>();
     final List<Device> devices = new ArrayList<>();
     final List<Joined> links = new ArrayList<>();
-    final List<NamedResource> named = new ArrayList<>();
+    final List<Consumable> named = new ArrayList<>();
     final List<Switched> switches = new ArrayList<>();
     NodeSpec spec = NodeSpec.getDefaultInstance();
     long epoch;
@@ -119,7 +119,7 @@ public final class NodeRowBuilder {
 
     /** A NIC with its bandwidth and what is free of it, in bit/s. */
     public NodeRowBuilder nic(String nic, long capacity, long free) {
-        named.add(new NamedResource(NamedResource.Kind.NIC, nic, capacity, free));
+        named.add(new Consumable(Consumable.Kind.NIC, nic, capacity, free));
         return this;
     }
 
@@ -131,13 +131,13 @@ public final class NodeRowBuilder {
 
     /** A local storage with its capacity and what is free of it, in bytes. */
     public NodeRowBuilder storage(String storage, long capacity, long free) {
-        named.add(new NamedResource(NamedResource.Kind.STORAGE, storage, capacity, free));
+        named.add(new Consumable(Consumable.Kind.STORAGE, storage, capacity, free));
         return this;
     }
 
     /** A consumable resource with its capacity and free amount. */
-    public NodeRowBuilder countable(String countable, long capacity, long free) {
-        named.add(new NamedResource(NamedResource.Kind.COUNTABLE, countable, capacity, free));
+    public NodeRowBuilder consumable(String consumable, long capacity, long free) {
+        named.add(new Consumable(Consumable.Kind.GENERIC, consumable, capacity, free));
         return this;
     }
 

@@ -27,7 +27,7 @@ final class PcieSwitches {
     /**
      * The candidates on the best-fitting switch that also has a sufficient NIC; all candidates if there is none.
      *
-     * @param suffices whether a NIC, by its position among the named resources, has what is asked for
+     * @param suffices whether a NIC, by its position among the consumables, has what is asked for
      */
     int[] together(int[] candidates, int wanted, IntPredicate suffices) {
         int[] best = candidates;

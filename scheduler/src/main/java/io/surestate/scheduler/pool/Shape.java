@@ -73,36 +73,36 @@ public final class Shape {
     }
 
     /** The shape of a job's task, without cluster-wide resources. */
-    public static Shape of(Resources asked) {
-        return of(TaskGroup.newBuilder().setResources(asked).build(), ConsumableResources.NONE);
+    public static Shape of(Resources requested) {
+        return of(TaskGroup.newBuilder().setResources(requested).build(), ClusterConsumables.NONE);
     }
 
     /** The shape of a job's task, with its cluster-wide resources split off. */
-    public static Shape of(TaskGroup group, ConsumableResources consumables) {
-        Resources asked = group.getResources();
-        List<DeviceRequirement> requests = new ArrayList<>(asked.getDevicesCount());
-        for (DeviceRequest request : asked.getDevicesList()) {
+    public static Shape of(TaskGroup group, ClusterConsumables consumables) {
+        Resources requested = group.getResources();
+        List<DeviceRequirement> requests = new ArrayList<>(requested.getDevicesCount());
+        for (DeviceRequest request : requested.getDevicesList()) {
             requests.add(ask(request));
         }
         ExtendedRequirements others = new ExtendedRequirements(
-                asked.getNetworkBitsPerSecond(),
-                asked.getStorageBytes(),
-                countables(asked, countable -> !consumables.has(countable.getName())),
-                countables(asked, countable -> consumables.has(countable.getName())),
-                asked.getNumaAligned(),
-                asked.getDeviceLinkBitsPerSecond(),
+                requested.getNetworkBitsPerSecond(),
+                requested.getStorageBytes(),
+                consumables(requested, consumable -> !consumables.has(consumable.getName())),
+                consumables(requested, consumable -> consumables.has(consumable.getName())),
+                requested.getNumaAligned(),
+                requested.getDeviceLinkBitsPerSecond(),
                 LabelSelector.of(group.getNodeSelectorList()),
                 group.getExclusive(),
                 group.getExclusive() && group.getAllDevices());
         return new Shape(
-                asked.getCpuMillicores(),
-                asked.getMemoryBytes(),
+                requested.getCpuMillicores(),
+                requested.getMemoryBytes(),
                 requests,
                 others.equals(ExtendedRequirements.NONE) ? ExtendedRequirements.NONE : others);
     }
 
-    private static List<Countable> countables(Resources asked, Predicate<Countable> wanted) {
-        return asked.getCountablesList().stream().filter(wanted).toList();
+    private static List<Countable> consumables(Resources requested, Predicate<Countable> wanted) {
+        return requested.getCountablesList().stream().filter(wanted).toList();
     }
 
     private static DeviceRequirement ask(DeviceRequest request) {

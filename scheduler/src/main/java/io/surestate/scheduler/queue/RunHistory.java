@@ -1,6 +1,6 @@
 package io.surestate.scheduler.queue;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.SchedulingLimits;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /**
  * The ratios of actual to requested run time by tenant, user, kind of job and request, newest {@value #KEPT} of each.
- * The keys that were not seen for longest are forgotten beyond {@link Limits#RUN_KINDS_MAX}. Thread-safe.
+ * The keys that were not seen for longest are forgotten beyond {@link SchedulingLimits#RUN_KINDS_MAX}. Thread-safe.
  */
 public final class RunHistory {
     private static final int KEPT = 16;
@@ -98,7 +98,7 @@ public final class RunHistory {
             Ring ring = known == null ? new Ring() : known;
             ring.push(value);
             rings.put(key, ring);
-            if (rings.size() > Limits.RUN_KINDS_MAX) {
+            if (rings.size() > SchedulingLimits.RUN_KINDS_MAX) {
                 rings.remove(rings.keySet().iterator().next());
             }
         }

@@ -1,6 +1,6 @@
 package io.surestate.scheduler.tenant;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.SchedulingLimits;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -56,7 +56,7 @@ public final class DecayedUsage {
     private void put(String tenant, Account account) {
         accounts.remove(tenant);
         accounts.put(tenant, account);
-        if (accounts.size() > Limits.RECENT_TENANTS_MAX) {
+        if (accounts.size() > SchedulingLimits.RECENT_TENANTS_MAX) {
             accounts.remove(accounts.keySet().iterator().next());
         }
     }

@@ -99,11 +99,11 @@ public final class QuotaMeter {
     }
 
     /** What one task takes wherever it runs: a class counts only if all acceptable models are of it. */
-    public Quantities perTask(Resources asked) {
+    public Quantities perTask(Resources requested) {
         Map<String, Long> amounts = new LinkedHashMap<>();
-        amounts.put(Quotas.CPU, asked.getCpuMillicores());
-        amounts.put(Quotas.MEMORY, asked.getMemoryBytes());
-        for (DeviceRequest request : asked.getDevicesList()) {
+        amounts.put(Quotas.CPU, requested.getCpuMillicores());
+        amounts.put(Quotas.MEMORY, requested.getMemoryBytes());
+        for (DeviceRequest request : requested.getDevicesList()) {
             long milli = request.getCount() * (request.getShareMilli() == 0 ? WHOLE_MILLI : request.getShareMilli());
             amounts.merge(Quotas.name(request.getKind()), milli, Long::sum);
             List<String> models = request.getModel().isEmpty() ? request.getModelsList() : List.of(request.getModel());

@@ -6,7 +6,7 @@ import io.surestate.api.v1.Node;
 import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.PlacementView.NodeOffer;
 import io.surestate.scheduler.PlacementView.Reserved;
-import io.surestate.scheduler.pool.ConsumableResources;
+import io.surestate.scheduler.pool.ClusterConsumables;
 import io.surestate.statemachine.state.Amounts;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
@@ -87,9 +87,9 @@ public final class FutureViews {
         return !stopping && !ended.contains(allocation.getId());
     }
 
-    private ConsumableResources consumables(Map<String, Set<String>> ended) {
+    private ClusterConsumables consumables(Map<String, Set<String>> ended) {
         if (state.meta().getCountablesCount() == 0) {
-            return ConsumableResources.NONE;
+            return ClusterConsumables.NONE;
         }
         Map<String, Long> held = new TreeMap<>();
         Stream.concat(
@@ -97,8 +97,8 @@ public final class FutureViews {
                         planned.values().stream().flatMap(List::stream))
                 .filter(allocation -> stays(allocation, ended.getOrDefault(allocation.getNode(), Set.of())))
                 .flatMap(allocation -> allocation.getClaim().getClusterCountablesList().stream())
-                .forEach(countable -> held.merge(countable.getName(), countable.getAmount(), Long::sum));
-        return ConsumableResources.of(state.countables().offered(Amounts.NOTHING).stream()
+                .forEach(consumable -> held.merge(consumable.getName(), consumable.getAmount(), Long::sum));
+        return ClusterConsumables.of(state.consumables().offered(Amounts.NOTHING).stream()
                 .map(use -> use.toBuilder()
                         .setFree(Math.max(0, use.getTotal() - held.getOrDefault(use.getName(), 0L)))
                         .build())

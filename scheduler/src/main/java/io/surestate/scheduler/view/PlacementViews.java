@@ -1,6 +1,6 @@
 package io.surestate.scheduler.view;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.JobType;
@@ -10,7 +10,7 @@ import io.surestate.scheduler.NodeRows;
 import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.PlacementView.NodeOffer;
 import io.surestate.scheduler.PlacementView.Reserved;
-import io.surestate.scheduler.pool.ConsumableResources;
+import io.surestate.scheduler.pool.ClusterConsumables;
 import io.surestate.scheduler.pool.NodeRowBuilder;
 import io.surestate.scheduler.rule.Rule;
 import io.surestate.scheduler.rule.Rules;
@@ -30,12 +30,12 @@ import java.util.stream.Stream;
 /** Builds the scheduler's view from the cluster state. */
 public final class PlacementViews {
     /** A penalty above that of all pressure rules together. */
-    private static final int LAST_RESORT = Limits.RULE_WEIGHT_MAX * Rule.values().length;
+    private static final int LAST_RESORT = SchedulingLimits.RULE_WEIGHT_MAX * Rule.values().length;
 
     private PlacementViews() {}
 
-    private static ConsumableResources consumables(ClusterState state, Amounts free) {
-        return ConsumableResources.of(state.countables().offered(free));
+    private static ClusterConsumables consumables(ClusterState state, Amounts free) {
+        return ClusterConsumables.of(state.consumables().offered(free));
     }
 
     static Rules rules(ClusterState state) {
@@ -56,7 +56,7 @@ public final class PlacementViews {
     /** As {@link #of}, for a caller that caches the {@link #offer} of each node. */
     public static PlacementView ofOffers(ClusterState state, List<NodeOffer> offers, Reserved reserved) {
         return new PlacementView(
-                state.revision(), offers, consumables(state, state.countables().free()), reserved, rules(state));
+                state.revision(), offers, consumables(state, state.consumables().free()), reserved, rules(state));
     }
 
     /** All registered nodes as if empty and ready; excludes planned nodes. */
@@ -67,7 +67,7 @@ public final class PlacementViews {
                         .filter(NodeEntry::registered)
                         .map(PlacementViews::emptyOffer)
                         .toList(),
-                consumables(state, state.countables().capacity()),
+                consumables(state, state.consumables().capacity()),
                 Reserved.NOTHING,
                 rules(state));
     }
@@ -75,10 +75,10 @@ public final class PlacementViews {
     /**
      * Schedulable nodes as if only their open-ended allocations remained, least loaded first.
      *
-     * @param countables the free cluster-wide resources
+     * @param consumables the free cluster-wide resources
      */
-    public static PlacementView emptied(ClusterState state, Amounts countables) {
-        return ofSchedulable(state, state.nodes().stream(), entry -> emptied(state, entry), countables);
+    public static PlacementView emptied(ClusterState state, Amounts consumables) {
+        return ofSchedulable(state, state.nodes().stream(), entry -> emptied(state, entry), consumables);
     }
 
     /** The same for these nodes only, with all cluster-wide resources. */
@@ -87,7 +87,7 @@ public final class PlacementViews {
                 state,
                 nodes.stream().flatMap(name -> state.node(name).stream()),
                 entry -> emptied(state, entry),
-                state.countables().capacity());
+                state.consumables().capacity());
     }
 
     private static NodeOffer emptied(ClusterState state, NodeEntry entry) {
@@ -109,7 +109,7 @@ public final class PlacementViews {
                 state,
                 state.nodes().stream(),
                 PlacementViews::usableOffer,
-                state.countables().capacity());
+                state.consumables().capacity());
     }
 
     private static NodeOffer usableOffer(NodeEntry entry) {
@@ -122,11 +122,11 @@ public final class PlacementViews {
     }
 
     private static PlacementView ofSchedulable(
-            ClusterState state, Stream<NodeEntry> nodes, Function<NodeEntry, NodeOffer> offer, Amounts countables) {
+            ClusterState state, Stream<NodeEntry> nodes, Function<NodeEntry, NodeOffer> offer, Amounts consumables) {
         return new PlacementView(
                 state.revision(),
                 nodes.filter(NodeEntry::schedulable).map(offer).toList(),
-                consumables(state, countables),
+                consumables(state, consumables),
                 Reserved.NOTHING,
                 rules(state));
     }
@@ -171,7 +171,7 @@ public final class PlacementViews {
                         .toList(),
                 consumables(
                         state,
-                        state.countables()
+                        state.consumables()
                                 .freeWithout(allocations.values().stream()
                                         .flatMap(List::stream)
                                         .toList())),

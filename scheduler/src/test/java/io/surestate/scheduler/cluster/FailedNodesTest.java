@@ -5,7 +5,8 @@ import static io.surestate.scheduler.cluster.TestCluster.MINUTE;
 import static io.surestate.scheduler.cluster.TestCluster.job;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.JobLimits;
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.DeviceHealth;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobExplanation;
@@ -83,7 +84,7 @@ class FailedNodesTest {
         cluster.run(retried(1));
         String node = fail(CRASH);
         assertThat(fail(CRASH)).isEqualTo(node);
-        cluster.pass(Limits.OTHER_NODES_WAIT_MILLIS_MAX - MINUTE);
+        cluster.pass(JobLimits.OTHER_NODES_WAIT_MILLIS_MAX - MINUTE);
         assertThat(cluster.nodesOf("train")).isEmpty();
         cluster.pass(MINUTE);
         assertThat(cluster.nodesOf("train")).containsExactly(node);
@@ -104,7 +105,7 @@ class FailedNodesTest {
     @Test
     void aNodeThatFailsStartsIsUsedLastAndStillUsed() {
         cluster.nodes(2, "h", 4);
-        for (int i = 0; i < Limits.START_FAILURES_MIN; i++) {
+        for (int i = 0; i < NodeLimits.START_FAILURES_MIN; i++) {
             cluster.run(job("t", "broken", 1, 4, 0));
             assertThat(cluster.fail("broken", NO_LAUNCH)).isEqualTo("h-0");
         }

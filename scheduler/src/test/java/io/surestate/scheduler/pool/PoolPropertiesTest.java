@@ -61,10 +61,10 @@ class PoolPropertiesTest {
             assertThat(i == 0 || fit.coreId(i) > fit.coreId(i - 1)).isTrue();
         }
         assertThat(fractions).isLessThanOrEqualTo(1);
-        List<Integer> asked = new ArrayList<>();
+        List<Integer> requested = new ArrayList<>();
         shape.devices().forEach(ask -> {
             for (int i = 0; i < ask.count(); i++) {
-                asked.add(ask.milli());
+                requested.add(ask.milli());
             }
         });
         List<Integer> given = new ArrayList<>();
@@ -73,7 +73,7 @@ class PoolPropertiesTest {
             assertThat(i == 0 || fit.devicePosition(i) > fit.devicePosition(i - 1))
                     .isTrue();
         }
-        assertThat(given).containsExactlyInAnyOrderElementsOf(asked);
+        assertThat(given).containsExactlyInAnyOrderElementsOf(requested);
         assertThat(row.fitOf(row.claim(fit)).deviceCount()).isEqualTo(fit.deviceCount());
     }
 

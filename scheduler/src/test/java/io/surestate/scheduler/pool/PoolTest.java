@@ -140,7 +140,7 @@ class PoolTest {
 
     @Test
     void aShapeIsWhatTheContractAsksFor() {
-        Resources asked = Resources.newBuilder()
+        Resources request = Resources.newBuilder()
                 .setCpuMillicores(1500)
                 .setMemoryBytes(GIB)
                 .addDevices(DeviceRequest.newBuilder()
@@ -148,7 +148,7 @@ class PoolTest {
                         .setModel("H100")
                         .setCount(2))
                 .build();
-        assertThat(Shape.of(asked))
+        assertThat(Shape.of(request))
                 .isEqualTo(new Shape(
                         1500,
                         GIB,

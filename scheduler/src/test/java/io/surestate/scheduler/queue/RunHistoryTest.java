@@ -2,7 +2,7 @@ package io.surestate.scheduler.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.SchedulingLimits;
 import org.junit.jupiter.api.Test;
 
 class RunHistoryTest {
@@ -53,12 +53,12 @@ class RunHistoryTest {
     void forgetsTheKindsNotSeenForLongest() {
         RunHistory history = new RunHistory();
         ended(history, job(QueuedJob.USER_UNKNOWN, 7_000_000), 7, 7, 7);
-        for (int i = 1; i < Limits.RUN_KINDS_MAX; i++) {
+        for (int i = 1; i < SchedulingLimits.RUN_KINDS_MAX; i++) {
             ended(history, job(QueuedJob.USER_UNKNOWN, i), 1);
         }
         assertThat(history.predict(Prediction.MEDIAN_RATIO, job(5, 7_000_000))).isEqualTo(7);
 
-        ended(history, job(QueuedJob.USER_UNKNOWN, Limits.RUN_KINDS_MAX), 1);
+        ended(history, job(QueuedJob.USER_UNKNOWN, SchedulingLimits.RUN_KINDS_MAX), 1);
 
         assertThat(history.predict(Prediction.MEDIAN_RATIO, job(5, 7_000_000))).isEqualTo(7_000_000);
     }

@@ -16,7 +16,7 @@ import io.surestate.scheduler.PlacementView.NodeOffer;
 import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.PoolScheduler;
 import io.surestate.scheduler.policy.Policies;
-import io.surestate.scheduler.pool.ConsumableResources;
+import io.surestate.scheduler.pool.ClusterConsumables;
 import io.surestate.scheduler.pool.NodeRow;
 import io.surestate.scheduler.pool.NodeRowBuilder;
 import java.util.List;
@@ -76,7 +76,7 @@ class RulesTest {
                                 .setCount(tasks)
                                 .setResources(Resources.newBuilder().setCpuMillicores(1_000)))
                         .build());
-        PlacementView view = new PlacementView(1, offers, ConsumableResources.NONE, Reserved.NOTHING, rules);
+        PlacementView view = new PlacementView(1, offers, ClusterConsumables.NONE, Reserved.NOTHING, rules);
         return scheduler.place(view, List.of(gang)).plan().getGangs(0).getPlacementsList().stream()
                 .map(Placement::getNode)
                 .toList();

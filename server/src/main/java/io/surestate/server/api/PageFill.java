@@ -1,7 +1,7 @@
 package io.surestate.server.api;
 
 import com.google.protobuf.Message;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.ApiLimits;
 
 /** Counts what goes into a page: it is full at its size, or when it would grow past what one message should hold. One page, one thread. */
 public final class PageFill {
@@ -19,12 +19,12 @@ public final class PageFill {
 
     /** Whether another item has to wait for the next page. A page takes at least one. */
     public boolean full() {
-        return count >= size || (count > 0 && bytes > Limits.PAGE_BYTES_MAX);
+        return count >= size || (count > 0 && bytes > ApiLimits.PAGE_BYTES_MAX);
     }
 
     /** As {@link #full()}, for items that may be large themselves. */
     public boolean fullFor(Message item) {
-        return count >= size || (count > 0 && bytes + item.getSerializedSize() > Limits.PAGE_BYTES_MAX);
+        return count >= size || (count > 0 && bytes + item.getSerializedSize() > ApiLimits.PAGE_BYTES_MAX);
     }
 
     public void add(Message item) {

@@ -1,7 +1,7 @@
 package io.surestate.server.api;
 
-import io.surestate.api.Limits;
 import io.surestate.api.Names;
+import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.PageRequest;
 import io.surestate.api.v1.ReadOptions;
@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Keeps every page of one list at one revision: a token names the view of the first page and the last key that was shown. The newest
- * {@link Limits#PINNED_VIEWS_MAX} views that lists began at are kept, each for {@link Limits#PINNED_VIEW_MILLIS_MAX}, or until memory
+ * {@link ApiLimits#PINNED_VIEWS_MAX} views that lists began at are kept, each for {@link ApiLimits#PINNED_VIEW_MILLIS_MAX}, or until memory
  * runs short: an old view may hold many jobs that ended since. Thread-safe.
  */
 public final class Pages {
@@ -51,7 +51,7 @@ public final class Pages {
         synchronized (lock) {
             forgetOld();
             if (pinned.stream().noneMatch(pin -> pin.revision == start.view().revision())) {
-                if (pinned.size() >= Limits.PINNED_VIEWS_MAX) {
+                if (pinned.size() >= ApiLimits.PINNED_VIEWS_MAX) {
                     pinned.removeFirst();
                 }
                 pinned.addLast(new Pinned(
@@ -84,23 +84,23 @@ public final class Pages {
                             ErrorCode.ERROR_CODE_PAGE_TOKEN_EXPIRED,
                             "page.token: of revision " + revision
                                     + " (expected: used on the server that gave it, within "
-                                    + Limits.PINNED_VIEW_MILLIS_MAX / 1000 + " s; begin the list again)"));
+                                    + ApiLimits.PINNED_VIEW_MILLIS_MAX / 1000 + " s; begin the list again)"));
         }
     }
 
     private void forgetOld() {
         long now = monotonicNanos.getAsLong();
-        pinned.removeIf(pin -> pin.cleared() || now - pin.sinceNanos > Limits.PINNED_VIEW_MILLIS_MAX * 1_000_000);
+        pinned.removeIf(pin -> pin.cleared() || now - pin.sinceNanos > ApiLimits.PINNED_VIEW_MILLIS_MAX * 1_000_000);
     }
 
     private static int size(PageRequest page) {
-        if (page.getSize() < 0 || page.getSize() > Limits.PAGE_SIZE_MAX) {
+        if (page.getSize() < 0 || page.getSize() > ApiLimits.PAGE_SIZE_MAX) {
             throw Refused.of(
                     ErrorCode.ERROR_CODE_INVALID_ARGUMENT,
-                    "page.size: " + page.getSize() + " (expected: 1-" + Limits.PAGE_SIZE_MAX + ", or 0 for "
-                            + Limits.PAGE_SIZE_DEFAULT + ")");
+                    "page.size: " + page.getSize() + " (expected: 1-" + ApiLimits.PAGE_SIZE_MAX + ", or 0 for "
+                            + ApiLimits.PAGE_SIZE_DEFAULT + ")");
         }
-        return page.getSize() == 0 ? Limits.PAGE_SIZE_DEFAULT : page.getSize();
+        return page.getSize() == 0 ? ApiLimits.PAGE_SIZE_DEFAULT : page.getSize();
     }
 
     private static String decode(String token) {

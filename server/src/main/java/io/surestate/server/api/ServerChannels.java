@@ -5,7 +5,8 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
 import io.netty.handler.ssl.SslContext;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.ApiLimits;
+import io.surestate.api.limits.ClientLimits;
 import io.surestate.server.log.Voter;
 import io.surestate.tls.TlsContexts;
 import java.util.List;
@@ -56,9 +57,9 @@ public final class ServerChannels implements AutoCloseable {
         // gRPC would follow the JVM's proxy settings, which are meant for an OIDC provider.
         return builder.proxyDetector(target -> null)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS_MAX)
-                .keepAliveTime(Limits.KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
-                .keepAliveTimeout(Limits.KEEP_ALIVE_ANSWER_SECONDS_MAX, TimeUnit.SECONDS)
-                .maxInboundMessageSize(Limits.MESSAGE_BYTES_MAX)
+                .keepAliveTime(ClientLimits.KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
+                .keepAliveTimeout(ClientLimits.KEEP_ALIVE_ANSWER_SECONDS_MAX, TimeUnit.SECONDS)
+                .maxInboundMessageSize(ApiLimits.MESSAGE_BYTES_MAX)
                 .build();
     }
 

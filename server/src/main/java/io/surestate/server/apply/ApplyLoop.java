@@ -9,7 +9,7 @@ import io.surestate.statemachine.CommittedEntry;
 import io.surestate.statemachine.StateEngine;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.store.InMemoryStateStore;
-import io.surestate.statemachine.store.SnapshotFolder;
+import io.surestate.statemachine.store.SnapshotDirectory;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.List;
@@ -47,7 +47,7 @@ public final class ApplyLoop implements LogConsumer {
 
     /**
      * @param waitingBytesMax of entries that are committed and not applied yet
-     * @param opener opens the state from a snapshot folder, or empty
+     * @param opener opens the state from a snapshot directory, or empty
      * @param clock takes its time from each new state before anybody reads it
      * @param onFault called when the state cannot go on; the server must stop
      */
@@ -163,11 +163,11 @@ public final class ApplyLoop implements LogConsumer {
     }
 
     @Override
-    public long restore(Optional<Path> snapshotFolder) {
+    public long restore(Optional<Path> snapshotDirectory) {
         engineLock.lock();
         try {
             close();
-            StateEngine opened = opener.apply(snapshotFolder);
+            StateEngine opened = opener.apply(snapshotDirectory);
             engine = opened;
             show(opened.view(), () -> listeners.restored(opened.view()));
             return opened.view().revision();
@@ -180,17 +180,17 @@ public final class ApplyLoop implements LogConsumer {
      * Makes the files of a snapshot, not yet sealed; empty while one is being installed. Entries are applied meanwhile. If
      * they fill a memtable first, a second attempt holds them up.
      */
-    public Optional<SnapshotManifest> checkpoint(Path newFolder) {
-        return withEngine(open -> open.beginCheckpoint(newFolder))
+    public Optional<SnapshotManifest> checkpoint(Path newDirectory) {
+        return withEngine(open -> open.beginCheckpoint(newDirectory))
                 .flatMap(Supplier::get)
-                .or(() ->
-                        withEngine(open -> open.beginCheckpoint(newFolder).get().orElseThrow()));
+                .or(() -> withEngine(
+                        open -> open.beginCheckpoint(newDirectory).get().orElseThrow()));
     }
 
     @Override
-    public SnapshotPosition snapshot(Path newFolder, Optional<Path> earlier) {
-        return checkpoint(newFolder)
-                .map(head -> SnapshotFolder.seal(newFolder, head, earlier))
+    public SnapshotPosition snapshot(Path newDirectory, Optional<Path> earlier) {
+        return checkpoint(newDirectory)
+                .map(head -> SnapshotDirectory.seal(newDirectory, head, earlier))
                 .map(manifest -> new SnapshotPosition(manifest.getTerm(), manifest.getIndex()))
                 .orElse(SnapshotPosition.NONE);
     }

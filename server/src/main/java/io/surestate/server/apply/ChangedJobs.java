@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * The latest version of each job that changed or finished, for one leader duty. Filled by the apply thread while it is
+ * The latest version of each job that changed or finished, for one leader controller. Filled by the apply thread while it is
  * enabled. The leader loop takes a job only together with a view that holds the change.
  */
 public final class ChangedJobs implements ApplyListeners {

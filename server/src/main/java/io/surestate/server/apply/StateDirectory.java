@@ -1,10 +1,10 @@
 package io.surestate.server.apply;
 
-import io.surestate.server.disk.Folders;
+import io.surestate.server.disk.Directories;
 import io.surestate.statemachine.StateEngine;
 import io.surestate.statemachine.store.NativeLibrary;
 import io.surestate.statemachine.store.RocksStateStore;
-import io.surestate.statemachine.store.SnapshotFolder;
+import io.surestate.statemachine.store.SnapshotDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -19,9 +19,9 @@ public final class StateDirectory {
     private final Path parent;
     private final Path live;
 
-    public StateDirectory(Path folder) {
-        this.parent = folder;
-        this.live = folder.resolve("live");
+    public StateDirectory(Path directory) {
+        this.parent = directory;
+        this.live = directory.resolve("live");
     }
 
     /** Unpacks RocksDB's native library here. Verifying a snapshot needs it, before any database is open. */
@@ -34,11 +34,11 @@ public final class StateDirectory {
     }
 
     /** A fresh database with the snapshot's content; empty without one. */
-    public StateEngine open(Optional<Path> snapshotFolder) {
+    public StateEngine open(Optional<Path> snapshotDirectory) {
         try {
-            Folders.delete(live);
+            Directories.delete(live);
             Files.createDirectories(parent);
-            snapshotFolder.ifPresent(snapshot -> SnapshotFolder.link(snapshot, live));
+            snapshotDirectory.ifPresent(snapshot -> SnapshotDirectory.link(snapshot, live));
             return StateEngine.open(RocksStateStore.open(live));
         } catch (IOException cannotOpen) {
             throw new UncheckedIOException(cannotOpen);

@@ -2,7 +2,7 @@ package io.surestate.server.audit;
 
 import io.grpc.CallOptions;
 import io.grpc.Context;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.AccessGrpc;
 import io.surestate.api.v1.AuditRecord;
 import io.surestate.api.v1.ListAuditRecordsRequest;
@@ -38,10 +38,10 @@ public final class AuditQueries {
     }
 
     public CompletableFuture<ListAuditRecordsResponse> list(ListAuditRecordsRequest request) {
-        Problems.range("limit", request.getLimit(), 0, Limits.PAGE_SIZE_MAX);
+        Problems.range("limit", request.getLimit(), 0, ApiLimits.PAGE_SIZE_MAX);
         ListAuditRecordsRequest query = request.toBuilder()
                 .setOnlySelf(true)
-                .setLimit(request.getLimit() == 0 ? Limits.PAGE_SIZE_DEFAULT : request.getLimit())
+                .setLimit(request.getLimit() == 0 ? ApiLimits.PAGE_SIZE_DEFAULT : request.getLimit())
                 .setUntilMillis(
                         request.getUntilMillis() == 0
                                 ? System.currentTimeMillis() + CLOCK_SKEW_MILLIS

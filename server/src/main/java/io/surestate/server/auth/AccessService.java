@@ -1,9 +1,9 @@
 package io.surestate.server.auth;
 
 import io.grpc.stub.StreamObserver;
-import io.surestate.api.Limits;
 import io.surestate.api.Roles;
 import io.surestate.api.Tokens;
+import io.surestate.api.limits.AccessLimits;
 import io.surestate.api.v1.AccessGrpc;
 import io.surestate.api.v1.CreateTokenRequest;
 import io.surestate.api.v1.CreateTokenResponse;
@@ -82,8 +82,8 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
     private Token validated(CreateTokenRequest request) {
         Problems.require(Roles.clientProblem(request.getName(), request.getRole(), request.getTenant())
                 .map(Tokens::redact));
-        long ttl = request.getTtlMillis() == 0 ? Limits.TOKEN_TTL_MILLIS_DEFAULT : request.getTtlMillis();
-        Problems.duration("ttl", ttl, Limits.TOKEN_TTL_MILLIS_MIN, Limits.TOKEN_TTL_MILLIS_MAX);
+        long ttl = request.getTtlMillis() == 0 ? AccessLimits.TOKEN_TTL_MILLIS_DEFAULT : request.getTtlMillis();
+        Problems.duration("ttl", ttl, AccessLimits.TOKEN_TTL_MILLIS_MIN, AccessLimits.TOKEN_TTL_MILLIS_MAX);
         if (!Tokens.isSha256(request.getSha256())
                 || bootstrapWithId(Tokens.id(request.getSha256())).isPresent()) {
             throw Problems.invalid("sha256: invalid (expected: the hash of a new token, as 64 lowercase hex digits)");

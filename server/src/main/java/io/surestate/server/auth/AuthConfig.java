@@ -1,8 +1,8 @@
 package io.surestate.server.auth;
 
-import io.surestate.api.Limits;
 import io.surestate.api.Names;
 import io.surestate.api.Tokens;
+import io.surestate.api.limits.WatchLimits;
 import io.surestate.api.v1.Role;
 import io.surestate.api.v1.Token;
 import io.surestate.manifest.Quantity;
@@ -47,7 +47,7 @@ public record AuthConfig(
                 requestsPerSecond == null ? 2_000 : upTo("requestsPerSecond", requestsPerSecond, 1_000_000);
         this.streamsPerPrincipal = streamsPerPrincipal == null
                 ? 256
-                : upTo("streamsPerPrincipal", streamsPerPrincipal, Limits.WATCHERS_MAX);
+                : upTo("streamsPerPrincipal", streamsPerPrincipal, WatchLimits.WATCHERS_MAX);
         this.auditSize = auditSize == null ? "512Mi" : auditSize;
         this.anonymousHealthChecks = anonymousHealthChecks;
         OidcIssuer.requireDistinct(this.oidc);

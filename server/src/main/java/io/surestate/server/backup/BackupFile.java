@@ -7,7 +7,7 @@ import io.surestate.api.v1.BackupInfo;
 import io.surestate.log.v1.SnapshotFile;
 import io.surestate.log.v1.SnapshotManifest;
 import io.surestate.statemachine.decision.FeatureLevels;
-import io.surestate.statemachine.store.SnapshotFolder;
+import io.surestate.statemachine.store.SnapshotDirectory;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -54,15 +54,15 @@ public final class BackupFile implements AutoCloseable {
                     throw new BackupException(file.getName() + " is damaged on this server's disk" + DAMAGE_ADVICE);
                 }
             }
-            add(zip, snapshot, SnapshotFolder.MANIFEST_NAME);
+            add(zip, snapshot, SnapshotDirectory.MANIFEST_NAME);
         }
     }
 
     /** Returns the file's SHA-256. */
-    private static ByteString add(ZipOutputStream zip, Path folder, String name) throws IOException {
+    private static ByteString add(ZipOutputStream zip, Path directory, String name) throws IOException {
         zip.putNextEntry(new ZipEntry(name));
         try (DigestInputStream in =
-                new DigestInputStream(Files.newInputStream(folder.resolve(name)), Checksums.sha256())) {
+                new DigestInputStream(Files.newInputStream(directory.resolve(name)), Checksums.sha256())) {
             in.transferTo(zip);
             return ByteString.copyFrom(in.getMessageDigest().digest());
         }
@@ -82,17 +82,17 @@ public final class BackupFile implements AutoCloseable {
         }
     }
 
-    /** The second step: writes the snapshot into a new folder and verifies it. */
-    public SnapshotManifest unpack(Path folder) throws IOException {
-        Files.createDirectories(folder);
+    /** The second step: writes the snapshot into a new directory and verifies it. */
+    public SnapshotManifest unpack(Path directory) throws IOException {
+        Files.createDirectories(directory);
         try {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-                if (!SnapshotFolder.isFileName(entry.getName())) {
+                if (!SnapshotDirectory.isFileName(entry.getName())) {
                     throw damaged("an entry is no file of a snapshot", null);
                 }
-                Files.copy(zip, folder.resolve(entry.getName()));
+                Files.copy(zip, directory.resolve(entry.getName()));
             }
-            return SnapshotFolder.verify(folder)
+            return SnapshotDirectory.verify(directory)
                     .orElseThrow(() -> damaged("a file is missing or differs from its checksum", null));
         } catch (ZipException | EOFException | FileAlreadyExistsException | IllegalArgumentException unreadable) {
             throw damaged(unreadable);

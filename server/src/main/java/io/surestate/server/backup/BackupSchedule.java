@@ -1,6 +1,6 @@
 package io.surestate.server.backup;
 
-import io.surestate.server.disk.Folders;
+import io.surestate.server.disk.Directories;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes a backup into a folder at an interval and deletes the oldest. The files' names hold their times, so a restart keeps the
+ * Writes a backup into a directory at an interval and deletes the oldest. The files' names hold their times, so a restart keeps the
  * interval. One thread polls.
  */
 public final class BackupSchedule {
@@ -35,7 +35,7 @@ public final class BackupSchedule {
     private static final Duration RETRY_MAX = Duration.ofMinutes(5);
 
     private final BackupConfig config;
-    private final Path folder;
+    private final Path directory;
     private final String prefix;
     private final Source source;
     private Instant due = Instant.MIN;
@@ -47,10 +47,10 @@ public final class BackupSchedule {
         void writeTo(OutputStream out) throws IOException;
     }
 
-    /** Servers and clusters may share the folder: each deletes its own files only. */
+    /** Servers and clusters may share the directory: each deletes its own files only. */
     public BackupSchedule(BackupConfig config, String clusterId, String serverId, Source source) {
         this.config = config;
-        this.folder = Path.of(config.dir());
+        this.directory = Path.of(config.dir());
         this.prefix = clusterId + "_" + serverId + "_";
         this.source = source;
     }
@@ -67,7 +67,7 @@ public final class BackupSchedule {
             return;
         }
         try {
-            Files.createDirectories(folder);
+            Files.createDirectories(directory);
             newest = backups(now).stream().findFirst().orElse(Instant.EPOCH);
             if (!now.isBefore(newest.plus(config.every()))) {
                 write(now);
@@ -78,7 +78,7 @@ public final class BackupSchedule {
         } catch (IOException | RuntimeException failed) {
             LOG.warn(
                     "Scheduled backup to {} failed, next attempt in {} s: {}",
-                    folder,
+                    directory,
                     retry.toSeconds(),
                     failed.toString());
             due = now.plus(retry);
@@ -87,7 +87,7 @@ public final class BackupSchedule {
     }
 
     private void write(Instant now) throws IOException {
-        Path partial = folder.resolve("." + prefix + "partial");
+        Path partial = directory.resolve("." + prefix + "partial");
         try {
             Files.deleteIfExists(partial);
             Files.createFile(
@@ -95,9 +95,9 @@ public final class BackupSchedule {
             try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(partial))) {
                 source.writeTo(out);
             }
-            Folders.sync(partial);
+            Directories.sync(partial);
             Files.move(partial, file(now), StandardCopyOption.ATOMIC_MOVE);
-            Folders.sync(folder);
+            Directories.sync(directory);
         } finally {
             Files.deleteIfExists(partial);
         }
@@ -112,12 +112,12 @@ public final class BackupSchedule {
     }
 
     private Path file(Instant time) {
-        return folder.resolve(prefix + NAME_END.format(time));
+        return directory.resolve(prefix + NAME_END.format(time));
     }
 
     /** Newest first. Those dated in the future, by a clock that was wrong, neither delay nor replace others. */
     private List<Instant> backups(Instant now) throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.map(file -> file.getFileName().toString())
                     .filter(name -> name.startsWith(prefix))
                     .flatMap(name -> time(name.substring(prefix.length())).stream())

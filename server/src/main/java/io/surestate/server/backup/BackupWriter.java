@@ -8,13 +8,13 @@ import io.surestate.log.v1.SnapshotManifest;
 import io.surestate.server.api.Reads;
 import io.surestate.server.api.Refused;
 import io.surestate.server.apply.ApplyLoop;
-import io.surestate.server.disk.Folders;
+import io.surestate.server.disk.Directories;
 import io.surestate.server.log.ReplicatedLog;
 import io.surestate.server.log.Voter;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.store.DamagedFileException;
-import io.surestate.statemachine.store.SnapshotFolder;
+import io.surestate.statemachine.store.SnapshotDirectory;
 import io.surestate.statemachine.store.StoreException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -59,7 +59,7 @@ public final class BackupWriter {
         this.scratch = scratch;
         this.version = version;
         try {
-            Folders.delete(scratch);
+            Directories.delete(scratch);
         } catch (IOException unusable) {
             throw new UncheckedIOException(unusable);
         }
@@ -68,10 +68,10 @@ public final class BackupWriter {
     /** Throws {@link Refused} where this server has no state as fresh as asked for. */
     public BackupInfo write(ReadOptions freshness, OutputStream out) throws IOException {
         ClusterMeta cluster = awaitFresh(freshness).state().meta();
-        Path folder = Files.createDirectories(scratch).resolve(Long.toString(written.incrementAndGet()));
+        Path directory = Files.createDirectories(scratch).resolve(Long.toString(written.incrementAndGet()));
         try {
             SnapshotManifest head = applyLoop
-                    .checkpoint(folder)
+                    .checkpoint(directory)
                     .filter(begun -> !cluster.getClusterId().isEmpty())
                     .orElseThrow(() -> Refused.of(
                             ErrorCode.ERROR_CODE_UNAVAILABLE,
@@ -87,7 +87,7 @@ public final class BackupWriter {
                     .setCreatedMillis(System.currentTimeMillis())
                     .addAllVoters(describe(log.voters()))
                     .build();
-            BackupFile.write(info, folder, SnapshotFolder.seal(folder, head, newestSnapshot.get()), out);
+            BackupFile.write(info, directory, SnapshotDirectory.seal(directory, head, newestSnapshot.get()), out);
             return info;
         } catch (DamagedFileException damaged) {
             throw new BackupException(
@@ -95,7 +95,7 @@ public final class BackupWriter {
         } catch (StoreException diskFailure) {
             throw new BackupException(diskFailure.getMessage() + ": " + diskFailure.getCause(), diskFailure);
         } finally {
-            Folders.delete(folder);
+            Directories.delete(directory);
         }
     }
 

@@ -10,7 +10,7 @@ import io.surestate.api.v1.GetTermRequest;
 import io.surestate.api.v1.PeersGrpc;
 import io.surestate.log.v1.SnapshotManifest;
 import io.surestate.server.api.ServerChannels;
-import io.surestate.server.disk.Folders;
+import io.surestate.server.disk.Directories;
 import io.surestate.server.log.LogConsumer.SnapshotPosition;
 import io.surestate.server.log.MembershipChangedException;
 import io.surestate.server.log.SnapshotSource;
@@ -43,20 +43,20 @@ public final class PeerSnapshots implements SnapshotSource {
     }
 
     @Override
-    public Optional<SnapshotPosition> fetch(List<Voter> voters, Path folder) throws IOException {
-        Path file = folder.resolveSibling(folder.getFileName() + ".backup");
+    public Optional<SnapshotPosition> fetch(List<Voter> voters, Path directory) throws IOException {
+        Path file = directory.resolveSibling(directory.getFileName() + ".backup");
         for (Voter peer : voters.stream()
                 .filter(voter ->
                         !voter.id().equals(self) && !voter.clientAddress().isEmpty())
                 .toList()) {
             try {
                 download(peer, file);
-                SnapshotManifest manifest = unpack(file, voters, folder);
+                SnapshotManifest manifest = unpack(file, voters, directory);
                 LOG.warn("Snapshot fetched from server {}: revision {}", peer.id(), manifest.getIndex());
                 return Optional.of(new SnapshotPosition(manifest.getTerm(), manifest.getIndex()));
             } catch (StatusRuntimeException | BackupException failed) {
                 LOG.warn("No snapshot from server {}: {}", peer.id(), failed.getMessage());
-                Folders.delete(folder);
+                Directories.delete(directory);
             } finally {
                 Files.deleteIfExists(file);
             }
@@ -80,7 +80,7 @@ public final class PeerSnapshots implements SnapshotSource {
         }
     }
 
-    private SnapshotManifest unpack(Path file, List<Voter> voters, Path folder) throws IOException {
+    private SnapshotManifest unpack(Path file, List<Voter> voters, Path directory) throws IOException {
         try (BackupFile backup = new BackupFile(Files.newInputStream(file))) {
             BackupInfo info = backup.readInfo();
             List<String> known = BackupWriter.describe(voters);
@@ -89,7 +89,7 @@ public final class PeerSnapshots implements SnapshotSource {
                         + " of " + info.getVotersList() + " (expected: " + clusterId + " of " + known
                         + ", to repair it)");
             }
-            return backup.unpack(folder);
+            return backup.unpack(directory);
         }
     }
 }

@@ -1,15 +1,15 @@
 package io.surestate.server.batch;
 
 import io.surestate.api.GroupSize;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.Job;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.JobReconciliation;
 import io.surestate.log.v1.ReconcileJobs;
 import io.surestate.server.apply.ChangedJobs;
-import io.surestate.server.leader.LeaderDuty;
-import io.surestate.server.leader.LeaderEnvironment;
+import io.surestate.server.leader.Controller;
+import io.surestate.server.leader.ControllerContext;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.state.Counts;
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * Enforces time limits and deadlines, resolves dependencies and expands arrays, one batch of jobs per log command. It
  * runs on the leader because apply cannot read history, and so that a long chain of dependents never stalls apply.
  */
-public final class JobController implements LeaderDuty {
+public final class JobController implements Controller {
     private static final Logger LOG = LoggerFactory.getLogger(JobController.class);
     private static final int BATCH_JOBS_MAX = 128;
     private static final long RETRY_MILLIS = 1_000;
@@ -34,7 +34,7 @@ public final class JobController implements LeaderDuty {
     /** Bounds the run time that time limits lose when all servers of an otherwise idle cluster restart. */
     private static final long TIME_MARK_MILLIS = 60_000;
 
-    private final LeaderEnvironment at;
+    private final ControllerContext at;
     private final ChangedJobs changes;
     private final Executor reader;
     private final long stateBytesMax;
@@ -46,7 +46,7 @@ public final class JobController implements LeaderDuty {
     private long pausedUntilMillis;
 
     /** @param reader runs what may wait for the disk */
-    public JobController(LeaderEnvironment at, ChangedJobs changes, Executor reader, long stateBytesMax) {
+    public JobController(ControllerContext at, ChangedJobs changes, Executor reader, long stateBytesMax) {
         this.at = at;
         this.changes = changes;
         this.reader = reader;
@@ -94,7 +94,7 @@ public final class JobController implements LeaderDuty {
     private List<Job> nextBatch(StateView view, long now) {
         List<Job> batch = new ArrayList<>();
         int tasks = 0;
-        while (batch.size() < BATCH_JOBS_MAX && tasks < Limits.TASKS_PER_JOB_MAX) {
+        while (batch.size() < BATCH_JOBS_MAX && tasks < JobLimits.TASKS_PER_JOB_MAX) {
             Optional<String> uid = queue.next(now);
             if (uid.isEmpty()) {
                 break;
@@ -141,8 +141,8 @@ public final class JobController implements LeaderDuty {
 
     /** Apply may have skipped elements; trying again at once would fill the log. */
     private static boolean isFull(Counts counts) {
-        return counts.liveJobs() >= Limits.LIVE_JOBS_MAX
-                || counts.liveTasks() > Limits.LIVE_TASKS_MAX - Limits.TASKS_PER_JOB_MAX;
+        return counts.liveJobs() >= JobLimits.LIVE_JOBS_MAX
+                || counts.liveTasks() > JobLimits.LIVE_TASKS_MAX - JobLimits.TASKS_PER_JOB_MAX;
     }
 
     private void resume() {

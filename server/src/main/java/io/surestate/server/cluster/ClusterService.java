@@ -1,8 +1,8 @@
 package io.surestate.server.cluster;
 
 import io.grpc.stub.StreamObserver;
-import io.surestate.api.Limits;
 import io.surestate.api.Names;
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.AddServerRequest;
 import io.surestate.api.v1.AddServerResponse;
 import io.surestate.api.v1.ClusterGrpc;
@@ -125,7 +125,8 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     public void freeze(FreezeRequest request, StreamObserver<FreezeResponse> caller) {
         Replies.mutation(request, caller, () -> {
             String tenant = Authorizer.tenant(request.getHeader().getTenant());
-            Problems.duration("for", request.getForMillis(), Limits.FREEZE_MILLIS_MIN, Limits.FREEZE_MILLIS_MAX);
+            Problems.duration(
+                    "for", request.getForMillis(), NodeLimits.FREEZE_MILLIS_MIN, NodeLimits.FREEZE_MILLIS_MAX);
             return mutations.submit(new Mutations.Mutation<>(
                     ClusterGrpc.getFreezeMethod(),
                     request,
@@ -256,11 +257,11 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                         .build()));
     }
 
-    private static void requireRule(RuleWeight asked) {
-        if (Rule.named(asked.getRule()).isEmpty()) {
+    private static void requireRule(RuleWeight requested) {
+        if (Rule.named(requested.getRule()).isEmpty()) {
             throw Problems.invalid(Names.message(
                     "rule",
-                    asked.getRule(),
+                    requested.getRule(),
                     Arrays.stream(Rule.values()).map(Rule::word).collect(Collectors.joining(", "))));
         }
     }
@@ -293,7 +294,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                 .setVersion(registry.version())
                 .setInsecure(registry.exposed())
                 .setTimeMillis(clock.millis())
-                .addAllCountables(view.state().countables().uses())
+                .addAllCountables(view.state().consumables().uses())
                 .build();
     }
 

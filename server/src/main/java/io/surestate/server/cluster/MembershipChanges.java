@@ -111,11 +111,11 @@ public final class MembershipChanges {
     /** A server added by a leader that failed just then may be ahead of this one; it will catch up soon. */
     private static Refused notAVoter(String address, ServerRole role) {
         return role == ServerRole.SERVER_ROLE_REMOVED
-                ? illegal("server: " + address + " was removed (expected: started with --join on an empty folder)")
+                ? illegal("server: " + address + " was removed (expected: started with --join on an empty directory)")
                 : Refused.of(
                         ErrorCode.ERROR_CODE_UNAVAILABLE,
                         "server: " + address + " is a voter only in its own log (expected: try"
-                                + " again soon; or, if it was removed, started with --join on an empty folder)");
+                                + " again soon; or, if it was removed, started with --join on an empty directory)");
     }
 
     /** Servers that know each other by a loopback address reach others, or are reached by them, only by chance. */

@@ -1,6 +1,7 @@
 package io.surestate.server.commit;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.ApiLimits;
+import io.surestate.api.limits.LogLimits;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.log.v1.Envelope;
@@ -63,17 +64,17 @@ public final class GroupCommit {
                     ErrorCode.ERROR_CODE_UNAVAILABLE, "cluster: being set up (expected: try again in a moment)"));
         }
         int bytes = command.getSerializedSize();
-        if (bytes > Limits.COMMAND_BYTES_MAX) {
+        if (bytes > ApiLimits.COMMAND_BYTES_MAX) {
             return CompletableFuture.failedFuture(Refused.of(
                     ErrorCode.ERROR_CODE_TOO_LARGE,
-                    "command: " + bytes + " bytes (expected: at most " + Limits.COMMAND_BYTES_MAX + ")"));
+                    "command: " + bytes + " bytes (expected: at most " + ApiLimits.COMMAND_BYTES_MAX + ")"));
         }
         Waiting mine = new Waiting(command, bytes, new CompletableFuture<>());
         synchronized (lock) {
             if (sheds(command) && full(bytes)) {
                 return CompletableFuture.failedFuture(Refused.exhausted(
                         "pending commands: " + pendingCommands + ", " + pendingBytes + " bytes (expected: fewer than "
-                                + Limits.PENDING_COMMANDS_MAX + " and " + pendingBytesMax + " bytes)"));
+                                + LogLimits.PENDING_COMMANDS_MAX + " and " + pendingBytesMax + " bytes)"));
             }
             waiting.add(mine);
             waitingBytes += bytes;
@@ -107,7 +108,7 @@ public final class GroupCommit {
     }
 
     private boolean full(int bytes) {
-        return pendingCommands >= Limits.PENDING_COMMANDS_MAX || pendingBytes + bytes > pendingBytesMax;
+        return pendingCommands >= LogLimits.PENDING_COMMANDS_MAX || pendingBytes + bytes > pendingBytesMax;
     }
 
     /** Reports, node transitions and releases free resources and are never shed. */
@@ -173,8 +174,8 @@ public final class GroupCommit {
 
     private boolean isEntryDue() {
         int commandsInFlight = pendingCommands - waiting.size();
-        boolean enough = waiting.size() >= Math.min(commandsInFlight, Limits.ENTRY_COMMANDS_MAX)
-                || waitingBytes >= Limits.ENTRY_BYTES_MAX;
+        boolean enough = waiting.size() >= Math.min(commandsInFlight, LogLimits.ENTRY_COMMANDS_MAX)
+                || waitingBytes >= LogLimits.ENTRY_BYTES_MAX;
         return !waiting.isEmpty() && entriesInFlight < ENTRIES_IN_FLIGHT_MAX && enough;
     }
 
@@ -182,7 +183,8 @@ public final class GroupCommit {
         List<Waiting> group = new ArrayList<>();
         long bytes = 0;
         for (Waiting next = waiting.peek(); next != null; next = waiting.peek()) {
-            boolean fits = group.size() < Limits.ENTRY_COMMANDS_MAX && bytes + next.bytes <= Limits.ENTRY_BYTES_MAX;
+            boolean fits =
+                    group.size() < LogLimits.ENTRY_COMMANDS_MAX && bytes + next.bytes <= LogLimits.ENTRY_BYTES_MAX;
             if (!group.isEmpty() && !fits) {
                 break;
             }

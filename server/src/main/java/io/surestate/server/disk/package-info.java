@@ -1,4 +1,4 @@
-/** Folders on disk: removal and durability. */
+/** Directories on disk: removal and durability. */
 @NullMarked
 package io.surestate.server.disk;
 

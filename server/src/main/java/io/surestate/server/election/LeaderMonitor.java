@@ -47,7 +47,7 @@ public final class LeaderMonitor {
     private final Duration unhealthyAfter;
     private volatile Optional<LeaderConnection> connection = Optional.empty();
     private volatile Optional<Probed> probed = Optional.empty();
-    private long askedNanos = System.nanoTime();
+    private long requestedNanos = System.nanoTime();
 
     private record Probed(long term, String leaderId, LeaderProbe probe, LeaderHealth health) {}
 
@@ -67,10 +67,10 @@ public final class LeaderMonitor {
         Optional<String> leader = now.leaderId().filter(id -> !id.equals(self));
         long nowNanos = System.nanoTime();
         checkHealth(now.term(), leader, nowNanos);
-        if (nowNanos - askedNanos < ASK_EVERY_NANOS) {
+        if (nowNanos - requestedNanos < ASK_EVERY_NANOS) {
             return;
         }
-        askedNanos = nowNanos;
+        requestedNanos = nowNanos;
         if (leader.isPresent()) {
             otherVoters().forEach(id -> channels.to(id).ifPresent(channel -> channel.getState(true)));
         }

@@ -5,8 +5,9 @@ import io.surestate.api.DependencyKind;
 import io.surestate.api.ElementName;
 import io.surestate.api.IndexSet;
 import io.surestate.api.LabelSelector;
-import io.surestate.api.Limits;
 import io.surestate.api.Names;
+import io.surestate.api.limits.ApiLimits;
+import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Job;
@@ -33,11 +34,14 @@ final class BatchAdmission {
         JobSpec spec = job.getSpec();
         if (spec.getTimeLimitMillis() != 0) {
             Problems.duration(
-                    "timeLimit", spec.getTimeLimitMillis(), TIME_LIMIT_MILLIS_MIN, Limits.TIME_LIMIT_MILLIS_MAX);
+                    "timeLimit", spec.getTimeLimitMillis(), TIME_LIMIT_MILLIS_MIN, JobLimits.TIME_LIMIT_MILLIS_MAX);
         }
         if (spec.getStopGraceMillis() != 0) {
             Problems.duration(
-                    "stopGrace", spec.getStopGraceMillis(), Limits.STOP_GRACE_MILLIS_MIN, Limits.STOP_GRACE_MILLIS_MAX);
+                    "stopGrace",
+                    spec.getStopGraceMillis(),
+                    JobLimits.STOP_GRACE_MILLIS_MIN,
+                    JobLimits.STOP_GRACE_MILLIS_MAX);
         }
         instant("notBefore", spec.getNotBeforeMillis());
         instant("deadline", spec.getDeadlineMillis());
@@ -59,7 +63,7 @@ final class BatchAdmission {
 
     private static void dependencies(JobSpec spec) {
         List<Dependency> all = Dependency.listOf(spec.getDependencies());
-        Problems.range("dependencies entries", all.size(), 0, Limits.DEPENDENCIES_MAX);
+        Problems.range("dependencies entries", all.size(), 0, JobLimits.DEPENDENCIES_MAX);
         all.forEach(one -> Problems.require(Names.subdomainProblem(
                 field(one), ElementName.parse(one.job()).map(ElementName::array).orElse(one.job()))));
         if (spec.getDependencies().getAfterCorrespondingCount() > 0 && !spec.hasArray()) {
@@ -74,12 +78,17 @@ final class BatchAdmission {
     private static void array(Job job) {
         JobArray array = job.getSpec().getArray();
         Problems.length(
-                "name of an array", job.getName(), Limits.NAME_CHARS_MAX - ("_" + Limits.ARRAY_INDEX_MAX).length());
-        Problems.length("array.indices", array.getIndices(), Limits.ARRAY_INDICES_CHARS_MAX);
-        Problems.range("array.maxRunning", array.getMaxRunning(), 0, Limits.ARRAY_ELEMENTS_MAX);
+                "name of an array",
+                job.getName(),
+                ApiLimits.NAME_CHARS_MAX - ("_" + JobLimits.ARRAY_INDEX_MAX).length());
+        Problems.length("array.indices", array.getIndices(), JobLimits.ARRAY_INDICES_CHARS_MAX);
+        Problems.range("array.maxRunning", array.getMaxRunning(), 0, JobLimits.ARRAY_ELEMENTS_MAX);
         try {
             Problems.range(
-                    "array.indices elements", IndexSet.parse(array.getIndices()).size(), 1, Limits.ARRAY_ELEMENTS_MAX);
+                    "array.indices elements",
+                    IndexSet.parse(array.getIndices()).size(),
+                    1,
+                    JobLimits.ARRAY_ELEMENTS_MAX);
         } catch (IllegalArgumentException malformed) {
             throw Problems.invalid(String.valueOf(malformed.getMessage()));
         }

@@ -1,7 +1,9 @@
 package io.surestate.server.job;
 
-import io.surestate.api.Limits;
 import io.surestate.api.Names;
+import io.surestate.api.limits.AgentLimits;
+import io.surestate.api.limits.ApiLimits;
+import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ExecStart;
 import io.surestate.api.v1.Task;
@@ -16,22 +18,22 @@ final class ExecAdmission {
     private ExecAdmission() {}
 
     static void check(ExecStart start) {
-        Problems.range("command arguments", start.getCommandCount(), 1, Limits.COMMAND_ARGUMENTS_MAX);
+        Problems.range("command arguments", start.getCommandCount(), 1, JobLimits.COMMAND_ARGUMENTS_MAX);
         Problems.range(
                 "command characters",
                 start.getCommandList().stream().mapToLong(String::length).sum(),
                 1,
-                Limits.COMMAND_CHARS_MAX);
+                JobLimits.COMMAND_CHARS_MAX);
         if (start.getCommand(0).isEmpty() || start.getCommandList().stream().anyMatch(word -> word.indexOf(0) >= 0)) {
             throw Problems.invalid(Names.message("command", start.getCommand(0), "a program, and no NUL"));
         }
         if (!start.getGroup().isEmpty() && !start.getNode().isEmpty()) {
             throw Problems.invalid("node: given together with a group (expected: one of them)");
         }
-        Problems.length("node", start.getNode(), Limits.NAME_CHARS_MAX);
-        Problems.length("terminal.type", start.getTerminal().getType(), Limits.LABEL_CHARS_MAX);
-        Problems.range("terminal.rows", start.getTerminal().getRows(), 0, Limits.TERMINAL_SIDE_MAX);
-        Problems.range("terminal.columns", start.getTerminal().getColumns(), 0, Limits.TERMINAL_SIDE_MAX);
+        Problems.length("node", start.getNode(), ApiLimits.NAME_CHARS_MAX);
+        Problems.length("terminal.type", start.getTerminal().getType(), ApiLimits.LABEL_CHARS_MAX);
+        Problems.range("terminal.rows", start.getTerminal().getRows(), 0, AgentLimits.TERMINAL_SIDE_MAX);
+        Problems.range("terminal.columns", start.getTerminal().getColumns(), 0, AgentLimits.TERMINAL_SIDE_MAX);
     }
 
     /** A running task. Refuses if there is none, retryably if one is about to start. */
@@ -51,13 +53,13 @@ final class ExecAdmission {
                 .filter(task -> task.getState() == TaskState.TASK_STATE_RUNNING)
                 .findFirst();
         return running.orElseThrow(() -> meant.stream().anyMatch(ExecAdmission::startsSoon)
-                ? Refused.of(ErrorCode.ERROR_CODE_UNAVAILABLE, asked(found, start) + " has not started yet")
+                ? Refused.of(ErrorCode.ERROR_CODE_UNAVAILABLE, requested(found, start) + " has not started yet")
                 : Refused.of(
                         ErrorCode.ERROR_CODE_ILLEGAL_STATE,
-                        asked(found, start) + " does not run (expected: a task that runs)"));
+                        requested(found, start) + " does not run (expected: a task that runs)"));
     }
 
-    private static String asked(JobLookup.Found found, ExecStart start) {
+    private static String requested(JobLookup.Found found, ExecStart start) {
         return start.getGroup().isEmpty() && start.getNode().isEmpty()
                 ? "job: " + found.job().getName()
                 : "task: " + which(start);

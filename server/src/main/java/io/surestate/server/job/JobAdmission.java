@@ -1,8 +1,9 @@
 package io.surestate.server.job;
 
 import io.surestate.api.GroupSize;
-import io.surestate.api.Limits;
 import io.surestate.api.Names;
+import io.surestate.api.limits.ApiLimits;
+import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.CheckpointPolicy;
 import io.surestate.api.v1.CheckpointSignal;
 import io.surestate.api.v1.EnvVar;
@@ -32,66 +33,68 @@ public final class JobAdmission {
     private JobAdmission() {}
 
     /** A job with only name, tenant, principal and a whole, checked spec. */
-    public static Job admit(Job asked, String tenant, String principal) {
-        Problems.require(Names.subdomainProblem("name", asked.getName()));
+    public static Job admit(Job request, String tenant, String principal) {
+        Problems.require(Names.subdomainProblem("name", request.getName()));
         Job job = Job.newBuilder()
-                .setName(asked.getName())
+                .setName(request.getName())
                 .setTenant(tenant)
                 .setPrincipal(principal)
-                .setSpec(spec(asked.getSpec()))
+                .setSpec(spec(request.getSpec()))
                 .build();
         BatchAdmission.check(job);
         return job;
     }
 
-    private static JobSpec spec(JobSpec asked) {
-        known("type", asked.getType(), JobType.UNRECOGNIZED);
-        known("onLeaseEnd", asked.getOnLeaseEnd(), LeaseEnd.UNRECOGNIZED);
-        Problems.range("priority", asked.getPriority(), -Limits.PRIORITY_ABSOLUTE_MAX, Limits.PRIORITY_ABSOLUTE_MAX);
-        TopologyAdmission.checkOfJob("topology", asked.getTopology());
-        String scheduler = asked.getScheduler().isEmpty() ? Names.SCHEDULER_DEFAULT : asked.getScheduler();
+    private static JobSpec spec(JobSpec request) {
+        known("type", request.getType(), JobType.UNRECOGNIZED);
+        known("onLeaseEnd", request.getOnLeaseEnd(), LeaseEnd.UNRECOGNIZED);
+        Problems.range(
+                "priority", request.getPriority(), -JobLimits.PRIORITY_ABSOLUTE_MAX, JobLimits.PRIORITY_ABSOLUTE_MAX);
+        TopologyAdmission.checkOfJob("topology", request.getTopology());
+        String scheduler = request.getScheduler().isEmpty() ? Names.SCHEDULER_DEFAULT : request.getScheduler();
         Problems.require(Names.subdomainProblem("scheduler", scheduler));
-        JobSpec.Builder spec = asked.toBuilder()
-                .setType(asked.getType() == JobType.JOB_TYPE_UNSPECIFIED ? JobType.JOB_TYPE_BATCH : asked.getType())
+        JobSpec.Builder spec = request.toBuilder()
+                .setType(request.getType() == JobType.JOB_TYPE_UNSPECIFIED ? JobType.JOB_TYPE_BATCH : request.getType())
                 .setScheduler(scheduler)
-                .setRetry(retry(asked.getRetry()))
+                .setRetry(retry(request.getRetry()))
                 .clearLabels()
-                .addAllLabels(LabelAdmission.labels(asked.getLabelsList()))
+                .addAllLabels(LabelAdmission.labels(request.getLabelsList()))
                 .clearAnnotations()
-                .addAllAnnotations(LabelAdmission.annotations(asked.getAnnotationsList()))
+                .addAllAnnotations(LabelAdmission.annotations(request.getAnnotationsList()))
                 .clearGroups()
-                .addAllGroups(groups(asked.getGroupsList()));
-        if (asked.hasTimeLimitSignal()) {
-            spec.setTimeLimitSignal(RuntimeEnvironmentAdmission.timeLimitSignal(asked.getTimeLimitSignal()));
+                .addAllGroups(groups(request.getGroupsList()));
+        if (request.hasTimeLimitSignal()) {
+            spec.setTimeLimitSignal(RuntimeEnvironmentAdmission.timeLimitSignal(request.getTimeLimitSignal()));
         }
-        if (asked.hasCheckpoint()) {
-            spec.setCheckpoint(checkpoint(asked.getCheckpoint()));
+        if (request.hasCheckpoint()) {
+            spec.setCheckpoint(checkpoint(request.getCheckpoint()));
         }
         return spec.build();
     }
 
-    private static RetryPolicy retry(RetryPolicy asked) {
-        Problems.range("retry.maxAttempts", asked.getMaxAttempts(), 0, Limits.ATTEMPTS_MAX);
-        Problems.duration("retry.backoff", asked.getBackoffMillis(), 0, Limits.BACKOFF_MILLIS_MAX);
-        Problems.duration("retry.backoffMax", asked.getBackoffMaxMillis(), 0, Limits.BACKOFF_MILLIS_MAX);
-        long first = asked.getBackoffMillis() == 0 ? BACKOFF_MILLIS_DEFAULT : asked.getBackoffMillis();
-        long longest = asked.getBackoffMaxMillis() == 0 ? Limits.BACKOFF_MILLIS_MAX : asked.getBackoffMaxMillis();
-        if (asked.getBackoffMillis() > longest) {
+    private static RetryPolicy retry(RetryPolicy request) {
+        Problems.range("retry.maxAttempts", request.getMaxAttempts(), 0, JobLimits.ATTEMPTS_MAX);
+        Problems.duration("retry.backoff", request.getBackoffMillis(), 0, JobLimits.BACKOFF_MILLIS_MAX);
+        Problems.duration("retry.backoffMax", request.getBackoffMaxMillis(), 0, JobLimits.BACKOFF_MILLIS_MAX);
+        long first = request.getBackoffMillis() == 0 ? BACKOFF_MILLIS_DEFAULT : request.getBackoffMillis();
+        long longest =
+                request.getBackoffMaxMillis() == 0 ? JobLimits.BACKOFF_MILLIS_MAX : request.getBackoffMaxMillis();
+        if (request.getBackoffMillis() > longest) {
             throw Problems.invalid("retry.backoffMax: " + longest + " ms (expected: at least the backoff, "
-                    + asked.getBackoffMillis() + " ms)");
+                    + request.getBackoffMillis() + " ms)");
         }
         RetryPolicy.Builder retry = RetryPolicy.newBuilder()
-                .setMaxAttempts(Math.max(1, asked.getMaxAttempts()))
+                .setMaxAttempts(Math.max(1, request.getMaxAttempts()))
                 .setBackoffMillis(Math.min(first, longest))
                 .setBackoffMaxMillis(longest);
-        return asked.hasExitCodes()
-                ? retry.setExitCodes(exitCodes(asked.getExitCodes())).build()
+        return request.hasExitCodes()
+                ? retry.setExitCodes(exitCodes(request.getExitCodes())).build()
                 : retry.build();
     }
 
-    private static ExitCodes exitCodes(ExitCodes asked) {
-        Set<Integer> failJob = codes("retry.exitCodes.failJob", asked.getFailJobList());
-        Set<Integer> ignore = codes("retry.exitCodes.ignore", asked.getIgnoreList());
+    private static ExitCodes exitCodes(ExitCodes request) {
+        Set<Integer> failJob = codes("retry.exitCodes.failJob", request.getFailJobList());
+        Set<Integer> ignore = codes("retry.exitCodes.ignore", request.getIgnoreList());
         ignore.stream().filter(failJob::contains).findFirst().ifPresent(both -> {
             throw Problems.invalid(Names.message(
                     "retry.exitCodes.ignore", Integer.toString(both), "a code that is not in failJob too"));
@@ -103,105 +106,106 @@ public final class JobAdmission {
     }
 
     /** Ascending. */
-    private static Set<Integer> codes(String field, List<Integer> asked) {
-        Problems.range(field + " entries", asked.size(), 0, EXIT_CODE_MAX);
-        asked.forEach(code -> Problems.range(field, code, 1, EXIT_CODE_MAX));
-        return new TreeSet<>(asked);
+    private static Set<Integer> codes(String field, List<Integer> request) {
+        Problems.range(field + " entries", request.size(), 0, EXIT_CODE_MAX);
+        request.forEach(code -> Problems.range(field, code, 1, EXIT_CODE_MAX));
+        return new TreeSet<>(request);
     }
 
-    private static CheckpointPolicy checkpoint(CheckpointPolicy asked) {
+    private static CheckpointPolicy checkpoint(CheckpointPolicy request) {
         Problems.duration(
                 "checkpoint.interval",
-                asked.getIntervalMillis(),
-                Limits.CHECKPOINT_INTERVAL_MILLIS_MIN,
-                Limits.CHECKPOINT_INTERVAL_MILLIS_MAX);
-        absolutePath("checkpoint.where", asked.getWhere());
-        known("checkpoint.signal", asked.getSignal(), CheckpointSignal.UNRECOGNIZED);
-        if (asked.getSignal() == CheckpointSignal.CHECKPOINT_SIGNAL_UNSPECIFIED) {
-            if (asked.getGraceMillis() != 0) {
+                request.getIntervalMillis(),
+                JobLimits.CHECKPOINT_INTERVAL_MILLIS_MIN,
+                JobLimits.CHECKPOINT_INTERVAL_MILLIS_MAX);
+        absolutePath("checkpoint.where", request.getWhere());
+        known("checkpoint.signal", request.getSignal(), CheckpointSignal.UNRECOGNIZED);
+        if (request.getSignal() == CheckpointSignal.CHECKPOINT_SIGNAL_UNSPECIFIED) {
+            if (request.getGraceMillis() != 0) {
                 throw Problems.invalid("checkpoint.grace: set (expected: with a checkpoint.signal alone)");
             }
-            return asked;
+            return request;
         }
-        if (asked.getGraceMillis() == 0) {
-            return asked.toBuilder()
-                    .setGraceMillis(Limits.CHECKPOINT_GRACE_MILLIS_DEFAULT)
+        if (request.getGraceMillis() == 0) {
+            return request.toBuilder()
+                    .setGraceMillis(JobLimits.CHECKPOINT_GRACE_MILLIS_DEFAULT)
                     .build();
         }
         Problems.duration(
                 "checkpoint.grace",
-                asked.getGraceMillis(),
-                Limits.CHECKPOINT_GRACE_MILLIS_MIN,
-                Limits.CHECKPOINT_GRACE_MILLIS_MAX);
-        return asked;
+                request.getGraceMillis(),
+                JobLimits.CHECKPOINT_GRACE_MILLIS_MIN,
+                JobLimits.CHECKPOINT_GRACE_MILLIS_MAX);
+        return request;
     }
 
-    private static List<TaskGroup> groups(List<TaskGroup> asked) {
-        if (asked.isEmpty()) {
-            throw Problems.invalid("groups: empty (expected: 1-" + Limits.GROUPS_PER_JOB_MAX + " groups)");
+    private static List<TaskGroup> groups(List<TaskGroup> request) {
+        if (request.isEmpty()) {
+            throw Problems.invalid("groups: empty (expected: 1-" + JobLimits.GROUPS_PER_JOB_MAX + " groups)");
         }
-        if (asked.size() > Limits.GROUPS_PER_JOB_MAX) {
-            throw Problems.invalid("groups: " + asked.size() + " (expected: 1-" + Limits.GROUPS_PER_JOB_MAX + ")");
+        if (request.size() > JobLimits.GROUPS_PER_JOB_MAX) {
+            throw Problems.invalid("groups: " + request.size() + " (expected: 1-" + JobLimits.GROUPS_PER_JOB_MAX + ")");
         }
         Set<String> names = new HashSet<>();
         long tasks = 0;
-        for (TaskGroup group : asked) {
+        for (TaskGroup group : request) {
             Problems.require(Names.labelProblem("groups.name", group.getName()));
             if (!names.add(group.getName())) {
                 throw Problems.invalid(Names.message("groups.name", group.getName(), "unique in the job"));
             }
-            Problems.range("groups." + group.getName() + ".count", group.getCount(), 1, Limits.TASKS_PER_GROUP_MAX);
+            Problems.range("groups." + group.getName() + ".count", group.getCount(), 1, JobLimits.TASKS_PER_GROUP_MAX);
             tasks += group.getCount();
         }
-        Problems.range("tasks of all groups", tasks, 1, Limits.TASKS_PER_JOB_MAX);
-        return asked.stream().map(JobAdmission::group).toList();
+        Problems.range("tasks of all groups", tasks, 1, JobLimits.TASKS_PER_JOB_MAX);
+        return request.stream().map(JobAdmission::group).toList();
     }
 
-    private static TaskGroup group(TaskGroup asked) {
-        String at = "groups." + asked.getName();
-        if (asked.getCommandCount() > 0 || !asked.getImageEntrypoint()) {
-            command(at + ".command", asked.getCommandList());
+    private static TaskGroup group(TaskGroup request) {
+        String at = "groups." + request.getName();
+        if (request.getCommandCount() > 0 || !request.getImageEntrypoint()) {
+            command(at + ".command", request.getCommandList());
         }
-        absolutePath(at + ".workingDir", asked.getWorkingDir());
-        RuntimeEnvironmentAdmission.check(at, asked);
-        TopologyAdmission.check(at + ".topology", asked.getTopology(), asked.getCount());
-        size(at, asked);
-        return asked.toBuilder()
-                .setResources(ResourceAdmission.admit(at + ".resources", asked.getResources()))
+        absolutePath(at + ".workingDir", request.getWorkingDir());
+        RuntimeEnvironmentAdmission.check(at, request);
+        TopologyAdmission.check(at + ".topology", request.getTopology(), request.getCount());
+        size(at, request);
+        return request.toBuilder()
+                .setResources(ResourceAdmission.admit(at + ".resources", request.getResources()))
                 .clearEnv()
-                .addAllEnv(env(at + ".env", asked.getEnvList()))
+                .addAllEnv(env(at + ".env", request.getEnvList()))
                 .build();
     }
 
-    private static void size(String at, TaskGroup asked) {
-        Problems.range(at + ".minCount", asked.getMinCount(), 0, asked.getCount());
-        Problems.range(at + ".spares", asked.getSpares(), 0, Limits.SPARES_PER_GROUP_MAX);
-        if (asked.getTargetCount() != 0) {
-            Problems.range(at + ".targetCount", asked.getTargetCount(), GroupSize.min(asked), asked.getCount());
+    private static void size(String at, TaskGroup request) {
+        Problems.range(at + ".minCount", request.getMinCount(), 0, request.getCount());
+        Problems.range(at + ".spares", request.getSpares(), 0, JobLimits.SPARES_PER_GROUP_MAX);
+        if (request.getTargetCount() != 0) {
+            Problems.range(at + ".targetCount", request.getTargetCount(), GroupSize.min(request), request.getCount());
         }
-        int slice = asked.getTopology().getSliceTasks();
-        if (slice > 0 && (asked.getMinCount() % slice != 0 || asked.getTargetCount() % slice != 0)) {
-            throw Problems.invalid(at + ".minCount: " + asked.getMinCount() + ", targetCount: " + asked.getTargetCount()
-                    + " (expected: whole slices of " + slice + ")");
+        int slice = request.getTopology().getSliceTasks();
+        if (slice > 0 && (request.getMinCount() % slice != 0 || request.getTargetCount() % slice != 0)) {
+            throw Problems.invalid(at + ".minCount: " + request.getMinCount() + ", targetCount: "
+                    + request.getTargetCount() + " (expected: whole slices of " + slice + ")");
         }
-        Problems.range(at + " spares", GroupSize.spares(asked), 0, Limits.TASKS_PER_JOB_MAX - (long) asked.getCount());
+        Problems.range(
+                at + " spares", GroupSize.spares(request), 0, JobLimits.TASKS_PER_JOB_MAX - (long) request.getCount());
     }
 
     private static void command(String field, List<String> command) {
         if (command.isEmpty() || command.get(0).isBlank()) {
             throw Problems.invalid(field + ": empty (expected: a program and its arguments)");
         }
-        Problems.range(field + " arguments", command.size(), 1, Limits.COMMAND_ARGUMENTS_MAX);
+        Problems.range(field + " arguments", command.size(), 1, JobLimits.COMMAND_ARGUMENTS_MAX);
         long chars = 0;
         for (String argument : command) {
             Problems.noNul(field, argument);
             chars += argument.length();
         }
-        Problems.range(field + " characters", chars, 1, Limits.COMMAND_CHARS_MAX);
+        Problems.range(field + " characters", chars, 1, JobLimits.COMMAND_CHARS_MAX);
     }
 
     private static List<EnvVar> env(String field, List<EnvVar> env) {
-        Problems.range(field + " entries", env.size(), 0, Limits.ENV_PER_GROUP_MAX);
+        Problems.range(field + " entries", env.size(), 0, JobLimits.ENV_PER_GROUP_MAX);
         Set<String> names = new HashSet<>();
         long chars = 0;
         for (EnvVar variable : env) {
@@ -216,13 +220,13 @@ public final class JobAdmission {
             }
             chars += variable.getName().length() + variable.getValue().length();
         }
-        Problems.range(field + " characters", chars, 0, Limits.ENV_CHARS_MAX);
+        Problems.range(field + " characters", chars, 0, JobLimits.ENV_CHARS_MAX);
         return env.stream().sorted(Comparator.comparing(EnvVar::getName)).toList();
     }
 
     static void absolutePath(String field, String path) {
         Problems.noNul(field, path);
-        Problems.length(field, path, Limits.REASON_CHARS_MAX);
+        Problems.length(field, path, ApiLimits.REASON_CHARS_MAX);
         boolean climbs = List.of(path.split("/")).contains("..");
         if (!path.isEmpty() && (!path.startsWith("/") || climbs)) {
             throw Problems.invalid(Names.message(field, path, "an absolute path without .."));

@@ -36,9 +36,9 @@ final class JobLists {
         this.pages = pages;
     }
 
-    ListJobsResponse jobs(JobFilter asked, boolean includeFinished, Pages.Start start) {
-        LabelSelector labels = LabelSelector.of(asked.getLabelSelectorList());
-        Predicate<Job> filter = job -> passes(asked, job) && labels.matches(job);
+    ListJobsResponse jobs(JobFilter requested, boolean includeFinished, Pages.Start start) {
+        LabelSelector labels = LabelSelector.of(requested.getLabelSelectorList());
+        Predicate<Job> filter = job -> passes(requested, job) && labels.matches(job);
         ListJobsResponse.Builder reply =
                 ListJobsResponse.newBuilder().setRevision(start.view().revision());
         PageFill fill = new PageFill(start);

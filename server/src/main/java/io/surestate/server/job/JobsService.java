@@ -6,8 +6,9 @@ import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.surestate.api.LabelSelector;
-import io.surestate.api.Limits;
 import io.surestate.api.Names;
+import io.surestate.api.limits.ApiLimits;
+import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.CancelJobRequest;
 import io.surestate.api.v1.CancelJobResponse;
 import io.surestate.api.v1.ErrorCode;
@@ -161,7 +162,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
     public void cancelJob(CancelJobRequest request, StreamObserver<CancelJobResponse> caller) {
         Replies.mutation(request, caller, () -> {
             JobScope scope = JobScope.of(request.getHeader().getTenant());
-            Problems.length("reason", request.getReason(), Limits.REASON_CHARS_MAX);
+            Problems.length("reason", request.getReason(), ApiLimits.REASON_CHARS_MAX);
             Problems.range("expectedGeneration", request.getExpectedGeneration(), 0, Long.MAX_VALUE);
             return change(
                     JobsGrpc.getCancelJobMethod(),
@@ -186,7 +187,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
     public void resizeJob(ResizeJobRequest request, StreamObserver<ResizeJobResponse> caller) {
         Replies.mutation(request, caller, () -> {
             JobScope scope = JobScope.of(request.getHeader().getTenant());
-            Problems.range("count", request.getCount(), 1, Limits.TASKS_PER_GROUP_MAX);
+            Problems.range("count", request.getCount(), 1, JobLimits.TASKS_PER_GROUP_MAX);
             Problems.range("expectedGeneration", request.getExpectedGeneration(), 0, Long.MAX_VALUE);
             return change(
                     JobsGrpc.getResizeJobMethod(),
@@ -222,7 +223,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
     @Override
     public void setPendingReason(SetPendingReasonRequest request, StreamObserver<UpdateJobResponse> caller) {
         Replies.mutation(request, caller, () -> {
-            Problems.length("reason", request.getReason(), Limits.REASON_CHARS_MAX);
+            Problems.length("reason", request.getReason(), ApiLimits.REASON_CHARS_MAX);
             if (request.getReason().chars().anyMatch(Character::isISOControl)) {
                 throw Problems.invalid(
                         Names.message("reason", request.getReason(), "one line of printable characters"));
@@ -238,7 +239,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
     private <Q extends Message> CompletableFuture<UpdateJobResponse> update(
             MethodDescriptor<Q, UpdateJobResponse> method, Q request, RequestHeader header, UpdateJob.Builder command) {
         JobScope scope = JobScope.of(header.getTenant());
-        Problems.length("job", command.getJob(), Limits.NAME_CHARS_MAX);
+        Problems.length("job", command.getJob(), ApiLimits.NAME_CHARS_MAX);
         return change(
                 method,
                 request,

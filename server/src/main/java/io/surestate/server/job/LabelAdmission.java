@@ -1,7 +1,7 @@
 package io.surestate.server.job;
 
-import io.surestate.api.Limits;
 import io.surestate.api.Names;
+import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.Label;
 import io.surestate.server.api.Problems;
 import java.util.Collection;
@@ -17,8 +17,8 @@ final class LabelAdmission {
 
     private LabelAdmission() {}
 
-    static Collection<Label> labels(List<Label> asked) {
-        Collection<Label> sorted = sorted("labels", asked);
+    static Collection<Label> labels(List<Label> requested) {
+        Collection<Label> sorted = sorted("labels", requested);
         for (Label label : sorted) {
             if (!LABEL_VALUE.matcher(label.getValue()).matches()) {
                 throw Problems.invalid(Names.message(
@@ -28,8 +28,8 @@ final class LabelAdmission {
         return sorted;
     }
 
-    static Collection<Label> annotations(List<Label> asked) {
-        Collection<Label> sorted = sorted("annotations", asked);
+    static Collection<Label> annotations(List<Label> requested) {
+        Collection<Label> sorted = sorted("annotations", requested);
         sorted.forEach(note -> Problems.noNul("annotations." + note.getKey(), note.getValue()));
         Problems.range(
                 "annotations characters",
@@ -38,14 +38,14 @@ final class LabelAdmission {
                                 note -> note.getKey().length() + note.getValue().length())
                         .sum(),
                 0,
-                Limits.ANNOTATION_CHARS_MAX);
+                JobLimits.ANNOTATION_CHARS_MAX);
         return sorted;
     }
 
-    private static Collection<Label> sorted(String field, List<Label> asked) {
-        Problems.range(field + " entries", asked.size(), 0, Limits.LABELS_PER_JOB_MAX);
+    private static Collection<Label> sorted(String field, List<Label> requested) {
+        Problems.range(field + " entries", requested.size(), 0, JobLimits.LABELS_PER_JOB_MAX);
         Map<String, Label> byKey = new TreeMap<>();
-        for (Label label : asked) {
+        for (Label label : requested) {
             if (!KEY.matcher(label.getKey()).matches() || byKey.put(label.getKey(), label) != null) {
                 throw Problems.invalid(
                         Names.message(field, label.getKey(), "a unique key of 1-253 letters, digits and ._/-"));

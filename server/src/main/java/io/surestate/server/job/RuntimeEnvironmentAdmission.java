@@ -2,9 +2,10 @@ package io.surestate.server.job;
 
 import io.surestate.api.GroupSize;
 import io.surestate.api.ImageName;
-import io.surestate.api.Limits;
 import io.surestate.api.Names;
 import io.surestate.api.Signals;
+import io.surestate.api.limits.ApiLimits;
+import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.DeviceSharing;
 import io.surestate.api.v1.Mount;
 import io.surestate.api.v1.NetworkMode;
@@ -21,21 +22,21 @@ final class RuntimeEnvironmentAdmission {
     private static final Duration WARNING_DEFAULT = Duration.ofMinutes(1);
     private static final Duration WARNING_MAX = Duration.ofDays(7);
     private static final String IMAGE_FORM =
-            "an absolute path without .., of a folder or an image layout, as PATH, PATH:TAG or PATH@sha256:DIGEST";
+            "an absolute path without .., of a directory or an image layout, as PATH, PATH:TAG or PATH@sha256:DIGEST";
 
     private RuntimeEnvironmentAdmission() {}
 
-    private static void checkDeviceSharing(String field, TaskGroup asked) {
-        DeviceSharing sharing = asked.getDeviceSharing();
+    private static void checkDeviceSharing(String field, TaskGroup requested) {
+        DeviceSharing sharing = requested.getDeviceSharing();
         JobAdmission.known(field, sharing, DeviceSharing.UNRECOGNIZED);
         boolean all = sharing == DeviceSharing.DEVICE_SHARING_ALL;
-        if (GroupSize.elastic(asked) && (all || sharing == DeviceSharing.DEVICE_SHARING_PEER)) {
+        if (GroupSize.elastic(requested) && (all || sharing == DeviceSharing.DEVICE_SHARING_PEER)) {
             throw Problems.invalid(Names.message(
                     field,
                     all ? "ALL" : "PEER",
                     "NONE in an elastic group, whose tasks release their devices one by one"));
         }
-        boolean partial = asked.getResources().getDevicesList().stream()
+        boolean partial = requested.getResources().getDevicesList().stream()
                 .anyMatch(device -> device.getShareMilli() % 1000 != 0
                         || !device.getPartition().isEmpty());
         if (all && partial) {
@@ -44,35 +45,38 @@ final class RuntimeEnvironmentAdmission {
     }
 
     /** Checks the signal that warns of the time limit, and fills in its defaults. */
-    static TimeLimitSignal timeLimitSignal(TimeLimitSignal asked) {
-        String name = Signals.number(asked.getSignal())
+    static TimeLimitSignal timeLimitSignal(TimeLimitSignal requested) {
+        String name = Signals.number(requested.getSignal())
                 .flatMap(Signals::name)
                 .orElseThrow(() -> Problems.invalid(Names.message(
-                        "timeLimitSignal.signal", asked.getSignal(), "a signal such as SIGUSR1 or SIGTERM")));
-        Problems.duration("timeLimitSignal.before", asked.getBeforeMillis(), 0, WARNING_MAX.toMillis());
-        return asked.toBuilder()
+                        "timeLimitSignal.signal", requested.getSignal(), "a signal such as SIGUSR1 or SIGTERM")));
+        Problems.duration("timeLimitSignal.before", requested.getBeforeMillis(), 0, WARNING_MAX.toMillis());
+        return requested.toBuilder()
                 .setSignal(name)
-                .setBeforeMillis(asked.getBeforeMillis() == 0 ? WARNING_DEFAULT.toMillis() : asked.getBeforeMillis())
+                .setBeforeMillis(
+                        requested.getBeforeMillis() == 0 ? WARNING_DEFAULT.toMillis() : requested.getBeforeMillis())
                 .build();
     }
 
-    private static void checkOutputFile(String field, String pattern, TaskGroup asked) {
+    private static void checkOutputFile(String field, String pattern, TaskGroup requested) {
         Problems.noNul(field, pattern);
-        Problems.length(field, pattern, Limits.REASON_CHARS_MAX);
-        if (!pattern.isEmpty() && !asked.getImage().isEmpty()) {
+        Problems.length(field, pattern, ApiLimits.REASON_CHARS_MAX);
+        if (!pattern.isEmpty() && !requested.getImage().isEmpty()) {
             throw Problems.invalid(
                     Names.message(field, pattern, "none with an image; redirect to a mount in the command"));
         }
     }
 
-    private static void checkImageOptions(String at, TaskGroup asked) {
-        if (asked.getImage().isEmpty()
-                && (asked.getImageEntrypoint() || asked.getImageWorkingDir() || asked.getEmptyDirsCount() > 0)) {
+    private static void checkImageOptions(String at, TaskGroup requested) {
+        if (requested.getImage().isEmpty()
+                && (requested.getImageEntrypoint()
+                        || requested.getImageWorkingDir()
+                        || requested.getEmptyDirsCount() > 0)) {
             throw Problems.invalid(
                     Names.message(at + ".image", "", "an image, with imageEntrypoint, imageWorkingDir or emptyDirs"));
         }
-        Problems.range(at + ".emptyDirs", asked.getEmptyDirsCount(), 0, Limits.MOUNTS_PER_GROUP_MAX);
-        for (String path : asked.getEmptyDirsList()) {
+        Problems.range(at + ".emptyDirs", requested.getEmptyDirsCount(), 0, JobLimits.MOUNTS_PER_GROUP_MAX);
+        for (String path : requested.getEmptyDirsList()) {
             if (path.isEmpty()) {
                 throw Problems.invalid(Names.message(at + ".emptyDirs", path, "an absolute path"));
             }
@@ -80,25 +84,27 @@ final class RuntimeEnvironmentAdmission {
         }
     }
 
-    static void check(String at, TaskGroup asked) {
-        JobAdmission.absolutePath(at + ".submitDir", asked.getSubmitDir());
-        checkOutputFile(at + ".output", asked.getOutput(), asked);
-        checkOutputFile(at + ".error", asked.getError(), asked);
-        checkImageOptions(at, asked);
-        if (!asked.getImage().isEmpty() && ImageName.parse(asked.getImage()).isEmpty()) {
-            throw Problems.invalid(Names.message(at + ".image", asked.getImage(), IMAGE_FORM));
+    static void check(String at, TaskGroup requested) {
+        JobAdmission.absolutePath(at + ".submitDir", requested.getSubmitDir());
+        checkOutputFile(at + ".output", requested.getOutput(), requested);
+        checkOutputFile(at + ".error", requested.getError(), requested);
+        checkImageOptions(at, requested);
+        if (!requested.getImage().isEmpty()
+                && ImageName.parse(requested.getImage()).isEmpty()) {
+            throw Problems.invalid(Names.message(at + ".image", requested.getImage(), IMAGE_FORM));
         }
-        JobAdmission.known(at + ".network", asked.getNetwork(), NetworkMode.UNRECOGNIZED);
-        checkDeviceSharing(at + ".deviceSharing", asked);
-        if (!asked.getUser().isEmpty()) {
-            Problems.require(Names.accountProblem(at + ".user", asked.getUser()));
+        JobAdmission.known(at + ".network", requested.getNetwork(), NetworkMode.UNRECOGNIZED);
+        checkDeviceSharing(at + ".deviceSharing", requested);
+        if (!requested.getUser().isEmpty()) {
+            Problems.require(Names.accountProblem(at + ".user", requested.getUser()));
         }
-        Problems.range(at + ".mounts", asked.getMountsCount(), 0, Limits.MOUNTS_PER_GROUP_MAX);
-        if (asked.getMountsCount() > 0 && asked.getImage().isEmpty()) {
-            throw Problems.invalid(at + ".mounts: " + asked.getMountsCount() + " (expected: none without an image)");
+        Problems.range(at + ".mounts", requested.getMountsCount(), 0, JobLimits.MOUNTS_PER_GROUP_MAX);
+        if (requested.getMountsCount() > 0 && requested.getImage().isEmpty()) {
+            throw Problems.invalid(
+                    at + ".mounts: " + requested.getMountsCount() + " (expected: none without an image)");
         }
         Set<String> targets = new HashSet<>();
-        for (Mount mount : asked.getMountsList()) {
+        for (Mount mount : requested.getMountsList()) {
             if (mount.getSource().isEmpty()) {
                 throw Problems.invalid(Names.message(at + ".mounts.source", "", "an absolute path"));
             }
@@ -114,7 +120,7 @@ final class RuntimeEnvironmentAdmission {
     /** Checks a path within a task's directory; empty becomes the directory itself. */
     static String taskPath(String path) {
         Problems.noNul("path", path);
-        Problems.length("path", path, Limits.REASON_CHARS_MAX);
+        Problems.length("path", path, ApiLimits.REASON_CHARS_MAX);
         if (path.startsWith("/") || List.of(path.split("/")).contains("..")) {
             throw Problems.invalid(Names.message("path", path, "relative to the task's directory, without .."));
         }

@@ -8,7 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Writes the first command of a new cluster: its identity and settings. */
-public final class ClusterInit implements LeaderDuty {
+public final class ClusterInit implements Controller {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterInit.class);
 
     private final Views views;
@@ -17,7 +17,7 @@ public final class ClusterInit implements LeaderDuty {
     private final InitCluster command;
     private boolean proposed;
 
-    public ClusterInit(LeaderEnvironment at, InitCluster command) {
+    public ClusterInit(ControllerContext at, InitCluster command) {
         this.views = at.views();
         this.clock = at.clock();
         this.command = command;

@@ -17,7 +17,7 @@ import java.util.OptionalLong;
  * that whoever leads next starts at most that far behind. Idle clusters write nothing but one mark when the wall clock
  * has moved against cluster time.
  */
-public final class Deadlines implements LeaderDuty {
+public final class Deadlines implements Controller {
     private static final long MARK_MILLIS = 1_000;
     /** Each tick forgets a bounded number of outcomes; under load they expire by thousands a second. */
     private static final long TICK_MILLIS = 100;
@@ -31,7 +31,7 @@ public final class Deadlines implements LeaderDuty {
     private boolean inFlight;
     private long lastTickMillis;
 
-    public Deadlines(LeaderEnvironment at, GroupCommit commit) {
+    public Deadlines(ControllerContext at, GroupCommit commit) {
         this.views = at.views();
         this.clock = at.clock();
         this.proposals = at.proposals();

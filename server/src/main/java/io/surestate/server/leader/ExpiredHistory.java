@@ -1,6 +1,6 @@
 package io.surestate.server.leader;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.LogLimits;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.log.v1.DeleteHistory;
 import io.surestate.statemachine.StateView;
@@ -31,7 +31,7 @@ final class ExpiredHistory {
     static Found next(StateView view, long nowMillis, String after) {
         HistoryRecords records = view.history().records();
         List<HistoryRecords.Page> pages = List.of(
-                records.jobsAfter(after, Limits.HISTORY_ROWS_DELETED_MAX),
+                records.jobsAfter(after, LogLimits.HISTORY_ROWS_DELETED_MAX),
                 records.allocationsAfter(after, ALLOCATION_ROWS_READ));
         String end = pages.stream()
                 .map(page -> page.reached().isEmpty() ? END : page.reached())
@@ -69,7 +69,7 @@ final class ExpiredHistory {
                 }
             }
             reached = record.id();
-            if (command.getRowsCount() >= Limits.HISTORY_ROWS_DELETED_MAX) {
+            if (command.getRowsCount() >= LogLimits.HISTORY_ROWS_DELETED_MAX) {
                 return new Found(command.build(), true, reached);
             }
         }

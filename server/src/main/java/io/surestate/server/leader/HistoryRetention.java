@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Deletes history beyond the cluster's limits, through the log. One reading or proposal at a time. */
-public final class HistoryRetention implements LeaderDuty {
+public final class HistoryRetention implements Controller {
     private static final Logger LOG = LoggerFactory.getLogger(HistoryRetention.class);
     private static final long PAUSE_NANOS = Duration.ofSeconds(10).toNanos();
 
@@ -33,7 +33,7 @@ public final class HistoryRetention implements LeaderDuty {
     private boolean more;
 
     /** @param reader runs what reads the store, which may wait for a disk */
-    public HistoryRetention(LeaderEnvironment at, Executor reader) {
+    public HistoryRetention(ControllerContext at, Executor reader) {
         this.views = at.views();
         this.clock = at.clock();
         this.proposals = at.proposals();

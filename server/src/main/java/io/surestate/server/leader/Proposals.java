@@ -9,7 +9,7 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How duties propose: every command carries the term that the duty began in, and the outcome comes back on the leader loop, and only
+ * How controllers propose: every command carries the term that the controller began in, and the outcome comes back on the leader loop, and only
  * while that term lasts. Leader loop only.
  */
 public final class Proposals {
@@ -31,7 +31,7 @@ public final class Proposals {
         term = -1;
     }
 
-    /** The term in which duties run; -1 = none. */
+    /** The term in which controllers run; -1 = none. */
     public long term() {
         return term;
     }
@@ -65,9 +65,9 @@ public final class Proposals {
         });
     }
 
-    /** Remembers the term; the first duty of the list. */
-    public LeaderDuty duty() {
-        return new LeaderDuty() {
+    /** Remembers the term; the first controller of the list. */
+    public Controller controller() {
+        return new Controller() {
             @Override
             public void begin(long newTerm) {
                 Proposals.this.begin(newTerm);

@@ -2,8 +2,8 @@ package io.surestate.server.ledger;
 
 import com.google.protobuf.Message;
 import io.grpc.stub.StreamObserver;
-import io.surestate.api.Limits;
 import io.surestate.api.Names;
+import io.surestate.api.limits.LedgerLimits;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationFilter;
 import io.surestate.api.v1.CommitPlanRequest;
@@ -74,7 +74,8 @@ public final class LedgerService extends LedgerGrpc.LedgerImplBase {
     public void holdPlan(HoldPlanRequest request, StreamObserver<HoldPlanResponse> caller) {
         Replies.mutation(request, caller, () -> {
             String tenant = Authorizer.tenant(request.getHeader().getTenant());
-            Problems.duration("ttl", request.getTtlMillis(), Limits.HOLD_TTL_MILLIS_MIN, Limits.HOLD_TTL_MILLIS_MAX);
+            Problems.duration(
+                    "ttl", request.getTtlMillis(), LedgerLimits.HOLD_TTL_MILLIS_MIN, LedgerLimits.HOLD_TTL_MILLIS_MAX);
             Plan plan = PlanAdmission.admit(request.getPlan());
             return mutations.submit(new Mutations.Mutation<>(
                     LedgerGrpc.getHoldPlanMethod(),
@@ -177,7 +178,7 @@ public final class LedgerService extends LedgerGrpc.LedgerImplBase {
         if (named) {
             Problems.require(Names.subdomainProblem("name", request.getName()));
         }
-        Problems.range("allocations", request.getAllocationsCount(), 0, Limits.PLACEMENTS_PER_PLAN_MAX);
+        Problems.range("allocations", request.getAllocationsCount(), 0, LedgerLimits.PLACEMENTS_PER_PLAN_MAX);
         request.getAllocationsList().forEach(ref -> PlanAdmission.ref("allocations", ref));
     }
 
@@ -224,8 +225,8 @@ public final class LedgerService extends LedgerGrpc.LedgerImplBase {
         });
     }
 
-    private static String id(String field, String asked) {
-        Problems.require(Names.requestIdProblem(field, asked));
-        return asked;
+    private static String id(String field, String requested) {
+        Problems.require(Names.requestIdProblem(field, requested));
+        return requested;
     }
 }

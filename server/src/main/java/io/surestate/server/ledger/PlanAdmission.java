@@ -1,7 +1,9 @@
 package io.surestate.server.ledger;
 
-import io.surestate.api.Limits;
 import io.surestate.api.Names;
+import io.surestate.api.limits.ApiLimits;
+import io.surestate.api.limits.JobLimits;
+import io.surestate.api.limits.LedgerLimits;
 import io.surestate.api.v1.AllocationRef;
 import io.surestate.api.v1.Claim;
 import io.surestate.api.v1.CoreShare;
@@ -31,100 +33,101 @@ import java.util.function.Function;
 final class PlanAdmission {
     private PlanAdmission() {}
 
-    static Plan admit(Plan asked) {
-        String scheduler = asked.getScheduler().isEmpty() ? Names.SCHEDULER_DEFAULT : asked.getScheduler();
+    static Plan admit(Plan request) {
+        String scheduler = request.getScheduler().isEmpty() ? Names.SCHEDULER_DEFAULT : request.getScheduler();
         Problems.require(Names.subdomainProblem("plan.scheduler", scheduler));
-        Problems.range("plan.seenRevision", asked.getSeenRevision(), 0, Long.MAX_VALUE);
-        if (asked.getMode() == PlanMode.UNRECOGNIZED) {
+        Problems.range("plan.seenRevision", request.getSeenRevision(), 0, Long.MAX_VALUE);
+        if (request.getMode() == PlanMode.UNRECOGNIZED) {
             throw Problems.invalid("plan.mode: unknown (expected: ALL_OR_NOTHING or PER_GROUP)");
         }
-        Problems.range("plan.gangs", asked.getGangsCount(), 1, Limits.PLACEMENTS_PER_PLAN_MAX);
-        count("plan placements", asked, GangPlacement::getPlacementsCount);
-        count("plan evictions", asked, GangPlacement::getEvictionsCount);
-        Plan.Builder plan = asked.toBuilder().setScheduler(scheduler).clearGangs();
-        for (int i = 0; i < asked.getGangsCount(); i++) {
-            plan.addGangs(gang("plan.gangs[" + i + "]", asked.getGangs(i)));
+        Problems.range("plan.gangs", request.getGangsCount(), 1, LedgerLimits.PLACEMENTS_PER_PLAN_MAX);
+        count("plan placements", request, GangPlacement::getPlacementsCount);
+        count("plan evictions", request, GangPlacement::getEvictionsCount);
+        Plan.Builder plan = request.toBuilder().setScheduler(scheduler).clearGangs();
+        for (int i = 0; i < request.getGangsCount(); i++) {
+            plan.addGangs(gang("plan.gangs[" + i + "]", request.getGangs(i)));
         }
         return plan.build();
     }
 
     private static void count(String what, Plan plan, Function<GangPlacement, Integer> each) {
         long all = plan.getGangsList().stream().mapToLong(each::apply).sum();
-        if (all > Limits.PLACEMENTS_PER_PLAN_MAX) {
+        if (all > LedgerLimits.PLACEMENTS_PER_PLAN_MAX) {
             throw Refused.of(
                     ErrorCode.ERROR_CODE_TOO_LARGE,
-                    what + ": " + all + " (expected: at most " + Limits.PLACEMENTS_PER_PLAN_MAX + ")");
+                    what + ": " + all + " (expected: at most " + LedgerLimits.PLACEMENTS_PER_PLAN_MAX + ")");
         }
     }
 
-    private static GangPlacement gang(String at, GangPlacement asked) {
-        if (asked.getPlacementsCount() + asked.getEvictionsCount() == 0) {
+    private static GangPlacement gang(String at, GangPlacement request) {
+        if (request.getPlacementsCount() + request.getEvictionsCount() == 0) {
             throw Problems.invalid(at + ": empty (expected: placements or evictions)");
         }
-        boolean named = !asked.getName().isEmpty();
-        if (named == !asked.getJobUid().isEmpty() && (named || asked.getPlacementsCount() > 0)) {
+        boolean named = !request.getName().isEmpty();
+        if (named == !request.getJobUid().isEmpty() && (named || request.getPlacementsCount() > 0)) {
             throw Problems.invalid(at + ": " + (named ? "jobUid and name" : "neither jobUid nor name")
                     + " (expected: jobUid for the tasks of a job, or name for a gang of its own)");
         }
         if (named) {
-            Problems.require(Names.subdomainProblem(at + ".name", asked.getName()));
+            Problems.require(Names.subdomainProblem(at + ".name", request.getName()));
         }
-        Problems.duration(at + ".predictedRunTime", asked.getPredictedRunMillis(), 0, Limits.TIME_LIMIT_MILLIS_MAX);
-        Problems.length(at + ".move", asked.getMove(), Limits.REASON_CHARS_MAX / 2);
-        if (!asked.getMove().isEmpty() && (named || asked.getNominate() || asked.getEvictionsCount() == 0)) {
-            throw Problems.invalid(at + ".move: " + asked.getMove()
+        Problems.duration(
+                at + ".predictedRunTime", request.getPredictedRunMillis(), 0, JobLimits.TIME_LIMIT_MILLIS_MAX);
+        Problems.length(at + ".move", request.getMove(), ApiLimits.REASON_CHARS_MAX / 2);
+        if (!request.getMove().isEmpty() && (named || request.getNominate() || request.getEvictionsCount() == 0)) {
+            throw Problems.invalid(at + ".move: " + request.getMove()
                     + " (expected: with jobUid and evictions, and without nominate, which it implies)");
         }
-        for (int i = 0; i < asked.getEvictionsCount(); i++) {
-            eviction(at + ".evictions[" + i + "]", asked.getEvictions(i));
+        for (int i = 0; i < request.getEvictionsCount(); i++) {
+            eviction(at + ".evictions[" + i + "]", request.getEvictions(i));
         }
-        GangPlacement.Builder gang = asked.toBuilder().clearPlacements();
-        for (int i = 0; i < asked.getPlacementsCount(); i++) {
-            gang.addPlacements(placement(at + ".placements[" + i + "]", asked.getPlacements(i), named));
+        GangPlacement.Builder gang = request.toBuilder().clearPlacements();
+        for (int i = 0; i < request.getPlacementsCount(); i++) {
+            gang.addPlacements(placement(at + ".placements[" + i + "]", request.getPlacements(i), named));
         }
         return gang.build();
     }
 
-    private static void eviction(String at, Eviction asked) {
-        ref(at + ".allocation", asked.getAllocation());
-        Problems.length(at + ".reason", asked.getReason(), Limits.REASON_CHARS_MAX / 2);
+    private static void eviction(String at, Eviction request) {
+        ref(at + ".allocation", request.getAllocation());
+        Problems.length(at + ".reason", request.getReason(), ApiLimits.REASON_CHARS_MAX / 2);
     }
 
-    static void ref(String at, AllocationRef asked) {
-        Problems.require(Names.subdomainProblem(at + ".node", asked.getNode()));
-        Problems.length(at + ".id", asked.getId(), Limits.REQUEST_ID_CHARS_MAX);
-        Problems.range(at + ".epoch", asked.getEpoch(), 1, Long.MAX_VALUE);
+    static void ref(String at, AllocationRef request) {
+        Problems.require(Names.subdomainProblem(at + ".node", request.getNode()));
+        Problems.length(at + ".id", request.getId(), ApiLimits.REQUEST_ID_CHARS_MAX);
+        Problems.range(at + ".epoch", request.getEpoch(), 1, Long.MAX_VALUE);
     }
 
-    private static Placement placement(String at, Placement asked, boolean named) {
-        Problems.require(Names.subdomainProblem(at + ".node", asked.getNode()));
-        Problems.range(at + ".nodeEpoch", asked.getNodeEpoch(), 1, Long.MAX_VALUE);
-        if (named && (!asked.getGroup().isEmpty() || asked.getIndex() != 0)) {
+    private static Placement placement(String at, Placement request, boolean named) {
+        Problems.require(Names.subdomainProblem(at + ".node", request.getNode()));
+        Problems.range(at + ".nodeEpoch", request.getNodeEpoch(), 1, Long.MAX_VALUE);
+        if (named && (!request.getGroup().isEmpty() || request.getIndex() != 0)) {
             throw Problems.invalid(at + ".group: set (expected: empty, with index 0, in a gang that has a name)");
         }
-        Placement.Builder placement = asked.toBuilder().setClaim(claim(at + ".claim", asked.getClaim()));
-        if (asked.hasTelemetry()) {
+        Placement.Builder placement = request.toBuilder().setClaim(claim(at + ".claim", request.getClaim()));
+        if (request.hasTelemetry()) {
             // The log records node-level telemetry only.
             placement.getTelemetryBuilder().clearDevices();
         }
         return placement.build();
     }
 
-    private static Claim claim(String at, Claim asked) {
-        for (CoreShare core : asked.getCoresList()) {
+    private static Claim claim(String at, Claim request) {
+        for (CoreShare core : request.getCoresList()) {
             Problems.range(at + ".cores.coreId", core.getCoreId(), 0, Integer.MAX_VALUE);
             Problems.range(at + ".cores.milli", core.getMilli(), 1, Amounts.WHOLE_MILLI);
         }
-        for (DeviceShare device : asked.getDevicesList()) {
+        for (DeviceShare device : request.getDevicesList()) {
             Problems.range(at + ".devices.ordinal", device.getOrdinal(), 0, Integer.MAX_VALUE);
             Problems.range(at + ".devices.milli", device.getMilli(), 1, Amounts.WHOLE_MILLI);
         }
-        Problems.range(at + ".memoryBytes", asked.getMemoryBytes(), 0, Limits.MEMORY_BYTES_MAX);
-        for (NicShare nic : asked.getNicsList()) {
-            Problems.range(at + ".nics.bitsPerSecond", nic.getBitsPerSecond(), 1, Limits.NAMED_AMOUNT_MAX);
+        Problems.range(at + ".memoryBytes", request.getMemoryBytes(), 0, JobLimits.MEMORY_BYTES_MAX);
+        for (NicShare nic : request.getNicsList()) {
+            Problems.range(at + ".nics.bitsPerSecond", nic.getBitsPerSecond(), 1, LedgerLimits.CONSUMABLE_AMOUNT_MAX);
         }
-        for (LinkShare link : asked.getLinksList()) {
-            Problems.range(at + ".links.bitsPerSecond", link.getBitsPerSecond(), 1, Limits.NAMED_AMOUNT_MAX);
+        for (LinkShare link : request.getLinksList()) {
+            Problems.range(at + ".links.bitsPerSecond", link.getBitsPerSecond(), 1, LedgerLimits.CONSUMABLE_AMOUNT_MAX);
             Problems.range(at + ".links.toOrdinal", link.getToOrdinal(), 0, Integer.MAX_VALUE);
             Problems.range(at + ".links.fromOrdinal", link.getFromOrdinal(), 0, Integer.MAX_VALUE);
             if (link.getFromOrdinal() >= link.getToOrdinal()) {
@@ -132,20 +135,23 @@ final class PlanAdmission {
                         + " (expected: smaller than toOrdinal " + link.getToOrdinal() + ")");
             }
         }
-        for (StorageShare storage : asked.getStorageList()) {
-            Problems.range(at + ".storage.bytes", storage.getBytes(), 1, Limits.NAMED_AMOUNT_MAX);
+        for (StorageShare storage : request.getStorageList()) {
+            Problems.range(at + ".storage.bytes", storage.getBytes(), 1, LedgerLimits.CONSUMABLE_AMOUNT_MAX);
         }
-        for (Countable countable : asked.getCountablesList()) {
+        for (Countable consumable : request.getCountablesList()) {
             Problems.range(
-                    at + ".countables." + countable.getName(), countable.getAmount(), 1, Limits.NAMED_AMOUNT_MAX);
+                    at + ".countables." + consumable.getName(),
+                    consumable.getAmount(),
+                    1,
+                    LedgerLimits.CONSUMABLE_AMOUNT_MAX);
         }
-        once(at + ".cores", asked.getCoresList(), CoreShare::getCoreId);
-        once(at + ".devices", asked.getDevicesList(), DeviceShare::getOrdinal);
-        once(at + ".nics", asked.getNicsList(), NicShare::getNic);
-        once(at + ".links", asked.getLinksList(), link -> link.getFromOrdinal() + "-" + link.getToOrdinal());
-        once(at + ".storage", asked.getStorageList(), StorageShare::getStorage);
-        once(at + ".countables", asked.getCountablesList(), Countable::getName);
-        return inOrder(asked);
+        once(at + ".cores", request.getCoresList(), CoreShare::getCoreId);
+        once(at + ".devices", request.getDevicesList(), DeviceShare::getOrdinal);
+        once(at + ".nics", request.getNicsList(), NicShare::getNic);
+        once(at + ".links", request.getLinksList(), link -> link.getFromOrdinal() + "-" + link.getToOrdinal());
+        once(at + ".storage", request.getStorageList(), StorageShare::getStorage);
+        once(at + ".countables", request.getCountablesList(), Countable::getName);
+        return inOrder(request);
     }
 
     private static <S, K> void once(String at, List<S> shares, Function<S, K> key) {
@@ -157,22 +163,22 @@ final class PlanAdmission {
         }
     }
 
-    private static Claim inOrder(Claim asked) {
-        return asked.toBuilder()
+    private static Claim inOrder(Claim request) {
+        return request.toBuilder()
                 .clearCores()
-                .addAllCores(sorted(asked.getCoresList(), Comparator.comparing(CoreShare::getCoreId)))
+                .addAllCores(sorted(request.getCoresList(), Comparator.comparing(CoreShare::getCoreId)))
                 .clearDevices()
-                .addAllDevices(sorted(asked.getDevicesList(), Comparator.comparing(DeviceShare::getOrdinal)))
+                .addAllDevices(sorted(request.getDevicesList(), Comparator.comparing(DeviceShare::getOrdinal)))
                 .clearNics()
-                .addAllNics(sorted(asked.getNicsList(), Comparator.comparing(NicShare::getNic)))
+                .addAllNics(sorted(request.getNicsList(), Comparator.comparing(NicShare::getNic)))
                 .clearLinks()
                 .addAllLinks(sorted(
-                        asked.getLinksList(),
+                        request.getLinksList(),
                         Comparator.comparing(LinkShare::getFromOrdinal).thenComparing(LinkShare::getToOrdinal)))
                 .clearStorage()
-                .addAllStorage(sorted(asked.getStorageList(), Comparator.comparing(StorageShare::getStorage)))
+                .addAllStorage(sorted(request.getStorageList(), Comparator.comparing(StorageShare::getStorage)))
                 .clearCountables()
-                .addAllCountables(sorted(asked.getCountablesList(), Comparator.comparing(Countable::getName)))
+                .addAllCountables(sorted(request.getCountablesList(), Comparator.comparing(Countable::getName)))
                 .build();
     }
 

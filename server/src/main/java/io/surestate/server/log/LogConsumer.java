@@ -15,19 +15,19 @@ public interface LogConsumer {
     void leadershipChanged(Leadership leadership);
 
     /**
-     * Opens the state, from a snapshot folder or empty, in place of what was open before. Entries after the returned index will follow.
+     * Opens the state, from a snapshot directory or empty, in place of what was open before. Entries after the returned index will follow.
      *
      * @return index of the last entry in the state; 0 if none
      */
-    long restore(Optional<Path> snapshotFolder);
+    long restore(Optional<Path> snapshotDirectory);
 
     /**
-     * Writes everything applied so far into a folder that is not there yet, whole and durable; returns its position. Runs on any thread,
+     * Writes everything applied so far into a directory that is not there yet, whole and durable; returns its position. Runs on any thread,
      * while entries go on to be applied.
      *
      * @param earlier an earlier snapshot, whose files need not be read again where the new one has the same
      */
-    SnapshotPosition snapshot(Path newFolder, Optional<Path> earlier);
+    SnapshotPosition snapshot(Path newDirectory, Optional<Path> earlier);
 
     /** Closes the state until {@link #restore}; a snapshot is about to be installed. */
     void suspend();

@@ -1,6 +1,6 @@
 package io.surestate.server.node;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.DrainWait;
@@ -40,7 +40,7 @@ final class DrainWaits {
                                 .build());
             }
         }
-        return waits.values().stream().limit(Limits.DRAIN_WAITS_SHOWN).toList();
+        return waits.values().stream().limit(NodeLimits.DRAIN_WAITS_SHOWN).toList();
     }
 
     private static DrainWait of(ClusterState state, Allocation allocation, Function<String, Optional<String>> reasons) {

@@ -1,8 +1,9 @@
 package io.surestate.server.node;
 
 import io.grpc.stub.StreamObserver;
-import io.surestate.api.Limits;
 import io.surestate.api.Names;
+import io.surestate.api.limits.ApiLimits;
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.CordonNodeRequest;
 import io.surestate.api.v1.CordonNodeResponse;
 import io.surestate.api.v1.ErrorCode;
@@ -121,7 +122,7 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
         Replies.mutation(request, caller, () -> {
             String tenant = Authorizer.tenant(request.getHeader().getTenant());
             Problems.require(Names.subdomainProblem("name", request.getName()));
-            Problems.length("reason", request.getReason(), Limits.REASON_CHARS_MAX / 2);
+            Problems.length("reason", request.getReason(), ApiLimits.REASON_CHARS_MAX / 2);
             Problems.range("expectedEpoch", request.getExpectedEpoch(), 0, Long.MAX_VALUE);
             long deadline = request.getDeadlineAfterMillis();
             if (deadline != 0 && !request.getDrain()) {
@@ -129,7 +130,10 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
             }
             if (deadline != 0) {
                 Problems.duration(
-                        "deadline", deadline, Limits.DRAIN_DEADLINE_MILLIS_MIN, Limits.DRAIN_DEADLINE_MILLIS_MAX);
+                        "deadline",
+                        deadline,
+                        NodeLimits.DRAIN_DEADLINE_MILLIS_MIN,
+                        NodeLimits.DRAIN_DEADLINE_MILLIS_MAX);
             }
             return mutations.submit(new Mutations.Mutation<>(
                     NodesGrpc.getCordonNodeMethod(),
@@ -184,7 +188,7 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
         Replies.mutation(request, caller, () -> {
             String tenant = Authorizer.tenant(request.getHeader().getTenant());
             Problems.require(Names.subdomainProblem("name", request.getName()));
-            Problems.length("reason", request.getReason(), Limits.REASON_CHARS_MAX / 2);
+            Problems.length("reason", request.getReason(), ApiLimits.REASON_CHARS_MAX / 2);
             if (!request.getPoweredOff()) {
                 throw Problems.invalid("poweredOff: false (expected: true, to confirm that nothing on node "
                         + request.getName() + " runs any more)");
@@ -267,9 +271,9 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
     @Override
     public void listTelemetry(ListTelemetryRequest request, StreamObserver<ListTelemetryResponse> caller) {
         Replies.read(caller, () -> {
-            Problems.range("page.size", request.getPage().getSize(), 0, Limits.PAGE_SIZE_MAX);
-            Problems.length("name", request.getName(), Limits.NAME_CHARS_MAX);
-            Problems.length("page.token", request.getPage().getToken(), Limits.NAME_CHARS_MAX);
+            Problems.range("page.size", request.getPage().getSize(), 0, ApiLimits.PAGE_SIZE_MAX);
+            Problems.length("name", request.getName(), ApiLimits.NAME_CHARS_MAX);
+            Problems.length("page.token", request.getPage().getToken(), ApiLimits.NAME_CHARS_MAX);
             return leader.leading()
                     ? CompletableFuture.completedFuture(telemetry(request))
                     : leader.unary(NodesGrpc.getListTelemetryMethod(), request);
@@ -293,8 +297,8 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
             telemetry.reported(request.getName()).ifPresent(reply::addNodes);
             return reply.build();
         }
-        int asked = request.getPage().getSize();
-        int size = asked == 0 ? Limits.PAGE_SIZE_DEFAULT : asked;
+        int requested = request.getPage().getSize();
+        int size = requested == 0 ? ApiLimits.PAGE_SIZE_DEFAULT : requested;
         List<NodeTelemetry> nodes = telemetry.after(request.getPage().getToken(), size);
         reply.addAllNodes(nodes);
         if (nodes.size() == size) {

@@ -1,9 +1,12 @@
 package io.surestate.server.queue;
 
 import com.google.protobuf.UnknownFieldSet;
-import io.surestate.api.Limits;
 import io.surestate.api.Names;
 import io.surestate.api.Words;
+import io.surestate.api.limits.JobLimits;
+import io.surestate.api.limits.LedgerLimits;
+import io.surestate.api.limits.NodeLimits;
+import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.AdvanceReservation;
 import io.surestate.api.v1.Countable;
 import io.surestate.api.v1.QueueSettings;
@@ -27,33 +30,33 @@ final class PolicyAdmission {
 
     private PolicyAdmission() {}
 
-    static TenantUpdate tenant(TenantUpdate asked) {
-        Problems.require(Names.subdomainProblem("name", asked.getName()));
-        TenantUpdate.Builder update = asked.toBuilder().setUnknownFields(UnknownFieldSet.getDefaultInstance());
-        if (!asked.getParent().isEmpty()) {
-            Problems.require(Names.subdomainProblem("parent", asked.getParent()));
+    static TenantUpdate tenant(TenantUpdate requested) {
+        Problems.require(Names.subdomainProblem("name", requested.getName()));
+        TenantUpdate.Builder update = requested.toBuilder().setUnknownFields(UnknownFieldSet.getDefaultInstance());
+        if (!requested.getParent().isEmpty()) {
+            Problems.require(Names.subdomainProblem("parent", requested.getParent()));
         }
-        if (asked.hasWeight()) {
-            Problems.range("weight", asked.getWeight(), 1, Long.MAX_VALUE);
+        if (requested.hasWeight()) {
+            Problems.range("weight", requested.getWeight(), 1, Long.MAX_VALUE);
         }
-        if (asked.hasGuaranteed()) {
-            update.setGuaranteed(quota("guaranteed", asked.getGuaranteed()));
+        if (requested.hasGuaranteed()) {
+            update.setGuaranteed(quota("guaranteed", requested.getGuaranteed()));
         }
-        if (asked.hasMax()) {
-            update.setMax(quota("max", asked.getMax()));
+        if (requested.hasMax()) {
+            update.setMax(quota("max", requested.getMax()));
         }
         return update.build();
     }
 
-    private static Quota quota(String field, Quota asked) {
-        Problems.range(field + ".cpu", asked.getCpuMillicores(), 0, Long.MAX_VALUE);
-        Problems.range(field + ".memory", asked.getMemoryBytes(), 0, Long.MAX_VALUE);
-        Problems.range(field + ".devices", asked.getDevicesCount(), 0, Limits.QUOTA_DEVICES_MAX);
+    private static Quota quota(String field, Quota requested) {
+        Problems.range(field + ".cpu", requested.getCpuMillicores(), 0, Long.MAX_VALUE);
+        Problems.range(field + ".memory", requested.getMemoryBytes(), 0, Long.MAX_VALUE);
+        Problems.range(field + ".devices", requested.getDevicesCount(), 0, SchedulingLimits.QUOTA_DEVICES_MAX);
         TreeMap<String, Countable> devices = new TreeMap<>();
-        for (Countable device : asked.getDevicesList()) {
+        for (Countable device : requested.getDevicesList()) {
             String name = device.getName();
             Problems.require(Names.labelProblem(field + ".devices", name));
-            Problems.range(field + "." + name, device.getAmount(), 0, Limits.NAMED_AMOUNT_MAX);
+            Problems.range(field + "." + name, device.getAmount(), 0, LedgerLimits.CONSUMABLE_AMOUNT_MAX);
             if (devices.put(
                             name,
                             Countable.newBuilder()
@@ -65,50 +68,50 @@ final class PolicyAdmission {
             }
         }
         return Quota.newBuilder()
-                .setCpuMillicores(asked.getCpuMillicores())
-                .setMemoryBytes(asked.getMemoryBytes())
+                .setCpuMillicores(requested.getCpuMillicores())
+                .setMemoryBytes(requested.getMemoryBytes())
                 .addAllDevices(devices.values())
                 .build();
     }
 
-    static AdvanceReservation reservation(AdvanceReservation asked) {
-        Problems.require(Names.labelProblem("name", asked.getName()));
-        Problems.range("nodes", asked.getNodesCount(), 1, Limits.NODES_MAX);
-        asked.getNodesList().forEach(node -> Problems.require(Names.subdomainProblem("nodes", node)));
-        Problems.range("tenants", asked.getTenantsCount(), 0, Limits.RESERVATION_TENANTS_MAX);
-        asked.getTenantsList().forEach(tenant -> Problems.require(Names.subdomainProblem("tenants", tenant)));
-        if (asked.getStartMillis() < 0 || asked.getStartMillis() > START_MILLIS_MAX) {
-            throw Problems.invalid("start: " + Instant.ofEpochMilli(asked.getStartMillis())
+    static AdvanceReservation reservation(AdvanceReservation requested) {
+        Problems.require(Names.labelProblem("name", requested.getName()));
+        Problems.range("nodes", requested.getNodesCount(), 1, NodeLimits.NODES_MAX);
+        requested.getNodesList().forEach(node -> Problems.require(Names.subdomainProblem("nodes", node)));
+        Problems.range("tenants", requested.getTenantsCount(), 0, SchedulingLimits.RESERVATION_TENANTS_MAX);
+        requested.getTenantsList().forEach(tenant -> Problems.require(Names.subdomainProblem("tenants", tenant)));
+        if (requested.getStartMillis() < 0 || requested.getStartMillis() > START_MILLIS_MAX) {
+            throw Problems.invalid("start: " + Instant.ofEpochMilli(requested.getStartMillis())
                     + " (expected: a time in the years 1970 to 9998)");
         }
-        Problems.duration("duration", asked.getDurationMillis(), SECOND_MILLIS, Limits.TIME_LIMIT_MILLIS_MAX);
-        if (asked.getRepeat() == Recurrence.UNRECOGNIZED) {
+        Problems.duration("duration", requested.getDurationMillis(), SECOND_MILLIS, JobLimits.TIME_LIMIT_MILLIS_MAX);
+        if (requested.getRepeat() == Recurrence.UNRECOGNIZED) {
             throw Problems.invalid("repeat: unknown (expected: DAILY or WEEKLY)");
         }
-        int days = Window.periodDays(asked.getRepeat());
-        if (asked.getRepeat() != Recurrence.RECURRENCE_UNSPECIFIED
-                && asked.getDurationMillis() >= TimeUnit.DAYS.toMillis(days)) {
+        int days = Window.periodDays(requested.getRepeat());
+        if (requested.getRepeat() != Recurrence.RECURRENCE_UNSPECIFIED
+                && requested.getDurationMillis() >= TimeUnit.DAYS.toMillis(days)) {
             throw Problems.invalid("duration: as long as the period or longer (expected: less than "
                     + Words.counted(days, "day") + ")");
         }
-        if (!asked.getTimeZone().isEmpty() && !ZoneId.getAvailableZoneIds().contains(asked.getTimeZone())) {
+        if (!requested.getTimeZone().isEmpty() && !ZoneId.getAvailableZoneIds().contains(requested.getTimeZone())) {
             throw Problems.invalid(
-                    Names.message("timeZone", asked.getTimeZone(), "an IANA name, such as Europe/Berlin"));
+                    Names.message("timeZone", requested.getTimeZone(), "an IANA name, such as Europe/Berlin"));
         }
-        return asked.toBuilder()
+        return requested.toBuilder()
                 .setUnknownFields(UnknownFieldSet.getDefaultInstance())
                 .clearNextStartMillis()
                 .clearNodes()
-                .addAllNodes(new TreeSet<>(asked.getNodesList()))
+                .addAllNodes(new TreeSet<>(requested.getNodesList()))
                 .clearTenants()
-                .addAllTenants(new TreeSet<>(asked.getTenantsList()))
+                .addAllTenants(new TreeSet<>(requested.getTenantsList()))
                 .build();
     }
 
-    static QueueSettings settings(QueueSettings asked) {
-        setting("starvationLimit", asked.getStarvationLimitMillis());
-        setting("halfLife", asked.getHalfLifeMillis());
-        return asked.toBuilder()
+    static QueueSettings settings(QueueSettings requested) {
+        setting("starvationLimit", requested.getStarvationLimitMillis());
+        setting("halfLife", requested.getHalfLifeMillis());
+        return requested.toBuilder()
                 .setUnknownFields(UnknownFieldSet.getDefaultInstance())
                 .build();
     }

@@ -3,7 +3,7 @@ package io.surestate.server.queue;
 import io.grpc.Context;
 import io.surestate.api.Dependency;
 import io.surestate.api.JobGates;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.GetQueueResponse;
 import io.surestate.api.v1.Job;
@@ -131,7 +131,7 @@ public final class QueueQueries {
                 .setRevision(snapshot.state().revision());
         long bytes = 0;
         for (TenantStatus status : snapshot.tenants()) {
-            if ((tenant.isEmpty() || status.getTenant().getName().equals(tenant)) && bytes < Limits.PAGE_BYTES_MAX) {
+            if ((tenant.isEmpty() || status.getTenant().getName().equals(tenant)) && bytes < ApiLimits.PAGE_BYTES_MAX) {
                 bytes += status.getSerializedSize();
                 response.addTenants(status);
             }
@@ -160,7 +160,7 @@ public final class QueueQueries {
                 .setExpectedStartMillis(start.time())
                 .setStartBasis(start.basis())
                 .setReason(position.reason()
-                        .substring(0, Math.min(position.reason().length(), Limits.REASON_CHARS_MAX)))
+                        .substring(0, Math.min(position.reason().length(), ApiLimits.REASON_CHARS_MAX)))
                 .build();
     }
 }

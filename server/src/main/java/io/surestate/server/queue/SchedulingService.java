@@ -3,8 +3,8 @@ package io.surestate.server.queue;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.StreamObserver;
-import io.surestate.api.Limits;
 import io.surestate.api.Names;
+import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.AdvanceReservation;
 import io.surestate.api.v1.CreateReservationRequest;
 import io.surestate.api.v1.CreateReservationResponse;
@@ -224,7 +224,7 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
     public void getQueue(GetQueueRequest request, StreamObserver<GetQueueResponse> caller) {
         Replies.read(caller, () -> {
             String tenant = Authorizer.tenantFilter(request.getTenant());
-            Problems.range("limit", request.getLimit(), 0, Limits.FORECAST_JOBS_MAX);
+            Problems.range("limit", request.getLimit(), 0, SchedulingLimits.FORECAST_JOBS_MAX);
             return onLeader(
                     SchedulingGrpc.getGetQueueMethod(), request, view -> queries.queue(tenant, request.getLimit()));
         });

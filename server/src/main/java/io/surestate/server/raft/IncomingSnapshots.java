@@ -1,7 +1,7 @@
 package io.surestate.server.raft;
 
-import io.surestate.server.disk.Folders;
-import io.surestate.statemachine.store.SnapshotFolder;
+import io.surestate.server.disk.Directories;
+import io.surestate.statemachine.store.SnapshotDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The snapshots that Ratis receives, each transfer into {@code snapshot-<id>/}. Ratis neither verifies, syncs nor deletes them. */
-record IncomingSnapshots(Path folder) {
+record IncomingSnapshots(Path directory) {
     private static final Logger LOG = LoggerFactory.getLogger(IncomingSnapshots.class);
     private static final String PREFIX = "snapshot-";
     private static final Duration SILENCE_MAX = Duration.ofMinutes(10);
@@ -29,11 +29,12 @@ record IncomingSnapshots(Path folder) {
         boolean accepted = false;
         for (Path transfer : transfers()) {
             if (list(transfer).stream()
-                    .anyMatch(snapshot -> SnapshotFolder.verifyQuickly(snapshot).isPresent())) {
-                Folders.syncAll(transfer);
+                    .anyMatch(snapshot ->
+                            SnapshotDirectory.verifyQuickly(snapshot).isPresent())) {
+                Directories.syncAll(transfer);
                 accepted = true;
             } else {
-                Folders.delete(transfer);
+                Directories.delete(transfer);
             }
         }
         return accepted;
@@ -43,7 +44,7 @@ record IncomingSnapshots(Path folder) {
     void delete(String transferId) throws IOException {
         for (Path transfer : transfers()) {
             if (transfer.getFileName().toString().equals(PREFIX + transferId)) {
-                Folders.delete(transfer);
+                Directories.delete(transfer);
             }
         }
     }
@@ -53,9 +54,9 @@ record IncomingSnapshots(Path folder) {
         Instant old = Instant.now().minus(SILENCE_MAX);
         for (Path transfer : transfers()) {
             try {
-                if (Folders.newestChange(transfer).isBefore(old)) {
+                if (Directories.newestChange(transfer).isBefore(old)) {
                     LOG.warn("Abandoned snapshot transfer deleted: {}", transfer);
-                    Folders.delete(transfer);
+                    Directories.delete(transfer);
                 }
             } catch (IOException | UncheckedIOException failed) {
                 // Its stream may have ended meanwhile.
@@ -65,7 +66,7 @@ record IncomingSnapshots(Path folder) {
     }
 
     private List<Path> transfers() throws IOException {
-        return list(folder).stream()
+        return list(directory).stream()
                 .filter(child -> child.getFileName().toString().startsWith(PREFIX))
                 .toList();
     }

@@ -1,6 +1,6 @@
 package io.surestate.server.raft;
 
-import io.surestate.server.disk.Folders;
+import io.surestate.server.disk.Directories;
 import io.surestate.server.log.DamagedLogException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -26,18 +26,18 @@ final class LogFiles {
     private static final Logger LOG = LoggerFactory.getLogger(LogFiles.class);
     private static final Pattern SEGMENT = Pattern.compile("log_(\\d+)-(\\d+)|log_inprogress_(\\d+)");
 
-    private final Path folder;
+    private final Path directory;
     private final Path reached;
 
     /** A file of the log: its first index, and its last once it is closed. */
     private record Segment(Path path, long first, Optional<Long> last) {}
 
     /**
-     * @param folder holds the files of the log
+     * @param directory holds the files of the log
      * @param reached notes now and then how far the log was confirmed
      */
-    LogFiles(Path folder, Path reached) {
-        this.folder = folder;
+    LogFiles(Path directory, Path reached) {
+        this.directory = directory;
         this.reached = reached;
     }
 
@@ -97,7 +97,7 @@ final class LogFiles {
     private void delete(List<Segment> segments) throws IOException {
         for (int i = segments.size() - 1; i >= 0; i--) {
             Files.delete(segments.get(i).path());
-            Folders.sync(folder);
+            Directories.sync(directory);
         }
     }
 
@@ -121,7 +121,7 @@ final class LogFiles {
     }
 
     private List<Segment> segments() throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.flatMap(path -> segment(path).stream())
                     .sorted(Comparator.comparingLong(Segment::first))
                     .toList();
@@ -141,8 +141,8 @@ final class LogFiles {
 
     private void requireNoneMissing(long last, long needed) {
         if (last < needed) {
-            throw new DamagedLogException("log: entries " + (last + 1) + " to " + needed + " are missing in " + folder
-                    + " (expected: all since the newest whole snapshot)");
+            throw new DamagedLogException("log: entries " + (last + 1) + " to " + needed + " are missing in "
+                    + directory + " (expected: all since the newest whole snapshot)");
         }
     }
 

@@ -1,6 +1,6 @@
 package io.surestate.server.raft;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.ClientLimits;
 import io.surestate.tls.TlsContexts;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -48,7 +48,7 @@ public final class PeerTransport implements RpcType {
                 GrpcServicesImpl.Builder transport = GrpcServicesImpl.newBuilder()
                         .setServer(server)
                         .setCustomizer((port, services) -> port.intercept(new TransferCleanup(server))
-                                .permitKeepAliveTime(Limits.KEEP_ALIVE_SECONDS / 2, TimeUnit.SECONDS));
+                                .permitKeepAliveTime(ClientLimits.KEEP_ALIVE_SECONDS / 2, TimeUnit.SECONDS));
                 tls.map(context -> http2(context, false))
                         .ifPresent(incoming -> transport
                                 .setAdminSslContext(incoming)

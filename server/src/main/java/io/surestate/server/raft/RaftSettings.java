@@ -1,6 +1,6 @@
 package io.surestate.server.raft;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.ApiLimits;
 import io.surestate.server.log.Voter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -23,7 +23,7 @@ import org.apache.ratis.util.TimeDuration;
  * @param clusterId names the group; servers of another id never talk to it
  * @param configured every voter of a new cluster, the same list on all of them; of a server that joins at least itself
  * @param joins started with --join; its log says later who votes
- * @param folder for the log and snapshots
+ * @param directory for the log and snapshots
  * @param electionTimeoutMin a follower that hears nothing this long may stand for election; the most is twice it
  * @param snapshotEveryEntries entries applied between snapshots, and kept behind one for followers that lag
  * @param segmentBytes size of one log file; the log is dropped by whole files
@@ -33,7 +33,7 @@ public record RaftSettings(
         String clusterId,
         List<Voter> configured,
         boolean joins,
-        Path folder,
+        Path directory,
         Duration electionTimeoutMin,
         long snapshotEveryEntries,
         long segmentBytes) {
@@ -68,12 +68,12 @@ public record RaftSettings(
     }
 
     /** Where Ratis keeps the segments, the term and the vote. */
-    Path logFolder() {
-        return folder.resolve("log").resolve(groupId().getUuid().toString()).resolve("current");
+    Path logDirectory() {
+        return directory.resolve("log").resolve(groupId().getUuid().toString()).resolve("current");
     }
 
     Path reachedFile() {
-        return folder.resolve("reached");
+        return directory.resolve("reached");
     }
 
     /** The initial configuration; empty for a joining server. */
@@ -83,8 +83,8 @@ public record RaftSettings(
 
     RaftProperties toProperties() {
         RaftProperties p = new RaftProperties();
-        RaftServerConfigKeys.setStorageDir(p, List.of(folder.resolve("log").toFile()));
-        RaftServerConfigKeys.setRemovedGroupsDir(p, folder.resolve("removed").toFile());
+        RaftServerConfigKeys.setStorageDir(p, List.of(directory.resolve("log").toFile()));
+        RaftServerConfigKeys.setRemovedGroupsDir(p, directory.resolve("removed").toFile());
         RaftConfigKeys.Rpc.setType(p, new PeerTransport());
         timeouts(p);
         logAndSnapshots(p);
@@ -105,7 +105,7 @@ public record RaftSettings(
     }
 
     private void logAndSnapshots(RaftProperties p) {
-        SizeInBytes message = SizeInBytes.valueOf(Limits.MESSAGE_BYTES_MAX);
+        SizeInBytes message = SizeInBytes.valueOf(ApiLimits.MESSAGE_BYTES_MAX);
         RaftServerConfigKeys.Log.setLogMetadataEnabled(p, false);
         // Followers append on the stream's thread. Composing takes two more threads per entry, and on two cores starts
         // a new one.
@@ -119,7 +119,7 @@ public record RaftSettings(
         RaftServerConfigKeys.Log.setPurgeGap(p, 1);
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(p, true);
 
-        RaftServerConfigKeys.Log.setWriteBufferSize(p, SizeInBytes.valueOf(Limits.MESSAGE_BYTES_MAX + FRAME_BYTES));
+        RaftServerConfigKeys.Log.setWriteBufferSize(p, SizeInBytes.valueOf(ApiLimits.MESSAGE_BYTES_MAX + FRAME_BYTES));
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(p, message);
         p.set(RaftServerConfigKeys.Log.Appender.RETRY_POLICY_KEY, APPENDER_RETRY);
         // GroupCommit batches already.
@@ -128,7 +128,7 @@ public record RaftSettings(
         // Only when it stops: else a SnapshotSchedule says when, and Ratis is asked to publish.
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(p, Long.MAX_VALUE);
         RaftServerConfigKeys.Snapshot.setRetentionFileNum(p, SnapshotStore.SNAPSHOTS_KEPT);
-        GrpcConfigKeys.setMessageSizeMax(p, SizeInBytes.valueOf(2L * Limits.MESSAGE_BYTES_MAX));
+        GrpcConfigKeys.setMessageSizeMax(p, SizeInBytes.valueOf(2L * ApiLimits.MESSAGE_BYTES_MAX));
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(p, SizeInBytes.valueOf(SnapshotTransfer.CHUNK_BYTES));
     }
 

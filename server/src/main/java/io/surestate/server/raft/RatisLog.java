@@ -2,7 +2,7 @@ package io.surestate.server.raft;
 
 import com.google.protobuf.CodedOutputStream;
 import io.surestate.log.v1.LogEntry;
-import io.surestate.server.disk.Folders;
+import io.surestate.server.disk.Directories;
 import io.surestate.server.log.DamagedLogException;
 import io.surestate.server.log.Elections;
 import io.surestate.server.log.LeaderConfirmation;
@@ -86,7 +86,7 @@ public final class RatisLog implements ReplicatedLog {
             Peers peerCalls,
             SnapshotSource snapshotSource,
             Optional<SSLContext> tls) {
-        this.snapshots = new SnapshotStore(settings.folder());
+        this.snapshots = new SnapshotStore(settings.directory());
         this.settings = settings;
         this.peerCalls = peerCalls;
         this.consumer = consumer;
@@ -342,15 +342,15 @@ public final class RatisLog implements ReplicatedLog {
     }
 
     public Optional<Path> newestSnapshot() {
-        return snapshots.newestFolder();
+        return snapshots.newestDirectory();
     }
 
-    /** Moves a snapshot into the empty folder of a log, which will begin behind it. */
-    public static void beginWith(Path logFolder, Path snapshot, SnapshotPosition position) throws IOException {
-        SnapshotStore snapshots = new SnapshotStore(logFolder);
+    /** Moves a snapshot into the empty directory of a log, which will begin behind it. */
+    public static void beginWith(Path logDirectory, Path snapshot, SnapshotPosition position) throws IOException {
+        SnapshotStore snapshots = new SnapshotStore(logDirectory);
         Files.createDirectories(snapshots.getSnapshotDir().toPath());
         snapshots.publish(snapshot, position);
-        Folders.sync(logFolder);
+        Directories.sync(logDirectory);
     }
 
     public Elections elections() {

@@ -3,7 +3,7 @@ package io.surestate.server.raft;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.surestate.log.v1.LogEntry;
-import io.surestate.server.disk.Folders;
+import io.surestate.server.disk.Directories;
 import io.surestate.server.log.LogConsumer;
 import io.surestate.server.log.RemovedException;
 import io.surestate.server.log.SnapshotSource;
@@ -99,9 +99,9 @@ final class RatisStateMachine extends BaseStateMachine {
     public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage storage) throws IOException {
         super.initialize(server, groupId, storage);
         store.init(storage);
-        Path logFolder = storage.getStorageDir().getCurrentDir().toPath();
-        LogFiles opened = new LogFiles(logFolder, reached);
-        new StorageRecovery(store, opened, logFolder, peers).run();
+        Path logDirectory = storage.getStorageDir().getCurrentDir().toPath();
+        LogFiles opened = new LogFiles(logDirectory, reached);
+        new StorageRecovery(store, opened, logDirectory, peers).run();
         files = opened;
         open();
         getLifeCycle().startAndTransition(() -> {});
@@ -169,7 +169,7 @@ final class RatisStateMachine extends BaseStateMachine {
     }
 
     private void open() {
-        handed = consumer.restore(store.newestFolder());
+        handed = consumer.restore(store.newestDirectory());
         finished(handed);
         reportedIndex = store.newestIndex();
         SnapshotInfo snapshot = store.getLatestSnapshot();
@@ -254,9 +254,9 @@ final class RatisStateMachine extends BaseStateMachine {
     private void publish(Written written) throws IOException {
         synchronized (store) {
             if (getLifeCycleState() == LifeCycle.State.RUNNING) {
-                store.publish(written.folder(), written.position());
+                store.publish(written.directory(), written.position());
             } else {
-                Folders.delete(written.folder());
+                Directories.delete(written.directory());
             }
         }
     }

@@ -11,16 +11,16 @@ import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
 final class SendableSnapshot extends FileListSnapshotInfo {
     private static final Duration CHUNK_GAP_MAX = Duration.ofMinutes(1);
 
-    private final Path folder;
-    private volatile long askedNanos = System.nanoTime() - CHUNK_GAP_MAX.toNanos();
+    private final Path directory;
+    private volatile long requestedNanos = System.nanoTime() - CHUNK_GAP_MAX.toNanos();
 
-    SendableSnapshot(Path folder, List<FileInfo> files, TermIndex position) {
+    SendableSnapshot(Path directory, List<FileInfo> files, TermIndex position) {
         super(files, position);
-        this.folder = folder;
+        this.directory = directory;
     }
 
-    Path folder() {
-        return folder;
+    Path directory() {
+        return directory;
     }
 
     @Override
@@ -31,11 +31,11 @@ final class SendableSnapshot extends FileListSnapshotInfo {
 
     /** Keeps its files, and the log behind it, for another while. */
     void retain() {
-        askedNanos = System.nanoTime();
+        requestedNanos = System.nanoTime();
     }
 
     /** Its files must stay. */
     boolean isBeingSent() {
-        return System.nanoTime() - askedNanos < CHUNK_GAP_MAX.toNanos();
+        return System.nanoTime() - requestedNanos < CHUNK_GAP_MAX.toNanos();
     }
 }

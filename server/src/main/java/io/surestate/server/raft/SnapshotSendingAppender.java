@@ -1,9 +1,9 @@
 package io.surestate.server.raft;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.ClientLimits;
 import io.surestate.log.v1.SnapshotManifest;
 import io.surestate.statemachine.store.DamagedFileException;
-import io.surestate.statemachine.store.SnapshotFolder;
+import io.surestate.statemachine.store.SnapshotDirectory;
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.Optional;
@@ -105,8 +105,8 @@ final class SnapshotSendingAppender extends PacedAppender {
         NettyChannelBuilder builder = NettyChannelBuilder.forTarget(
                         getFollower().getPeer().getAddress())
                 .proxyDetector(target -> null)
-                .keepAliveTime(Limits.KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
-                .keepAliveTimeout(Limits.KEEP_ALIVE_ANSWER_SECONDS_MAX, TimeUnit.SECONDS)
+                .keepAliveTime(ClientLimits.KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
+                .keepAliveTimeout(ClientLimits.KEEP_ALIVE_ANSWER_SECONDS_MAX, TimeUnit.SECONDS)
                 .disableRetry();
         tls.ifPresentOrElse(builder::sslContext, builder::usePlaintext);
         ManagedChannel channel = builder.build();
@@ -123,17 +123,17 @@ final class SnapshotSendingAppender extends PacedAppender {
 
     private Iterator<InstallSnapshotRequestProto> chunks(SendableSnapshot snapshot) throws IOException {
         snapshot.retain();
-        Optional<SnapshotManifest> manifest = SnapshotFolder.peek(snapshot.folder());
+        Optional<SnapshotManifest> manifest = SnapshotDirectory.peek(snapshot.directory());
         if (manifest.isPresent()) {
             return new VerifiedChunks(
                     newInstallSnapshotRequests(UUID.randomUUID().toString(), snapshot)
                             .iterator(),
-                    snapshot.folder(),
+                    snapshot.directory(),
                     manifest.get());
         }
         if (snapshot.equals(getServer().getStateMachine().getLatestSnapshot()) && isRunning()) {
             throw new DamagedFileException(
-                    snapshot.folder() + " has a damaged manifest, or a missing or truncated file");
+                    snapshot.directory() + " has a damaged manifest, or a missing or truncated file");
         }
         throw new IOException("a newer snapshot replaced it");
     }

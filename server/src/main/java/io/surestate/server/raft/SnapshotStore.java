@@ -1,8 +1,8 @@
 package io.surestate.server.raft;
 
-import io.surestate.server.disk.Folders;
+import io.surestate.server.disk.Directories;
 import io.surestate.server.log.LogConsumer.SnapshotPosition;
-import io.surestate.statemachine.store.SnapshotFolder;
+import io.surestate.statemachine.store.SnapshotDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -32,8 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The snapshots of one server: {@code snapshots/s_<term>_<index>/}, each a folder that a manifest completes. Only a
- * folder whose every file matches its manifest counts. An installed snapshot replaces the whole directory by a rename.
+ * The snapshots of one server: {@code snapshots/s_<term>_<index>/}, each a directory that a manifest completes. Only a
+ * directory whose every file matches its manifest counts. An installed snapshot replaces the whole directory by a rename.
  */
 final class SnapshotStore implements StateMachineStorage {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotStore.class);
@@ -53,9 +53,9 @@ final class SnapshotStore implements StateMachineStorage {
 
     private volatile Optional<SendableSnapshot> latest = Optional.empty();
 
-    SnapshotStore(Path folder) {
-        this.store = folder.resolve("snapshots");
-        this.incoming = folder.resolve("incoming");
+    SnapshotStore(Path directory) {
+        this.store = directory.resolve("snapshots");
+        this.incoming = directory.resolve("incoming");
     }
 
     @Override
@@ -67,7 +67,7 @@ final class SnapshotStore implements StateMachineStorage {
     void open() throws IOException {
         recoverInstall();
         Files.createDirectories(store);
-        Folders.delete(incoming);
+        Directories.delete(incoming);
         Files.createDirectories(incoming);
         refresh();
     }
@@ -90,17 +90,17 @@ final class SnapshotStore implements StateMachineStorage {
      */
     long purgeableIndex() {
         return newestFirst()
-                .filter(folder -> !damaged.contains(folder))
+                .filter(directory -> !damaged.contains(directory))
                 .skip(SNAPSHOTS_KEPT - 1L)
                 .findFirst()
-                .map(folder -> position(folder).index())
+                .map(directory -> position(directory).index())
                 .orElse(RaftLog.INVALID_LOG_INDEX);
     }
 
     /** -1 = none is. */
     long newestDamagedIndex() {
         return damaged.stream()
-                .mapToLong(folder -> position(folder).index())
+                .mapToLong(directory -> position(directory).index())
                 .max()
                 .orElse(RaftLog.INVALID_LOG_INDEX);
     }
@@ -114,38 +114,38 @@ final class SnapshotStore implements StateMachineStorage {
                 .orElse(Long.MAX_VALUE);
     }
 
-    Optional<Path> newestFolder() {
-        return latest.map(info -> folder(new SnapshotPosition(info.getTerm(), info.getIndex())));
+    Optional<Path> newestDirectory() {
+        return latest.map(info -> directory(new SnapshotPosition(info.getTerm(), info.getIndex())));
     }
 
-    /** A folder that is not there yet, on the same file system, to write a snapshot into. */
-    Path newFolder() throws IOException {
+    /** A directory that is not there yet, on the same file system, to write a snapshot into. */
+    Path newDirectory() throws IOException {
         incoming().deleteAbandoned();
         return incoming.resolve("own-" + written.incrementAndGet());
     }
 
-    /** Makes a written folder the newest snapshot, in one step; deletes it where a newer one was installed meanwhile. */
-    void publish(Path folder, SnapshotPosition position) throws IOException {
+    /** Makes a written directory the newest snapshot, in one step; deletes it where a newer one was installed meanwhile. */
+    void publish(Path directory, SnapshotPosition position) throws IOException {
         if (position.index() <= newestIndex()) {
-            Folders.delete(folder);
+            Directories.delete(directory);
             return;
         }
-        Path target = folder(position);
-        Folders.delete(target);
+        Path target = directory(position);
+        Directories.delete(target);
         damaged.remove(target);
-        Files.move(folder, target, StandardCopyOption.ATOMIC_MOVE);
-        Folders.sync(store);
+        Files.move(directory, target, StandardCopyOption.ATOMIC_MOVE);
+        Directories.sync(store);
         latest = Optional.of(describe(target));
         for (Path replaced : damaged.stream()
                 .filter(old -> position(old).index() < position.index())
                 .toList()) {
-            Folders.delete(replaced);
+            Directories.delete(replaced);
             damaged.remove(replaced);
         }
     }
 
-    private boolean isBeingSent(Path folder) {
-        SendableSnapshot snapshot = sendable.get(folder);
+    private boolean isBeingSent(Path directory) {
+        SendableSnapshot snapshot = sendable.get(directory);
         return snapshot != null && snapshot.isBeingSent();
     }
 
@@ -160,19 +160,19 @@ final class SnapshotStore implements StateMachineStorage {
 
     @Override
     public void format() {
-        // Nothing of ours is to be wiped when Ratis formats its own folder.
+        // Nothing of ours is to be wiped when Ratis formats its own directory.
     }
 
     @Override
     public void cleanupOldSnapshots(SnapshotRetentionPolicy policy) throws IOException {
         int kept = Math.max(1, policy.getNumSnapshotsRetained());
         for (Path old : newestFirst()
-                .filter(folder -> !damaged.contains(folder))
+                .filter(directory -> !damaged.contains(directory))
                 .skip(kept)
-                .filter(folder -> !isBeingSent(folder))
+                .filter(directory -> !isBeingSent(directory))
                 .toList()) {
             sendable.remove(old);
-            Folders.delete(old);
+            Directories.delete(old);
         }
     }
 
@@ -186,18 +186,18 @@ final class SnapshotStore implements StateMachineStorage {
         return incoming.toFile();
     }
 
-    private Path folder(SnapshotPosition position) {
+    private Path directory(SnapshotPosition position) {
         return store.resolve("s_" + position.term() + "_" + position.index());
     }
 
     private Stream<Path> newestFirst() {
-        return folders().stream()
+        return directories().stream()
                 .sorted(Comparator.comparingLong(
-                                (Path folder) -> position(folder).index())
+                                (Path directory) -> position(directory).index())
                         .reversed());
     }
 
-    private List<Path> folders() {
+    private List<Path> directories() {
         if (!Files.isDirectory(store)) {
             return List.of();
         }
@@ -219,14 +219,15 @@ final class SnapshotStore implements StateMachineStorage {
         if (aside.isEmpty()) {
             return;
         }
-        if (newestFirst().noneMatch(folder -> SnapshotFolder.verify(folder).isPresent())) {
+        if (newestFirst()
+                .noneMatch(directory -> SnapshotDirectory.verify(directory).isPresent())) {
             Path newest = aside.get(aside.size() - 1);
             LOG.warn("Interrupted snapshot install rolled back: {}", newest);
-            Folders.delete(store);
+            Directories.delete(store);
             Files.move(newest, store, StandardCopyOption.ATOMIC_MOVE);
         }
         for (Path left : aside) {
-            Folders.delete(left);
+            Directories.delete(left);
         }
     }
 
@@ -242,33 +243,33 @@ final class SnapshotStore implements StateMachineStorage {
         }
     }
 
-    private boolean intact(Path folder) {
-        boolean intact = SnapshotFolder.verifyQuickly(folder).isPresent();
+    private boolean intact(Path directory) {
+        boolean intact = SnapshotDirectory.verifyQuickly(directory).isPresent();
         if (!intact) {
-            damaged.add(folder);
-            LOG.error("Corrupt snapshot ignored: {} is incomplete or differs from its checksums", folder);
+            damaged.add(directory);
+            LOG.error("Corrupt snapshot ignored: {} is incomplete or differs from its checksums", directory);
         }
         return intact;
     }
 
-    private static SnapshotPosition position(Path folder) {
-        Matcher name = NAME.matcher(folder.getFileName().toString());
+    private static SnapshotPosition position(Path directory) {
+        Matcher name = NAME.matcher(directory.getFileName().toString());
         if (!name.matches()) {
-            throw new IllegalArgumentException("folder: " + folder + " (expected: s_<term>_<index>)");
+            throw new IllegalArgumentException("directory: " + directory + " (expected: s_<term>_<index>)");
         }
         return new SnapshotPosition(Long.parseLong(name.group(1)), Long.parseLong(name.group(2)));
     }
 
-    private SendableSnapshot describe(Path folder) {
-        SnapshotPosition position = position(folder);
-        try (Stream<Path> children = Files.list(folder)) {
+    private SendableSnapshot describe(Path directory) {
+        SnapshotPosition position = position(directory);
+        try (Stream<Path> children = Files.list(directory)) {
             List<FileInfo> files = children.filter(file -> !file.toString().endsWith(MD5_SUFFIX))
                     .sorted()
                     .map(file -> new FileInfo(file, storedMd5(file)))
                     .toList();
             SendableSnapshot described =
-                    new SendableSnapshot(folder, files, TermIndex.valueOf(position.term(), position.index()));
-            sendable.put(folder, described);
+                    new SendableSnapshot(directory, files, TermIndex.valueOf(position.term(), position.index()));
+            sendable.put(directory, described);
             return described;
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);

@@ -30,7 +30,7 @@ final class SnapshotWriter implements AutoCloseable {
     private @Nullable Written finished;
 
     /** A complete, durable snapshot that is not published yet. */
-    record Written(Path folder, SnapshotPosition position) {}
+    record Written(Path directory, SnapshotPosition position) {}
 
     /**
      * @param written called on the writer's thread when a snapshot waits to be taken
@@ -89,12 +89,12 @@ final class SnapshotWriter implements AutoCloseable {
     }
 
     private void write() throws IOException {
-        Path folder = store.newFolder();
+        Path directory = store.newDirectory();
         schedule.begin(System.nanoTime());
-        SnapshotPosition position = consumer.snapshot(folder, store.newestFolder());
+        SnapshotPosition position = consumer.snapshot(directory, store.newestDirectory());
         schedule.end(System.nanoTime());
         if (!position.equals(SnapshotPosition.NONE)) {
-            keep(new Written(folder, position));
+            keep(new Written(directory, position));
         }
     }
 

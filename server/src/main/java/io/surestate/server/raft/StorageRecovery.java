@@ -1,6 +1,6 @@
 package io.surestate.server.raft;
 
-import io.surestate.server.disk.Folders;
+import io.surestate.server.disk.Directories;
 import io.surestate.server.log.LogConsumer.SnapshotPosition;
 import io.surestate.server.log.LogStoppedException;
 import io.surestate.server.log.SnapshotSource;
@@ -19,11 +19,11 @@ final class StorageRecovery {
     private final Path configuration;
     private final SnapshotSource peers;
 
-    /** @param logFolder where Ratis keeps the log and, in {@code raft-meta.conf}, the last configuration that it applied */
-    StorageRecovery(SnapshotStore snapshots, LogFiles log, Path logFolder, SnapshotSource peers) {
+    /** @param logDirectory where Ratis keeps the log and, in {@code raft-meta.conf}, the last configuration that it applied */
+    StorageRecovery(SnapshotStore snapshots, LogFiles log, Path logDirectory, SnapshotSource peers) {
         this.snapshots = snapshots;
         this.log = log;
-        this.configuration = logFolder.resolve("raft-meta.conf");
+        this.configuration = logDirectory.resolve("raft-meta.conf");
         this.peers = peers;
     }
 
@@ -50,15 +50,15 @@ final class StorageRecovery {
         if (voters.size() < 2) {
             throw new LogStoppedException(
                     "dataDir: damaged, and no other server is known to repair it from"
-                            + " (expected: surestated restore with a backup; or, if this server was joining, an empty folder and --join)");
+                            + " (expected: surestated restore with a backup; or, if this server was joining, an empty directory and --join)");
         }
-        Path folder = snapshots.newFolder();
-        SnapshotPosition position = peers.fetch(voters, folder)
+        Path directory = snapshots.newDirectory();
+        SnapshotPosition position = peers.fetch(voters, directory)
                 .orElseThrow(
                         () -> new LogStoppedException(
                                 "dataDir: damaged, and no other server gave a snapshot (expected: a quorum of the other servers; then try again)"));
-        Folders.syncAll(folder);
-        snapshots.publish(folder, position);
+        Directories.syncAll(directory);
+        snapshots.publish(directory, position);
     }
 
     private List<Voter> voters() throws IOException {

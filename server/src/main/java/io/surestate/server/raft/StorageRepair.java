@@ -15,11 +15,11 @@ public final class StorageRepair {
      * @return the revision of the snapshot
      */
     public static long run(RaftSettings settings, SnapshotSource source) throws IOException {
-        Path logFolder = settings.logFolder();
-        SnapshotStore snapshots = new SnapshotStore(settings.folder());
+        Path logDirectory = settings.logDirectory();
+        SnapshotStore snapshots = new SnapshotStore(settings.directory());
         snapshots.open();
-        LogFiles log = new LogFiles(logFolder, settings.reachedFile());
-        new StorageRecovery(snapshots, log, logFolder, source).fetch();
+        LogFiles log = new LogFiles(logDirectory, settings.reachedFile());
+        new StorageRecovery(snapshots, log, logDirectory, source).fetch();
         log.discard();
         return snapshots.newestIndex();
     }

@@ -18,13 +18,13 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
  */
 final class VerifiedChunks implements Iterator<InstallSnapshotRequestProto> {
     private final Iterator<InstallSnapshotRequestProto> chunks;
-    private final Path folder;
+    private final Path directory;
     private final Map<String, SnapshotFile> files;
     private final MessageDigest digest = Checksums.sha256();
 
-    VerifiedChunks(Iterator<InstallSnapshotRequestProto> chunks, Path folder, SnapshotManifest manifest) {
+    VerifiedChunks(Iterator<InstallSnapshotRequestProto> chunks, Path directory, SnapshotManifest manifest) {
         this.chunks = chunks;
-        this.folder = folder;
+        this.directory = directory;
         this.files = manifest.getFilesList().stream().collect(Collectors.toMap(SnapshotFile::getName, file -> file));
     }
 
@@ -49,7 +49,7 @@ final class VerifiedChunks implements Iterator<InstallSnapshotRequestProto> {
                     files.get(Path.of(chunk.getFilename()).getFileName().toString());
             if (listed != null
                     && !MessageDigest.isEqual(checksum, listed.getChecksum().toByteArray())) {
-                throw new DamagedFileException(folder.resolve(listed.getName()) + " differs from its checksum");
+                throw new DamagedFileException(directory.resolve(listed.getName()) + " differs from its checksum");
             }
         }
     }

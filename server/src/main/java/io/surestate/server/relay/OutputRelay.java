@@ -75,9 +75,9 @@ public final class OutputRelay {
                     request.toBuilder().setStreamId(id).setCancel(true).build();
             hub.onLoop(() -> hub.requestOutput(node, cancel));
         });
-        OutputRequest asked = request.toBuilder().setStreamId(id).build();
+        OutputRequest requested = request.toBuilder().setStreamId(id).build();
         hub.onLoop(() -> {
-            if (!hub.requestOutput(node, asked)) {
+            if (!hub.requestOutput(node, requested)) {
                 finish(
                         reader,
                         Refused.of(

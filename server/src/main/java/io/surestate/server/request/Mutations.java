@@ -5,9 +5,9 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.surestate.api.Checksums;
-import io.surestate.api.Limits;
 import io.surestate.api.Names;
 import io.surestate.api.Tokens;
+import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.Plan;
 import io.surestate.api.v1.ReadOptions;
 import io.surestate.api.v1.RequestHeader;
@@ -93,16 +93,17 @@ public final class Mutations {
         if (command.getTenant().isEmpty()) {
             command.setTenant(ask.tenant());
         }
-        Envelope asked = command.build();
-        refuseTokens(asked);
-        Plan plan = asked.hasHoldPlan()
-                ? asked.getHoldPlan().getPlan()
-                : asked.getCommitPlan().getPlan();
+        Envelope envelope = command.build();
+        refuseTokens(envelope);
+        Plan plan = envelope.hasHoldPlan()
+                ? envelope.getHoldPlan().getPlan()
+                : envelope.getCommitPlan().getPlan();
         RestoreGuard.checkRevision(reads.newest(), "plan.seenRevision", plan.getSeenRevision());
         Function<StateView, Optional<Refused>> refusal = view ->
-                memory.refusal(view.state(), asked).or(() -> ask.refusal().apply(view));
+                memory.refusal(view.state(), envelope).or(() -> ask.refusal().apply(view));
         return (header.getValidateOnly()
-                        ? reads.view(ReadOptions.getDefaultInstance()).thenApply(view -> validate(view, refusal, asked))
+                        ? reads.view(ReadOptions.getDefaultInstance())
+                                .thenApply(view -> validate(view, refusal, envelope))
                         : decide(withIdentity(command, header, ask), refusal))
                 .thenApply(done -> ask.reply().apply(accepted(done)));
     }
@@ -186,8 +187,8 @@ public final class Mutations {
     private Envelope withIdentity(Envelope.Builder command, RequestHeader header, Mutation<?, ?> ask) {
         long now = clock.millis();
         long expires =
-                header.getExpiresMillis() == 0 ? now + Limits.REQUEST_TTL_MILLIS_DEFAULT : header.getExpiresMillis();
-        Problems.range("header.expiresMillis (cluster time)", expires, 1, now + Limits.REQUEST_TTL_MILLIS_MAX);
+                header.getExpiresMillis() == 0 ? now + ApiLimits.REQUEST_TTL_MILLIS_DEFAULT : header.getExpiresMillis();
+        Problems.range("header.expiresMillis (cluster time)", expires, 1, now + ApiLimits.REQUEST_TTL_MILLIS_MAX);
         return command.setRequest(key(ask.tenant(), header.getRequestId()))
                 .setFingerprint(fingerprint(ask.request()))
                 .setExpiresMillis(expires)

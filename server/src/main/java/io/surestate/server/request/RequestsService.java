@@ -1,8 +1,8 @@
 package io.surestate.server.request;
 
 import io.grpc.stub.StreamObserver;
-import io.surestate.api.Limits;
 import io.surestate.api.Names;
+import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.AcknowledgeOutcomesRequest;
 import io.surestate.api.v1.AcknowledgeOutcomesResponse;
 import io.surestate.api.v1.GetOutcomeRequest;
@@ -100,7 +100,7 @@ public final class RequestsService extends RequestsGrpc.RequestsImplBase {
             AcknowledgeOutcomesRequest request, StreamObserver<AcknowledgeOutcomesResponse> caller) {
         Replies.mutation(request, caller, () -> {
             String tenant = Authorizer.tenant(request.getTenant());
-            Problems.range("requestIds", request.getRequestIdsCount(), 1, Limits.ACKNOWLEDGED_PER_MESSAGE_MAX);
+            Problems.range("requestIds", request.getRequestIdsCount(), 1, ApiLimits.ACKNOWLEDGED_PER_MESSAGE_MAX);
             for (String id : request.getRequestIdsList()) {
                 Problems.require(Names.requestIdProblem("requestIds", id));
             }

@@ -2,7 +2,7 @@ package io.surestate.server.rest;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.FileLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.server.api.Problems;
 import io.surestate.server.api.Refused;
@@ -32,7 +32,7 @@ final class BodyReader {
 
     /** Fails with {@link Refused}, a {@code TimeoutException}, or the error of the connection. */
     static CompletableFuture<String> read(Request request, ByteBudget budget) {
-        if (request.getLength() > Limits.MANIFEST_BYTES_MAX) {
+        if (request.getLength() > FileLimits.MANIFEST_BYTES_MAX) {
             return CompletableFuture.failedFuture(tooLarge());
         }
         BodyReader reader = new BodyReader(request, budget);
@@ -67,7 +67,7 @@ final class BodyReader {
 
     private synchronized void append(ByteBuffer data) {
         long size = (long) bytes.size() + data.remaining();
-        if (size > Limits.MANIFEST_BYTES_MAX) {
+        if (size > FileLimits.MANIFEST_BYTES_MAX) {
             throw tooLarge();
         }
         if (!text.isDone()) {
@@ -95,6 +95,6 @@ final class BodyReader {
     private static Refused tooLarge() {
         return Refused.of(
                 ErrorCode.ERROR_CODE_TOO_LARGE,
-                "body: too large (expected: at most " + Limits.MANIFEST_BYTES_MAX + " bytes)");
+                "body: too large (expected: at most " + FileLimits.MANIFEST_BYTES_MAX + " bytes)");
     }
 }

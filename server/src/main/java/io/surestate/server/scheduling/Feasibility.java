@@ -56,16 +56,16 @@ public final class Feasibility {
                 || !job.getSpec().getScheduler().equals(Names.SCHEDULER_DEFAULT)) {
             return Optional.empty();
         }
-        JobSpec asked = needs(job.getSpec());
-        Optional<String> unknown = unknownLevel(view, asked);
+        JobSpec requested = needs(job.getSpec());
+        Optional<String> unknown = unknownLevel(view, requested);
         if (unknown.isPresent()) {
             return Optional.of(Refused.of(ErrorCode.ERROR_CODE_UNSATISFIABLE, unknown.get()));
         }
-        List<JobSpec> variants = view.state().accelerators().alternatives(asked);
+        List<JobSpec> variants = view.state().accelerators().alternatives(requested);
         if (variants.isEmpty()) {
             return Optional.of(Refused.of(
                     ErrorCode.ERROR_CODE_UNSATISFIABLE,
-                    "job: " + UnitsReason.of(view.state().meta(), asked)));
+                    "job: " + UnitsReason.of(view.state().meta(), requested)));
         }
         synchronized (lock) {
             List<Countable> now = view.state().meta().getCountablesList();
@@ -73,14 +73,14 @@ public final class Feasibility {
                 feasible.clear();
                 counted = now;
             }
-            if (feasible.containsKey(asked)) {
+            if (feasible.containsKey(requested)) {
                 return Optional.empty();
             }
             Schedule schedule = scheduler.place(
                     PlacementViews.empty(view.state()),
                     List.of(new PendingGang("job", 1, 1, variants, List.of(), true)));
             if (schedule.plan().getGangsCount() > 0) {
-                feasible.put(asked, true);
+                feasible.put(requested, true);
                 return Optional.empty();
             }
             return Optional.of(Refused.of(
@@ -92,11 +92,11 @@ public final class Feasibility {
     }
 
     /** Also checks preferred levels, so that a misspelt name is not silently ignored. */
-    private static Optional<String> unknownLevel(StateView view, JobSpec asked) {
+    private static Optional<String> unknownLevel(StateView view, JobSpec requested) {
         Set<String> wanted = new TreeSet<>();
         Stream.concat(
-                        Stream.of(asked.getTopology()),
-                        asked.getGroupsList().stream().map(TaskGroup::getTopology))
+                        Stream.of(requested.getTopology()),
+                        requested.getGroupsList().stream().map(TaskGroup::getTopology))
                 .forEach(topology -> wanted.addAll(List.of(
                         topology.getPack(),
                         topology.getWithin(),

@@ -1,6 +1,6 @@
 package io.surestate.server.scheduling;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.Job;
 import io.surestate.scheduler.cluster.PastJobs;
 import io.surestate.statemachine.StateView;
@@ -36,7 +36,7 @@ final class HistoryScan implements Runnable {
             List<Job> page = view.history().jobsBefore(before, PAGE);
             page.forEach(past::add);
             read += page.size();
-            if (page.isEmpty() || read >= Limits.LEARNED_JOBS_MAX) {
+            if (page.isEmpty() || read >= SchedulingLimits.LEARNED_JOBS_MAX) {
                 done.accept(past);
             } else {
                 before = page.get(page.size() - 1).getUid();

@@ -22,8 +22,8 @@ import io.surestate.scheduler.view.PlacementViews;
 import io.surestate.server.apply.Views;
 import io.surestate.server.commit.ClusterClock;
 import io.surestate.server.commit.CommandOutcome;
-import io.surestate.server.leader.LeaderDuty;
-import io.surestate.server.leader.LeaderEnvironment;
+import io.surestate.server.leader.Controller;
+import io.surestate.server.leader.ControllerContext;
 import io.surestate.server.leader.Proposals;
 import io.surestate.server.telemetry.TelemetryCache;
 import io.surestate.statemachine.StateView;
@@ -48,7 +48,7 @@ import org.slf4j.LoggerFactory;
  * nominates its new allocations. Driven by replicated state, so a new leader continues. A gang that fits nowhere else
  * keeps running and is retried. Leader loop only, except {@link #reason}.
  */
-public final class MigrationLoop implements LeaderDuty {
+public final class MigrationLoop implements Controller {
     private static final Logger LOG = LoggerFactory.getLogger(MigrationLoop.class);
     private static final long POLL_MILLIS = 500;
     private static final int TRIED_MAX = 8;
@@ -72,7 +72,7 @@ public final class MigrationLoop implements LeaderDuty {
 
     /** @param scheduler used for this alone */
     public MigrationLoop(
-            LeaderEnvironment at, Scheduler scheduler, SchedulingLoop scheduling, TelemetryCache telemetry) {
+            ControllerContext at, Scheduler scheduler, SchedulingLoop scheduling, TelemetryCache telemetry) {
         this.views = at.views();
         this.clock = at.clock();
         this.proposals = at.proposals();

@@ -15,8 +15,8 @@ import io.surestate.scheduler.rule.Rules;
 import io.surestate.server.api.Refused;
 import io.surestate.server.apply.ChangedJobs;
 import io.surestate.server.commit.CommandOutcome;
-import io.surestate.server.leader.LeaderDuty;
-import io.surestate.server.leader.LeaderEnvironment;
+import io.surestate.server.leader.Controller;
+import io.surestate.server.leader.ControllerContext;
 import io.surestate.server.telemetry.TelemetryCache;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.state.JobEntry;
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * Runs the built-in scheduler on the leader: one plan at a time, committed as one command, then the next from the state
  * that it made. Leader loop only, except where a method says otherwise.
  */
-public final class SchedulingLoop implements LeaderDuty {
+public final class SchedulingLoop implements Controller {
     /** The scheduler name that this loop serves. */
     public static final String SCHEDULER = Names.SCHEDULER_DEFAULT;
 
@@ -56,7 +56,7 @@ public final class SchedulingLoop implements LeaderDuty {
     private static final String NO_MORE =
             ": nothing fits within its topology constraints and quota, or pending jobs come first";
 
-    private final LeaderEnvironment at;
+    private final ControllerContext at;
     private final ChangedJobs changes;
     private final Executor reader;
     private final TelemetryCache telemetry;
@@ -69,7 +69,7 @@ public final class SchedulingLoop implements LeaderDuty {
     private long learnAtMillis;
 
     /** @param reader runs what may wait for the disk */
-    public SchedulingLoop(LeaderEnvironment at, ChangedJobs changes, Executor reader, TelemetryCache telemetry) {
+    public SchedulingLoop(ControllerContext at, ChangedJobs changes, Executor reader, TelemetryCache telemetry) {
         this.at = at;
         this.changes = changes;
         this.reader = reader;

@@ -1,6 +1,6 @@
 package io.surestate.server.session;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Heartbeat;
 import io.surestate.api.v1.Hello;
@@ -18,8 +18,8 @@ import io.surestate.server.api.Refused;
 import io.surestate.server.apply.Views;
 import io.surestate.server.commit.ClusterClock;
 import io.surestate.server.commit.CommandOutcome;
-import io.surestate.server.leader.LeaderDuty;
-import io.surestate.server.leader.LeaderEnvironment;
+import io.surestate.server.leader.Controller;
+import io.surestate.server.leader.ControllerContext;
 import io.surestate.server.leader.Proposals;
 import io.surestate.server.log.ReadIndexRounds;
 import io.surestate.server.telemetry.TelemetryCache;
@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * agent its desired state. Everything happens on the leader loop. A lease is renewed only after a read-index round that
  * began after the heartbeat arrived, so that a leader that lost its quorum renews nothing.
  */
-public final class AgentHub implements LeaderDuty {
+public final class AgentHub implements Controller {
     private static final long NANOS_PER_MILLI = 1_000_000;
     /** Heartbeats share read-index rounds: at most this many per heartbeat interval. */
     private static final int ROUNDS_PER_HEARTBEAT = 5;
@@ -83,7 +83,7 @@ public final class AgentHub implements LeaderDuty {
      * @param bufferedBytesMax of desired states that agents have not read yet
      */
     public AgentHub(
-            LeaderEnvironment at,
+            ControllerContext at,
             ChangedNodes changed,
             Supplier<Refused> notLeader,
             String self,
@@ -198,7 +198,7 @@ public final class AgentHub implements LeaderDuty {
 
     /** How long a live agent may stay silent. */
     long silenceNanos() {
-        return settings().getHeartbeatMillis() * Limits.HEARTBEATS_MISSED_MAX * NANOS_PER_MILLI;
+        return settings().getHeartbeatMillis() * NodeLimits.HEARTBEATS_MISSED_MAX * NANOS_PER_MILLI;
     }
 
     Settings settings() {

@@ -1,7 +1,7 @@
 package io.surestate.server.session;
 
 import com.google.protobuf.MessageLite;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.DesiredState;
 import io.surestate.api.v1.DesiredTask;
@@ -20,8 +20,8 @@ final class DesiredStateLimit {
     private DesiredStateLimit() {}
 
     static DesiredState apply(DesiredState whole) {
-        if (size(whole.getTasksList()) + size(whole.getGangsList()) <= Limits.LAUNCH_BYTES_MAX
-                && whole.getTasksCount() <= Limits.TASKS_PER_NODE_MAX) {
+        if (size(whole.getTasksList()) + size(whole.getGangsList()) <= AgentLimits.LAUNCH_BYTES_MAX
+                && whole.getTasksCount() <= AgentLimits.TASKS_PER_NODE_MAX) {
             return whole;
         }
         DesiredState.Builder limited = DesiredState.newBuilder();
@@ -36,7 +36,7 @@ final class DesiredStateLimit {
 
     /** An agent takes no more; later ones move up as these start or end. */
     private static List<DesiredTask> first(List<DesiredTask> tasks, Predicate<DesiredTask> kind) {
-        return tasks.stream().filter(kind).limit(Limits.TASKS_PER_NODE_MAX).toList();
+        return tasks.stream().filter(kind).limit(AgentLimits.TASKS_PER_NODE_MAX).toList();
     }
 
     /** Oldest first, and always one; smaller tasks fill what is left, so that they do not wait behind a large job. */
@@ -48,7 +48,7 @@ final class DesiredStateLimit {
             String job = task.getAllocation().getTask().getJobUid();
             long more = (long) task.getSerializedSize()
                     + unsent.getOrDefault(job, Gang.getDefaultInstance()).getSerializedSize();
-            if (bytes == 0 || bytes + more <= Limits.LAUNCH_BYTES_MAX) {
+            if (bytes == 0 || bytes + more <= AgentLimits.LAUNCH_BYTES_MAX) {
                 bytes += more;
                 limited.addTasks(task);
                 Optional.ofNullable(unsent.remove(job)).ifPresent(limited::addGangs);

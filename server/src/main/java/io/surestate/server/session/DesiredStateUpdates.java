@@ -1,6 +1,6 @@
 package io.surestate.server.session;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.DesiredState;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.server.apply.Views;
@@ -58,7 +58,7 @@ final class DesiredStateUpdates {
 
     /** For an agent that has just registered. */
     void send(AgentSession session) {
-        if (!send(session, new GangRanks(views.newest().state()), Limits.DESIRED_RESEND_MILLIS_MIN)) {
+        if (!send(session, new GangRanks(views.newest().state()), AgentLimits.DESIRED_RESEND_MILLIS_MIN)) {
             pending.add(session.node());
         }
     }
@@ -69,7 +69,7 @@ final class DesiredStateUpdates {
         GangRanks rankCache = new GangRanks(view.state());
         long nowNanos = monotonicNanos.getAsLong();
         pending.removeIf(node -> sessions.apply(node)
-                .map(session -> send(session, rankCache, Limits.DESIRED_RESEND_MILLIS_MIN))
+                .map(session -> send(session, rankCache, AgentLimits.DESIRED_RESEND_MILLIS_MIN))
                 .orElse(true));
         if (nowNanos - resendCheckNanos >= RESEND_CHECK_NANOS) {
             resendCheckNanos = nowNanos;
@@ -81,7 +81,7 @@ final class DesiredStateUpdates {
         resends.keySet().removeIf(node -> sessions.apply(node).isEmpty());
         Map.copyOf(resends).forEach((node, resend) -> {
             if (nowNanos - resend.dueNanos() >= 0) {
-                long interval = Math.min(2 * resend.intervalMillis(), Limits.DESIRED_RESEND_MILLIS_MAX);
+                long interval = Math.min(2 * resend.intervalMillis(), AgentLimits.DESIRED_RESEND_MILLIS_MAX);
                 sessions.apply(node).ifPresent(session -> send(session, rankCache, interval));
             }
         });

@@ -1,7 +1,7 @@
 package io.surestate.server.session;
 
-import io.surestate.api.Limits;
 import io.surestate.api.Roles;
+import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.DesiredState;
@@ -98,7 +98,7 @@ final class DesiredTasks {
                 .setTenant(allocation.getTenant())
                 .setOnLeaseEnd(allocation.getOnLeaseEnd())
                 .setStop(true)
-                .setGraceMillis(Limits.STOP_GRACE_MILLIS)
+                .setGraceMillis(JobLimits.STOP_GRACE_MILLIS)
                 .setGraceExplicit(true)
                 .build();
     }
@@ -145,7 +145,7 @@ final class DesiredTasks {
         if (spec.getStopGraceMillis() != 0) {
             return spec.getStopGraceMillis();
         }
-        return slurmName(spec).isPresent() ? Limits.STOP_GRACE_MILLIS_SBATCH : Limits.STOP_GRACE_MILLIS;
+        return slurmName(spec).isPresent() ? JobLimits.STOP_GRACE_MILLIS_SBATCH : JobLimits.STOP_GRACE_MILLIS;
     }
 
     /** Every job of sbatch has one. */

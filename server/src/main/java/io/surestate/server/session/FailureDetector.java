@@ -1,6 +1,6 @@
 package io.surestate.server.session;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.NodeStatus;
@@ -9,8 +9,8 @@ import io.surestate.log.v1.LoseNode;
 import io.surestate.log.v1.SuspectNode;
 import io.surestate.server.apply.Views;
 import io.surestate.server.commit.ClusterClock;
-import io.surestate.server.leader.LeaderDuty;
-import io.surestate.server.leader.LeaderEnvironment;
+import io.surestate.server.leader.Controller;
+import io.surestate.server.leader.ControllerContext;
 import io.surestate.server.leader.Proposals;
 import io.surestate.statemachine.node.Leases;
 import io.surestate.statemachine.state.NodeEntry;
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * grants every node one heartbeat timeout. Detection pauses if this loop was delayed or many nodes go silent at once
  * ({@link CorrelatedFailureGuard}). Leader loop only.
  */
-public final class FailureDetector implements LeaderDuty {
+public final class FailureDetector implements Controller {
     private static final Logger LOG = LoggerFactory.getLogger(FailureDetector.class);
     private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -43,7 +43,7 @@ public final class FailureDetector implements LeaderDuty {
     private long lastPollNanos;
     private CorrelatedFailureGuard masses = new CorrelatedFailureGuard();
 
-    public FailureDetector(LeaderEnvironment at, AgentHub hub) {
+    public FailureDetector(ControllerContext at, AgentHub hub) {
         this.views = at.views();
         this.clock = at.clock();
         this.proposals = at.proposals();
@@ -132,7 +132,9 @@ public final class FailureDetector implements LeaderDuty {
             return;
         }
         LOG.warn(
-                "Node {} lost: lease expired after {} missed heartbeats", node.getName(), Limits.HEARTBEATS_MISSED_MAX);
+                "Node {} lost: lease expired after {} missed heartbeats",
+                node.getName(),
+                NodeLimits.HEARTBEATS_MISSED_MAX);
         Envelope.Builder command = Envelope.newBuilder()
                 .setLoseNode(LoseNode.newBuilder()
                         .setNode(node.getName())

@@ -1,7 +1,11 @@
 package io.surestate.server.session;
 
-import io.surestate.api.Limits;
 import io.surestate.api.Names;
+import io.surestate.api.limits.AgentLimits;
+import io.surestate.api.limits.ApiLimits;
+import io.surestate.api.limits.FileLimits;
+import io.surestate.api.limits.JobLimits;
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceReport;
 import io.surestate.api.v1.DeviceTelemetry;
@@ -33,7 +37,7 @@ final class NodeAdmission {
         token("bootId", hello.getBootId());
         token("incarnation", hello.getIncarnation());
         length("agentVersion", hello.getAgentVersion());
-        range("inventory", hello.getInventoryCount(), Limits.LISTED_TASKS_MAX);
+        range("inventory", hello.getInventoryCount(), AgentLimits.LISTED_TASKS_MAX);
         hello.getInventoryList().forEach(NodeAdmission::check);
         reportedDevices("devices", hello.getDevicesList());
         conditions("conditions", hello.getConditions());
@@ -41,7 +45,7 @@ final class NodeAdmission {
     }
 
     static void check(StatusReport report) {
-        range("report.tasks", report.getTasksCount(), Limits.REPORTS_PER_MESSAGE_MAX);
+        range("report.tasks", report.getTasksCount(), AgentLimits.REPORTS_PER_MESSAGE_MAX);
         range("report.sequence", report.getSequence(), Long.MAX_VALUE);
         report.getTasksList().forEach(NodeAdmission::check);
         reportedDevices("report.devices", report.getDevicesList());
@@ -49,22 +53,22 @@ final class NodeAdmission {
     }
 
     static void check(Telemetry telemetry) {
-        range("telemetry.devices", telemetry.getDevicesCount(), Limits.DEVICES_PER_NODE_MAX);
+        range("telemetry.devices", telemetry.getDevicesCount(), NodeLimits.DEVICES_PER_NODE_MAX);
         for (DeviceTelemetry device : telemetry.getDevicesList()) {
-            range("telemetry.devices.ordinal", device.getOrdinal(), Limits.DEVICES_PER_NODE_MAX);
+            range("telemetry.devices.ordinal", device.getOrdinal(), NodeLimits.DEVICES_PER_NODE_MAX);
         }
     }
 
     private static void reportedDevices(String field, List<DeviceReport> devices) {
-        range(field, devices.size(), Limits.DEVICES_PER_NODE_MAX);
+        range(field, devices.size(), NodeLimits.DEVICES_PER_NODE_MAX);
         devices.forEach(device -> length(field + ".reason", device.getReason()));
     }
 
     private static void conditions(String field, NodeConditionList reported) {
-        range(field, reported.getConditionsCount(), Limits.CONDITIONS_PER_NODE_MAX);
+        range(field, reported.getConditionsCount(), NodeLimits.CONDITIONS_PER_NODE_MAX);
         for (NodeCondition condition : reported.getConditionsList()) {
             token(field + ".name", condition.getName());
-            Problems.length(field + ".reason", condition.getReason(), Limits.CONDITION_REASON_CHARS_MAX);
+            Problems.length(field + ".reason", condition.getReason(), NodeLimits.CONDITION_REASON_CHARS_MAX);
         }
     }
 
@@ -76,20 +80,20 @@ final class NodeAdmission {
     }
 
     private static void check(NodeSpec spec) {
-        range("spec.memory", spec.getMemoryBytes(), Limits.MEMORY_BYTES_MAX);
-        Problems.length("spec.address", spec.getAddress(), Limits.NAME_CHARS_MAX);
-        range("spec.labels", spec.getLabelsCount(), Limits.ENV_PER_GROUP_MAX);
-        range("spec.domains", spec.getDomainsCount(), Limits.MANIFEST_DEPTH_MAX);
-        range("spec.nics", spec.getNicsCount(), Limits.DEVICES_PER_NODE_MAX);
-        range("spec.storage", spec.getStorageCount(), Limits.DEVICES_PER_NODE_MAX);
-        range("spec.links", spec.getLinksCount(), (long) Limits.DEVICES_PER_NODE_MAX * Limits.LABEL_CHARS_MAX);
-        range("spec.countables", spec.getCountablesCount(), Limits.ENV_PER_GROUP_MAX);
-        range("spec.pcieSwitches", spec.getPcieSwitchesCount(), Limits.DEVICES_PER_NODE_MAX);
+        range("spec.memory", spec.getMemoryBytes(), JobLimits.MEMORY_BYTES_MAX);
+        Problems.length("spec.address", spec.getAddress(), ApiLimits.NAME_CHARS_MAX);
+        range("spec.labels", spec.getLabelsCount(), JobLimits.ENV_PER_GROUP_MAX);
+        range("spec.domains", spec.getDomainsCount(), FileLimits.MANIFEST_DEPTH_MAX);
+        range("spec.nics", spec.getNicsCount(), NodeLimits.DEVICES_PER_NODE_MAX);
+        range("spec.storage", spec.getStorageCount(), NodeLimits.DEVICES_PER_NODE_MAX);
+        range("spec.links", spec.getLinksCount(), (long) NodeLimits.DEVICES_PER_NODE_MAX * ApiLimits.LABEL_CHARS_MAX);
+        range("spec.countables", spec.getCountablesCount(), JobLimits.ENV_PER_GROUP_MAX);
+        range("spec.pcieSwitches", spec.getPcieSwitchesCount(), NodeLimits.DEVICES_PER_NODE_MAX);
         for (PcieSwitch one : spec.getPcieSwitchesList()) {
-            range("spec.pcieSwitches.members", one.getMembersCount(), Limits.DEVICES_PER_NODE_MAX);
+            range("spec.pcieSwitches.members", one.getMembersCount(), NodeLimits.DEVICES_PER_NODE_MAX);
             one.getMembersList().forEach(member -> length("spec.pcieSwitches.members", member));
         }
-        range("spec.caches", spec.getCachesCount(), Limits.CACHES_PER_NODE_MAX);
+        range("spec.caches", spec.getCachesCount(), NodeLimits.CACHES_PER_NODE_MAX);
         spec.getCachesList().forEach(cache -> length("spec.caches.type", cache.getType()));
         for (Label label : spec.getLabelsList()) {
             length("spec.labels", label.getKey());
@@ -102,8 +106,8 @@ final class NodeAdmission {
     private static void cores(List<NumaNode> numa) {
         Set<Integer> ids = new HashSet<>();
         for (NumaNode numaNode : numa) {
-            range("spec.numa.memory", numaNode.getMemoryBytes(), Limits.MEMORY_BYTES_MAX);
-            range("spec.numa.coreIds", (long) ids.size() + numaNode.getCoreIdsCount(), Limits.CORES_PER_NODE_MAX);
+            range("spec.numa.memory", numaNode.getMemoryBytes(), JobLimits.MEMORY_BYTES_MAX);
+            range("spec.numa.coreIds", (long) ids.size() + numaNode.getCoreIdsCount(), NodeLimits.CORES_PER_NODE_MAX);
             for (int core : numaNode.getCoreIdsList()) {
                 range("spec.numa.coreIds", core, Integer.MAX_VALUE);
                 once("spec.numa.coreIds", ids, core);
@@ -112,12 +116,12 @@ final class NodeAdmission {
     }
 
     private static void devices(List<Device> devices) {
-        range("spec.devices", devices.size(), Limits.DEVICES_PER_NODE_MAX);
+        range("spec.devices", devices.size(), NodeLimits.DEVICES_PER_NODE_MAX);
         Set<Integer> ordinals = new HashSet<>();
         for (Device device : devices) {
-            range("spec.devices.ordinal", device.getOrdinal(), Limits.DEVICES_PER_NODE_MAX);
+            range("spec.devices.ordinal", device.getOrdinal(), NodeLimits.DEVICES_PER_NODE_MAX);
             once("spec.devices.ordinal", ordinals, device.getOrdinal());
-            range("spec.devices.memory", device.getMemoryBytes(), Limits.MEMORY_BYTES_MAX);
+            range("spec.devices.memory", device.getMemoryBytes(), JobLimits.MEMORY_BYTES_MAX);
             length("spec.devices.model", device.getModel());
             length("spec.devices.vendor", device.getVendor());
             length("spec.devices.hardwareId", device.getHardwareId());
@@ -131,13 +135,13 @@ final class NodeAdmission {
     }
 
     private static void token(String field, String value) {
-        if (value.isEmpty() || value.length() > Limits.NAME_CHARS_MAX) {
-            throw Problems.invalid(Names.message(field, value, "1-" + Limits.NAME_CHARS_MAX + " characters"));
+        if (value.isEmpty() || value.length() > ApiLimits.NAME_CHARS_MAX) {
+            throw Problems.invalid(Names.message(field, value, "1-" + ApiLimits.NAME_CHARS_MAX + " characters"));
         }
     }
 
     private static void length(String field, String value) {
-        Problems.length(field, value, Limits.REASON_CHARS_MAX);
+        Problems.length(field, value, ApiLimits.REASON_CHARS_MAX);
     }
 
     private static void range(String field, long value, long max) {

@@ -1,7 +1,7 @@
 package io.surestate.server.session;
 
-import io.surestate.api.Limits;
 import io.surestate.api.Names;
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.Hello;
 import io.surestate.api.v1.RefusedAgent;
 import java.util.List;
@@ -28,7 +28,7 @@ public final class RefusedAgents {
     void refused(Hello hello, String reason) {
         byNode.values().removeIf(this::over);
         String node = hello.getNodeName();
-        boolean hasCapacity = byNode.size() < Limits.REFUSED_AGENTS_MAX || byNode.containsKey(node);
+        boolean hasCapacity = byNode.size() < NodeLimits.REFUSED_AGENTS_MAX || byNode.containsKey(node);
         if (hasCapacity && Names.subdomainProblem("node", node).isEmpty()) {
             byNode.put(node, new Refusal(hello.getSpec().getHostname(), reason, monotonicNanos.getAsLong()));
         }
@@ -44,7 +44,7 @@ public final class RefusedAgents {
 
     /** Whether it gave up trying. */
     private boolean over(Refusal refusal) {
-        return ageMillis(refusal) > Limits.REFUSED_AGENT_MILLIS_MAX;
+        return ageMillis(refusal) > NodeLimits.REFUSED_AGENT_MILLIS_MAX;
     }
 
     private long ageMillis(Refusal refusal) {

@@ -1,6 +1,6 @@
 package io.surestate.server.telemetry;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.DeviceTelemetry;
 import io.surestate.api.v1.Telemetry;
 import java.util.Arrays;
@@ -13,7 +13,7 @@ final class TelemetryWindow {
     static final int SLOTS = 3;
 
     private static final long NANOS_PER_MILLI = 1_000_000;
-    private static final long SLOT_NANOS = Limits.TELEMETRY_WINDOW_MILLIS * NANOS_PER_MILLI / SLOTS;
+    private static final long SLOT_NANOS = NodeLimits.TELEMETRY_WINDOW_MILLIS * NANOS_PER_MILLI / SLOTS;
     private static final int NODE_FIGURES = 6;
     private static final int DEVICE_FIGURES = 8;
     private static final long ABSENT = -1;

@@ -1,6 +1,6 @@
 package io.surestate.server.watch;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.WatchLimits;
 import io.surestate.api.v1.WatchEvent;
 import io.surestate.api.v1.WatchResponse;
 import java.util.Iterator;
@@ -39,8 +39,8 @@ final class Fragments {
                 .setInitial(initial);
         long bytes = 0;
         while (events.hasNext()
-                && message.getEventsCount() < Limits.WATCH_EVENTS_PER_MESSAGE_MAX
-                && bytes < Limits.WATCH_MESSAGE_BYTES_MAX) {
+                && message.getEventsCount() < WatchLimits.WATCH_EVENTS_PER_MESSAGE_MAX
+                && bytes < WatchLimits.WATCH_MESSAGE_BYTES_MAX) {
             WatchEvent event = events.next();
             message.addEvents(event);
             bytes += event.getSerializedSize();

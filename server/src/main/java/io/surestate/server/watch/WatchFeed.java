@@ -1,6 +1,6 @@
 package io.surestate.server.watch;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.WatchLimits;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.server.apply.ApplyListeners;
 import io.surestate.statemachine.AppliedEntry;
@@ -60,7 +60,7 @@ public final class WatchFeed implements ApplyListeners {
     private record Kept(AppliedEntry entry, long bytes, Mark mark) {}
 
     public WatchFeed(long bytesMax) {
-        this(Limits.WATCH_REVISIONS_KEPT, Limits.WATCH_CHANGES_KEPT, bytesMax);
+        this(WatchLimits.WATCH_REVISIONS_KEPT, WatchLimits.WATCH_CHANGES_KEPT, bytesMax);
     }
 
     WatchFeed(int revisionsMax, int changesMax, long bytesMax) {

@@ -2,7 +2,7 @@ package io.surestate.server.watch;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.WatchLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.WatchGrpc;
 import io.surestate.api.v1.WatchRequest;
@@ -67,10 +67,10 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
 
     @Override
     public void watchChanges(WatchRequest request, StreamObserver<WatchResponse> caller) {
-        if (open.incrementAndGet() > Limits.WATCHERS_MAX) {
+        if (open.incrementAndGet() > WatchLimits.WATCHERS_MAX) {
             open.decrementAndGet();
-            caller.onError(Refused.exhausted(
-                            "watchers: " + Limits.WATCHERS_MAX + " (expected: fewer than " + Limits.WATCHERS_MAX + ")")
+            caller.onError(Refused.exhausted("watchers: " + WatchLimits.WATCHERS_MAX + " (expected: fewer than "
+                            + WatchLimits.WATCHERS_MAX + ")")
                     .toGrpc());
             return;
         }

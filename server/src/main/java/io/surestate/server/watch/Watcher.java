@@ -1,6 +1,6 @@
 package io.surestate.server.watch;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.WatchLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.WatchEvent;
 import io.surestate.api.v1.WatchResponse;
@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 public final class Watcher {
     private static final int ENTRIES_PER_TURN = 64;
     private static final int MESSAGES_PER_TURN = 64;
-    private static final long MARK_NANOS = Limits.WATCH_MARK_MILLIS * 1_000_000;
-    private static final long PROGRESS_NANOS = Limits.WATCH_PROGRESS_MILLIS * 1_000_000;
-    private static final long STALL_NANOS = Limits.WATCH_STALL_MILLIS_MAX * 1_000_000;
+    private static final long MARK_NANOS = WatchLimits.WATCH_MARK_MILLIS * 1_000_000;
+    private static final long PROGRESS_NANOS = WatchLimits.WATCH_PROGRESS_MILLIS * 1_000_000;
+    private static final long STALL_NANOS = WatchLimits.WATCH_STALL_MILLIS_MAX * 1_000_000;
 
     private final WatchFeed feed;
     private final WatchScope scope;

@@ -8,7 +8,7 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.server.api.MalformedRequests;
 import io.surestate.server.api.Refused;
@@ -71,7 +71,8 @@ final class LimitedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         } catch (StatusRuntimeException overLimit) {
             refuse(Refused.of(
                     ErrorCode.ERROR_CODE_TOO_LARGE,
-                    "request: too large when decompressed (expected: at most " + Limits.MESSAGE_BYTES_MAX + " bytes)"));
+                    "request: too large when decompressed (expected: at most " + ApiLimits.MESSAGE_BYTES_MAX
+                            + " bytes)"));
         }
         synchronized (this) {
             delivered = true;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class FutureReplyTest {
-    private final CompletableFuture<StreamObserver<GetTermResponse>> asked = new CompletableFuture<>();
+    private final CompletableFuture<StreamObserver<GetTermResponse>> requested = new CompletableFuture<>();
     private final Server server;
     private final ManagedChannel channel;
 
@@ -30,7 +30,7 @@ class FutureReplyTest {
                 .addService(new PeersGrpc.PeersImplBase() {
                     @Override
                     public void getTerm(GetTermRequest request, StreamObserver<GetTermResponse> caller) {
-                        asked.complete(caller);
+                        requested.complete(caller);
                     }
                 })
                 .build()
@@ -51,7 +51,7 @@ class FutureReplyTest {
         Context.CancellableContext request = Context.current().withCancellation();
         CompletableFuture<GetTermResponse> reply = request.call(() -> FutureReply.to(
                 channel, PeersGrpc.getGetTermMethod(), CallOptions.DEFAULT, GetTermRequest.getDefaultInstance()));
-        StreamObserver<GetTermResponse> caller = asked.join();
+        StreamObserver<GetTermResponse> caller = requested.join();
         request.cancel(null);
         caller.onNext(GetTermResponse.newBuilder().setTerm(7).build());
         caller.onCompleted();

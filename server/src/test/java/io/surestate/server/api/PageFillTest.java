@@ -2,7 +2,8 @@ package io.surestate.server.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.ApiLimits;
+import io.surestate.api.limits.FileLimits;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.ListJobsResponse;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,11 +13,11 @@ class PageFillTest {
     private static final int GRPC_DEFAULT_MAX = 4 << 20;
 
     @ParameterizedTest
-    @ValueSource(ints = {100, 9_000, 200_000, Limits.MANIFEST_BYTES_MAX})
+    @ValueSource(ints = {100, 9_000, 200_000, FileLimits.MANIFEST_BYTES_MAX})
     void aPageIsTakenByAnyGrpcClient(int jobBytes) {
         Job job = Job.newBuilder().setUid("x".repeat(jobBytes)).build();
         ListJobsResponse.Builder page = ListJobsResponse.newBuilder();
-        PageFill fill = new PageFill(Limits.PAGE_SIZE_MAX);
+        PageFill fill = new PageFill(ApiLimits.PAGE_SIZE_MAX);
         while (!fill.full()) {
             fill.add(job);
             page.addJobs(job);

@@ -3,7 +3,7 @@ package io.surestate.server.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.PageRequest;
 import io.surestate.api.v1.ReadOptions;
@@ -53,14 +53,14 @@ class PagesTest {
     @Test
     void aTokenExpiresWithItsView() {
         String token = pages.next(first(), "k");
-        nanos += (Limits.PINNED_VIEW_MILLIS_MAX + 1) * 1_000_000;
+        nanos += (ApiLimits.PINNED_VIEW_MILLIS_MAX + 1) * 1_000_000;
         expectRefused(token, ErrorCode.ERROR_CODE_PAGE_TOKEN_EXPIRED);
     }
 
     @Test
     void theOldestViewMakesRoomForTheNewest() {
         String oldest = pages.next(first(), "k");
-        for (int i = 0; i < Limits.PINNED_VIEWS_MAX; i++) {
+        for (int i = 0; i < ApiLimits.PINNED_VIEWS_MAX; i++) {
             server.submit(LoneServer.job("job-" + i, 1, 100));
             pages.next(first(), "k");
         }
@@ -96,7 +96,7 @@ class PagesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {-1, Integer.MIN_VALUE, Limits.PAGE_SIZE_MAX + 1, Integer.MAX_VALUE})
+    @ValueSource(ints = {-1, Integer.MIN_VALUE, ApiLimits.PAGE_SIZE_MAX + 1, Integer.MAX_VALUE})
     void aSizeOutOfRangeIsRefused(int size) {
         assertThatThrownBy(() -> pages.start(
                         STALE, PageRequest.newBuilder().setSize(size).build()))

@@ -41,14 +41,14 @@ class ApplyLoopTest {
     }
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private static List<Long> revisions(List<AppliedEntry> entries) {
         return entries.stream().map(AppliedEntry::revision).toList();
     }
 
     private Path snapshotAt(long index) {
-        Path snapshot = folder.resolve("at-" + index);
+        Path snapshot = directory.resolve("at-" + index);
         try (StateEngine ahead = StateEngine.open(new InMemoryStateStore())) {
             for (long i = 1; i <= index; i++) {
                 ahead.apply(List.of(CommittedEntry.empty(1, i)));

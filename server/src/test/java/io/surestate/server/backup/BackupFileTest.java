@@ -10,9 +10,9 @@ import io.surestate.server.FirstStart;
 import io.surestate.server.RestoreAssembly;
 import io.surestate.server.ServerAssembly;
 import io.surestate.server.ServerConfig;
-import io.surestate.server.disk.Folders;
+import io.surestate.server.disk.Directories;
 import io.surestate.statemachine.decision.FeatureLevels;
-import io.surestate.statemachine.store.SnapshotFolder;
+import io.surestate.statemachine.store.SnapshotDirectory;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -34,16 +34,16 @@ class BackupFileTest {
             .build();
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private Path snapshot;
     private SnapshotManifest manifest;
 
     @BeforeEach
     void sealASnapshot() throws IOException {
-        snapshot = Files.createDirectory(folder.resolve("snapshot"));
+        snapshot = Files.createDirectory(directory.resolve("snapshot"));
         Files.writeString(snapshot.resolve("1.sst"), "rows");
-        manifest = SnapshotFolder.seal(
+        manifest = SnapshotDirectory.seal(
                 snapshot, SnapshotManifest.newBuilder().setIndex(7).build());
     }
 
@@ -55,8 +55,8 @@ class BackupFileTest {
 
     /** False if it is refused; otherwise it must hold what was written. */
     private boolean reads(byte[] bytes) throws IOException {
-        Path unpacked = folder.resolve("unpacked");
-        Folders.delete(unpacked);
+        Path unpacked = directory.resolve("unpacked");
+        Directories.delete(unpacked);
         try (BackupFile file = new BackupFile(new ByteArrayInputStream(bytes))) {
             assertThat(file.readInfo()).isEqualTo(INFO);
             assertThat(file.unpack(unpacked)).isEqualTo(manifest);
@@ -89,7 +89,7 @@ class BackupFileTest {
     }
 
     @Test
-    void noEntryLeavesTheFolder() throws IOException {
+    void noEntryLeavesTheDirectory() throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try (ZipOutputStream zip = new ZipOutputStream(out)) {
             zip.putNextEntry(new ZipEntry("backup-info.bin"));
@@ -98,7 +98,7 @@ class BackupFileTest {
         }
 
         assertThat(reads(out.toByteArray())).isFalse();
-        assertThat(folder.resolve("outside")).doesNotExist();
+        assertThat(directory.resolve("outside")).doesNotExist();
     }
 
     @Test
@@ -118,7 +118,7 @@ class BackupFileTest {
 
     @Test
     void aRefusedRestoreTouchesNothing() throws IOException {
-        Path data = folder.resolve("data");
+        Path data = directory.resolve("data");
         for (BackupInfo.Builder newer : List.of(
                 INFO.toBuilder().setFormat(2), INFO.toBuilder().setNewestFeatureLevel(FeatureLevels.NEWEST + 1))) {
             assertThatThrownBy(() -> restore("new", data, newer.build())).hasMessageContaining("newer version");
@@ -133,11 +133,11 @@ class BackupFileTest {
 
     @Test
     void noServerStartsOnAnInterruptedRestoreAndTheNextRestoreClearsIt() throws IOException {
-        Path data = folder.resolve("data");
+        Path data = directory.resolve("data");
         Files.createDirectories(data.resolve("restore.partial/unpacked"));
         Files.createDirectories(data.resolve("raft/snapshots"));
         ServerConfig config = config("new", data);
-        Path cut = Files.write(folder.resolve("cut"), Arrays.copyOf(backup(INFO), 200));
+        Path cut = Files.write(directory.resolve("cut"), Arrays.copyOf(backup(INFO), 200));
 
         assertThatThrownBy(() -> new ServerAssembly(config, FirstStart.BOOTSTRAP, fault -> {}))
                 .hasMessageContaining("interrupted restore");
@@ -147,12 +147,12 @@ class BackupFileTest {
     }
 
     private void restore(String clusterId, Path data, BackupInfo info) throws IOException {
-        new RestoreAssembly(config(clusterId, data)).restore(Files.write(folder.resolve("backup"), backup(info)));
+        new RestoreAssembly(config(clusterId, data)).restore(Files.write(directory.resolve("backup"), backup(info)));
     }
 
     private ServerConfig config(String clusterId, Path data) throws IOException {
         Path config = Files.writeString(
-                folder.resolve("config.yaml"),
+                directory.resolve("config.yaml"),
                 "{clusterId: " + clusterId + ", serverId: s1, dataDir: " + data
                         + ", servers: [{id: s1, peer: 'a:1', client: 'a:2'}]}");
         return ConfigFile.read(config, ServerConfig.class);

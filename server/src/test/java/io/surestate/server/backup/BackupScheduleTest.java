@@ -14,12 +14,12 @@ class BackupScheduleTest {
     private static final Instant NOON = Instant.parse("2030-01-01T12:00:00Z");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private boolean diskFull;
 
     private BackupSchedule schedule() {
-        return new BackupSchedule(new BackupConfig(folder.toString(), Duration.ofHours(1), 2), "c", "s1", out -> {
+        return new BackupSchedule(new BackupConfig(directory.toString(), Duration.ofHours(1), 2), "c", "s1", out -> {
             out.write(1);
             if (diskFull) {
                 throw new IOException("No space left on device");
@@ -29,15 +29,15 @@ class BackupScheduleTest {
 
     @Test
     void keepsItsIntervalOverRestartsAndDeletesOnlyItsOwnOldest() throws IOException {
-        Files.createFile(folder.resolve("c_s2_20200101T000000Z.backup"));
-        Files.createFile(folder.resolve("c_s1_keep-me.backup"));
-        Files.createFile(folder.resolve("c_s1_20990101T000000Z.backup"));
+        Files.createFile(directory.resolve("c_s2_20200101T000000Z.backup"));
+        Files.createFile(directory.resolve("c_s1_keep-me.backup"));
+        Files.createFile(directory.resolve("c_s1_20990101T000000Z.backup"));
 
         for (int minutes = 0; minutes <= 200; minutes += 20) {
             schedule().poll(NOON.plus(Duration.ofMinutes(minutes)));
         }
 
-        assertThat(folder.toFile().list())
+        assertThat(directory.toFile().list())
                 .containsExactlyInAnyOrder(
                         "c_s1_20300101T140000Z.backup",
                         "c_s1_20300101T150000Z.backup",
@@ -53,7 +53,7 @@ class BackupScheduleTest {
 
         diskFull = true;
         schedule.poll(NOON.plus(Duration.ofMinutes(60)));
-        assertThat(folder.toFile().list()).containsExactly("c_s1_20300101T120000Z.backup");
+        assertThat(directory.toFile().list()).containsExactly("c_s1_20300101T120000Z.backup");
         assertThat(schedule.newest()).isEqualTo(NOON);
 
         diskFull = false;

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.ApiLimits;
+import io.surestate.api.limits.LogLimits;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.log.v1.Envelope;
@@ -98,7 +99,8 @@ class GroupCommitTest {
         IntStream.range(0, 2_000).forEach(i -> commit.submit(submit()));
         log.succeedAll();
         assertThat(log.proposed)
-                .allSatisfy(p -> assertThat(p.entry.getCommandsCount()).isLessThanOrEqualTo(Limits.ENTRY_COMMANDS_MAX));
+                .allSatisfy(
+                        p -> assertThat(p.entry.getCommandsCount()).isLessThanOrEqualTo(LogLimits.ENTRY_COMMANDS_MAX));
         Envelope mega = submit().toBuilder()
                 .setFingerprint(ByteString.copyFrom(new byte[1 << 20]))
                 .build();
@@ -106,12 +108,12 @@ class GroupCommitTest {
         log.succeedAll();
         assertThat(log.proposed)
                 .allSatisfy(
-                        p -> assertThat(p.entry.getSerializedSize()).isLessThan(Limits.ENTRY_BYTES_MAX + (1 << 20)));
+                        p -> assertThat(p.entry.getSerializedSize()).isLessThan(LogLimits.ENTRY_BYTES_MAX + (1 << 20)));
     }
 
     @Test
     void aFullQueueShedsRequestsButNeverReportsOrNodeTransitions() {
-        IntStream.range(0, Limits.PENDING_COMMANDS_MAX).forEach(i -> commit.submit(submit()));
+        IntStream.range(0, LogLimits.PENDING_COMMANDS_MAX).forEach(i -> commit.submit(submit()));
         CompletableFuture<CommandOutcome> shed = commit.submit(submit());
         assertThat(code(shed)).isEqualTo(ErrorCode.ERROR_CODE_RESOURCE_EXHAUSTED);
         assertThat(refusal(shed).detail().getRetryAfterMillis()).isPositive();
@@ -141,7 +143,7 @@ class GroupCommitTest {
     @Test
     void aCommandTooLargeIsRefusedBeforeAnythingIsProposed() {
         Envelope tooLarge = submit().toBuilder()
-                .setFingerprint(ByteString.copyFrom(new byte[Limits.COMMAND_BYTES_MAX]))
+                .setFingerprint(ByteString.copyFrom(new byte[ApiLimits.COMMAND_BYTES_MAX]))
                 .build();
         assertThat(code(commit.submit(tooLarge))).isEqualTo(ErrorCode.ERROR_CODE_TOO_LARGE);
         assertThat(log.proposed).isEmpty();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.ExecStart;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Task;
@@ -31,9 +31,9 @@ class ExecAdmissionTest {
         refuses(ExecStart.newBuilder().addCommand("").addCommand("x"), "command");
         refuses(ExecStart.newBuilder().addCommand("a\0b"), "command");
         refuses(
-                ExecStart.newBuilder().addAllCommand(Collections.nCopies(Limits.COMMAND_ARGUMENTS_MAX + 1, "x")),
+                ExecStart.newBuilder().addAllCommand(Collections.nCopies(JobLimits.COMMAND_ARGUMENTS_MAX + 1, "x")),
                 "command arguments");
-        refuses(ExecStart.newBuilder().addCommand("x".repeat(Limits.COMMAND_CHARS_MAX + 1)), "command characters");
+        refuses(ExecStart.newBuilder().addCommand("x".repeat(JobLimits.COMMAND_CHARS_MAX + 1)), "command characters");
         refuses(WELL.clone().setGroup("g").setNode("n"), "node");
         refuses(WELL.clone().setTerminal(Terminal.newBuilder().setRows(-1)), "terminal.rows");
         refuses(WELL.clone().setTerminal(Terminal.newBuilder().setType("x".repeat(64))), "terminal.type");

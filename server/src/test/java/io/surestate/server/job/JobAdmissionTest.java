@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.CheckpointPolicy;
 import io.surestate.api.v1.CheckpointSignal;
 import io.surestate.api.v1.Countable;
@@ -128,8 +128,8 @@ class JobAdmissionTest {
 
     @Test
     void aCheckpointSignalHasAGrace() {
-        Job asked = checkpoint(CheckpointSignal.CHECKPOINT_SIGNAL_SIGUSR1, 0);
-        assertThat(JobAdmission.admit(asked, "default", "anonymous")
+        Job requested = checkpoint(CheckpointSignal.CHECKPOINT_SIGNAL_SIGUSR1, 0);
+        assertThat(JobAdmission.admit(requested, "default", "anonymous")
                         .getSpec()
                         .getCheckpoint()
                         .getGraceMillis())
@@ -162,13 +162,13 @@ class JobAdmissionTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {-1, 0, Integer.MAX_VALUE, Integer.MIN_VALUE, Limits.TASKS_PER_GROUP_MAX + 1})
+    @ValueSource(ints = {-1, 0, Integer.MAX_VALUE, Integer.MIN_VALUE, JobLimits.TASKS_PER_GROUP_MAX + 1})
     void refusesCountsOutOfRange(int count) {
         expectInvalid(group(group -> group.setCount(count)), "groups.g.count");
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {-1, Integer.MAX_VALUE, Integer.MIN_VALUE, Limits.ATTEMPTS_MAX + 1})
+    @ValueSource(ints = {-1, Integer.MAX_VALUE, Integer.MIN_VALUE, JobLimits.ATTEMPTS_MAX + 1})
     void refusesAttemptsOutOfRange(int attempts) {
         expectInvalid(
                 spec(spec -> spec.setRetry(RetryPolicy.newBuilder().setMaxAttempts(attempts))), "retry.maxAttempts");
@@ -205,11 +205,11 @@ class JobAdmissionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"relative", "/a/../b", "/..", "/a\0b", "../x"})
-    void refusesFoldersThatAreNotAbsolute(String folder) {
-        expectInvalid(group(group -> group.setWorkingDir(folder)), "groups.g.workingDir");
+    void refusesDirectoriesThatAreNotAbsolute(String directory) {
+        expectInvalid(group(group -> group.setWorkingDir(directory)), "groups.g.workingDir");
         expectInvalid(
                 spec(spec -> spec.setCheckpoint(
-                        CheckpointPolicy.newBuilder().setIntervalMillis(1_000).setWhere(folder))),
+                        CheckpointPolicy.newBuilder().setIntervalMillis(1_000).setWhere(directory))),
                 "checkpoint.where");
     }
 
@@ -265,7 +265,7 @@ class JobAdmissionTest {
         expectInvalid(spec(JobSpec.Builder::clearGroups), "groups: empty");
         TaskGroup one = GOOD.getSpec().getGroups(0);
         expectInvalid(
-                spec(spec -> IntStream.range(0, Limits.GROUPS_PER_JOB_MAX)
+                spec(spec -> IntStream.range(0, JobLimits.GROUPS_PER_JOB_MAX)
                         .forEach(i -> spec.addGroups(one.toBuilder().setName("g" + i)))),
                 "groups: 1001");
         expectInvalid(spec(spec -> spec.addGroups(one)), "groups.name");
@@ -274,7 +274,7 @@ class JobAdmissionTest {
     @Test
     void refusesMoreTasksThanAJobMayHave() {
         TaskGroup large = GOOD.getSpec().getGroups(0).toBuilder()
-                .setCount(Limits.TASKS_PER_GROUP_MAX)
+                .setCount(JobLimits.TASKS_PER_GROUP_MAX)
                 .build();
         expectInvalid(
                 spec(spec -> spec.clearGroups()
@@ -297,10 +297,11 @@ class JobAdmissionTest {
         expectInvalid(group(group -> group.setCommand(0, "  ")), "groups.g.command");
         expectInvalid(group(group -> group.addCommand("a\0b")), "groups.g.command");
         expectInvalid(
-                group(group -> group.addAllCommand(Collections.nCopies(Limits.COMMAND_ARGUMENTS_MAX, "x"))),
+                group(group -> group.addAllCommand(Collections.nCopies(JobLimits.COMMAND_ARGUMENTS_MAX, "x"))),
                 "groups.g.command arguments");
         expectInvalid(
-                group(group -> group.addCommand("x".repeat(Limits.COMMAND_CHARS_MAX))), "groups.g.command characters");
+                group(group -> group.addCommand("x".repeat(JobLimits.COMMAND_CHARS_MAX))),
+                "groups.g.command characters");
     }
 
     @ParameterizedTest
@@ -328,7 +329,7 @@ class JobAdmissionTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {-1, 0, Integer.MAX_VALUE, Limits.DEVICES_PER_TASK_MAX + 1})
+    @ValueSource(ints = {-1, 0, Integer.MAX_VALUE, JobLimits.DEVICES_PER_TASK_MAX + 1})
     void refusesDeviceCountsOutOfRange(int count) {
         expectInvalid(devices(gpu(count)), "groups.g.resources.devices.count");
     }
@@ -340,20 +341,24 @@ class JobAdmissionTest {
         expectInvalid(devices(gpu(1).setMemoryBytes(Long.MAX_VALUE)), "groups.g.resources.devices.memory");
         expectInvalid(devices(gpu(1).setModel("a").addModels("b")), "groups.g.resources.devices.models");
         expectInvalid(devices(gpu(1).addModels("")), "groups.g.resources.devices.models");
-        expectInvalid(resources(asked -> asked.setNetworkBitsPerSecond(-1)), "groups.g.resources.network");
-        expectInvalid(resources(asked -> asked.setStorageBytes(Long.MAX_VALUE)), "groups.g.resources.storage");
-        expectInvalid(resources(asked -> asked.addCountables(countable("a b", 1))), "groups.g.resources.countables");
-        expectInvalid(resources(asked -> asked.addCountables(countable("a", 0))), "groups.g.resources.countables.a");
+        expectInvalid(resources(requested -> requested.setNetworkBitsPerSecond(-1)), "groups.g.resources.network");
+        expectInvalid(resources(requested -> requested.setStorageBytes(Long.MAX_VALUE)), "groups.g.resources.storage");
         expectInvalid(
-                resources(asked -> asked.addCountables(countable("a", 1)).addCountables(countable("a", 2))),
+                resources(requested -> requested.addCountables(consumable("a b", 1))), "groups.g.resources.countables");
+        expectInvalid(
+                resources(requested -> requested.addCountables(consumable("a", 0))), "groups.g.resources.countables.a");
+        expectInvalid(
+                resources(
+                        requested -> requested.addCountables(consumable("a", 1)).addCountables(consumable("a", 2))),
                 "groups.g.resources.countables");
     }
 
     @Test
     void bringsWhatIsAskedIntoOneForm() {
         Resources form = JobAdmission.admit(
-                        resources(asked -> asked.addCountables(countable("z", 1))
-                                .addCountables(countable("licenses/a", 2))
+                        resources(requested -> requested
+                                .addCountables(consumable("z", 1))
+                                .addCountables(consumable("licenses/a", 2))
                                 .addDevices(gpu(1).setShareMilli(1_000))
                                 .addDevices(gpu(1).setShareMilli(250))),
                         "default",
@@ -391,14 +396,14 @@ class JobAdmissionTest {
         return group(group -> group.setResources(change.apply(Resources.newBuilder())));
     }
 
-    private static Countable countable(String name, long amount) {
+    private static Countable consumable(String name, long amount) {
         return Countable.newBuilder().setName(name).setAmount(amount).build();
     }
 
     @Test
     void sumsDevicesWithoutOverflow() {
         Resources.Builder many = Resources.newBuilder();
-        IntStream.range(0, 3).forEach(i -> many.addDevices(gpu(Limits.DEVICES_PER_TASK_MAX)));
+        IntStream.range(0, 3).forEach(i -> many.addDevices(gpu(JobLimits.DEVICES_PER_TASK_MAX)));
         expectInvalid(group(group -> group.setResources(many)), "groups.g.resources.devices in all");
     }
 }

@@ -2,7 +2,8 @@ package io.surestate.server.leader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.JobLimits;
+import io.surestate.api.limits.LogLimits;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.HistoryLimits;
 import io.surestate.api.v1.Job;
@@ -103,9 +104,9 @@ class HistoryRetentionTest {
         }
         String deleted =
                 view().history().latest("default", "before").orElseThrow().getUid();
-        limit(0, Limits.HISTORY_BYTES_MIN);
+        limit(0, LogLimits.HISTORY_BYTES_MIN);
         assertThat(meta().getHistoryBytes())
-                .isBetween(Limits.HISTORY_BYTES_MIN - 2L * JOB_BYTES, Limits.HISTORY_BYTES_MIN);
+                .isBetween(LogLimits.HISTORY_BYTES_MIN - 2L * JOB_BYTES, LogLimits.HISTORY_BYTES_MIN);
         assertCountIsTrue();
         assertThat(finished()).startsWith("job-20", "job-19").doesNotContain("job-1", "before");
         HistoryReader history = view().history();
@@ -129,7 +130,7 @@ class HistoryRetentionTest {
     @Test
     void aJobOfMoreRowsThanOneCommandDeletesGoesInParts() {
         raiseLevel();
-        server.submit(LoneServer.job("large", Limits.TASKS_PER_JOB_MAX, 100));
+        server.submit(LoneServer.job("large", JobLimits.TASKS_PER_JOB_MAX, 100));
         server.cancel("large");
         finish("small");
         server.advance(HOUR);

@@ -3,7 +3,7 @@ package io.surestate.server.ledger;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.LedgerLimits;
 import io.surestate.api.v1.Claim;
 import io.surestate.api.v1.CoreShare;
 import io.surestate.api.v1.DeviceShare;
@@ -130,7 +130,7 @@ class PlanAdmissionTest {
     void oneMoreThanTenThousandIsTooLarge() {
         Plan.Builder plan = good();
         Placement placement = plan.getGangs(0).getPlacements(0);
-        while (plan.getGangs(0).getPlacementsCount() <= Limits.PLACEMENTS_PER_PLAN_MAX) {
+        while (plan.getGangs(0).getPlacementsCount() <= LedgerLimits.PLACEMENTS_PER_PLAN_MAX) {
             plan.getGangsBuilder(0).addPlacements(placement);
         }
         refusedPlan("plan placements: 10001", plan, ErrorCode.ERROR_CODE_TOO_LARGE);

@@ -7,7 +7,7 @@ import io.surestate.log.v1.SnapshotManifest;
 import io.surestate.server.log.Elections;
 import io.surestate.server.log.Elections.LastEntry;
 import io.surestate.server.log.Voter;
-import io.surestate.statemachine.store.SnapshotFolder;
+import io.surestate.statemachine.store.SnapshotDirectory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -41,7 +41,7 @@ class ForcedElectionTest {
     private static final Duration SOON = Duration.ofMinutes(1);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final List<RequestVoteRequestProto> requests = new CopyOnWriteArrayList<>();
     private Server peer;
@@ -57,10 +57,10 @@ class ForcedElectionTest {
         List<Voter> voters = List.of(
                 new Voter("s1", "127.0.0.1:" + NetUtils.getFreePort(), ""),
                 new Voter("s2", "127.0.0.1:" + peer.getPort(), ""));
-        SnapshotFolder.seal(
-                Files.createDirectories(folder.resolve("snapshots/s_3_40")), SnapshotManifest.getDefaultInstance());
+        SnapshotDirectory.seal(
+                Files.createDirectories(directory.resolve("snapshots/s_3_40")), SnapshotManifest.getDefaultInstance());
         RaftSettings settings =
-                new RaftSettings("s1", "forced", voters, false, folder, Duration.ofSeconds(1), 100, 1 << 20);
+                new RaftSettings("s1", "forced", voters, false, directory, Duration.ofSeconds(1), 100, 1 << 20);
         server = RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf("s1"))
                 .setGroup(RaftGroup.valueOf(
@@ -110,7 +110,7 @@ class ForcedElectionTest {
     }
 
     private final class Installed extends BaseStateMachine {
-        private final SnapshotStore snapshots = new SnapshotStore(folder);
+        private final SnapshotStore snapshots = new SnapshotStore(directory);
 
         @Override
         public void initialize(RaftServer raft, RaftGroupId group, RaftStorage storage) throws IOException {

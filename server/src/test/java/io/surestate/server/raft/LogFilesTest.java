@@ -27,7 +27,7 @@ class LogFilesTest {
     private static final int PREALLOCATED_BYTES = 64 << 10;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private Path current;
     private LogFiles files;
@@ -35,9 +35,9 @@ class LogFilesTest {
     private final List<Long> offsets = new ArrayList<>();
 
     @BeforeEach
-    void makeFolder() throws IOException {
-        current = Files.createDirectories(folder.resolve("current"));
-        files = new LogFiles(current, folder.resolve("reached"));
+    void makeDirectory() throws IOException {
+        current = Files.createDirectories(directory.resolve("current"));
+        files = new LogFiles(current, directory.resolve("reached"));
     }
 
     private Path write(String name) throws IOException {
@@ -179,7 +179,7 @@ class LogFilesTest {
         Files.delete(open);
         expectDamaged("entries 1 to 40 are missing");
         files.repair(40);
-        Files.write(folder.resolve("reached"), new byte[3]);
+        Files.write(directory.resolve("reached"), new byte[3]);
         files.repair(0);
     }
 

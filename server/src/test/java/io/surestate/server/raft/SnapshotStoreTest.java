@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.log.v1.SnapshotManifest;
 import io.surestate.server.log.LogConsumer.SnapshotPosition;
-import io.surestate.statemachine.store.SnapshotFolder;
+import io.surestate.statemachine.store.SnapshotDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,31 +30,31 @@ class SnapshotStoreTest {
     private static final RaftStorage NONE = null;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private SnapshotStore store;
 
     @BeforeEach
     void open() throws IOException {
-        store = new SnapshotStore(folder);
+        store = new SnapshotStore(directory);
         store.init(NONE);
     }
 
     private static Path fill(Path target, long index) throws IOException {
         Files.createDirectories(target);
         Files.writeString(target.resolve("rows"), "rows up to " + index);
-        SnapshotFolder.seal(
+        SnapshotDirectory.seal(
                 target, SnapshotManifest.newBuilder().setTerm(1).setIndex(index).build());
         return target;
     }
 
     private void publish(long index) throws IOException {
-        store.publish(fill(store.newFolder(), index), new SnapshotPosition(1, index));
+        store.publish(fill(store.newDirectory(), index), new SnapshotPosition(1, index));
         store.cleanupOldSnapshots(KEEPS_TWO);
     }
 
     private List<String> names(String below) throws IOException {
-        try (Stream<Path> children = Files.list(folder.resolve(below))) {
+        try (Stream<Path> children = Files.list(directory.resolve(below))) {
             return children.map(child -> child.getFileName().toString())
                     .sorted()
                     .toList();
@@ -77,7 +77,7 @@ class SnapshotStoreTest {
     void theOlderSnapshotServesWhereTheNewestIsDamaged() throws IOException {
         publish(10);
         publish(20);
-        Files.writeString(folder.resolve("snapshots/s_1_20/rows"), "rows up to 2O");
+        Files.writeString(directory.resolve("snapshots/s_1_20/rows"), "rows up to 2O");
         open();
         assertThat(store.newestIndex()).isEqualTo(10);
         assertThat(store.purgeableIndex()).isEqualTo(-1);
@@ -100,7 +100,7 @@ class SnapshotStoreTest {
     @Test
     void anInstallThatWasStoppedBeforeTheNewSnapshotStoreWasThereIsUndone() throws IOException {
         publish(10);
-        Files.move(folder.resolve("snapshots"), folder.resolve("snapshots.tmp20261224-101010.000"));
+        Files.move(directory.resolve("snapshots"), directory.resolve("snapshots.tmp20261224-101010.000"));
         open();
         assertThat(store.newestIndex()).isEqualTo(10);
         assertThat(names("")).containsExactly("incoming", "snapshots");
@@ -109,8 +109,8 @@ class SnapshotStoreTest {
     @Test
     void anInstallWhoseFilesAreNotWholeIsUndone() throws IOException {
         publish(10);
-        Files.move(folder.resolve("snapshots"), folder.resolve("snapshots.tmp20261224-101010.000"));
-        Files.writeString(fill(folder.resolve("snapshots/s_2_30"), 30).resolve("rows"), "");
+        Files.move(directory.resolve("snapshots"), directory.resolve("snapshots.tmp20261224-101010.000"));
+        Files.writeString(fill(directory.resolve("snapshots/s_2_30"), 30).resolve("rows"), "");
         open();
         assertThat(store.newestIndex()).isEqualTo(10);
         assertThat(names("")).containsExactly("incoming", "snapshots");
@@ -119,8 +119,8 @@ class SnapshotStoreTest {
     @Test
     void anInstallThatWasStoppedBeforeTheOldSnapshotStoreWasDeletedIsFinished() throws IOException {
         publish(10);
-        Files.move(folder.resolve("snapshots"), folder.resolve("snapshots.tmp20261224-101010.000"));
-        fill(folder.resolve("snapshots/s_2_30"), 30);
+        Files.move(directory.resolve("snapshots"), directory.resolve("snapshots.tmp20261224-101010.000"));
+        fill(directory.resolve("snapshots/s_2_30"), 30);
         open();
         assertThat(store.newestIndex()).isEqualTo(30);
         assertThat(names("")).containsExactly("incoming", "snapshots");
@@ -128,14 +128,14 @@ class SnapshotStoreTest {
 
     @Test
     void aTransferWhoseLeaderWentAwayIsDeletedAfterSomeTime() throws IOException {
-        Path left = Files.createDirectories(folder.resolve("incoming/snapshot-1"));
+        Path left = Files.createDirectories(directory.resolve("incoming/snapshot-1"));
         Path file = Files.writeString(left.resolve("rows"), "a part");
-        store.newFolder();
+        store.newDirectory();
         assertThat(file).exists();
         FileTime old = FileTime.from(Instant.now().minus(Duration.ofMinutes(11)));
         Files.setLastModifiedTime(file, old);
         Files.setLastModifiedTime(left, old);
-        store.newFolder();
+        store.newDirectory();
         assertThat(left).doesNotExist();
     }
 

@@ -10,7 +10,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.surestate.log.v1.SnapshotManifest;
 import io.surestate.server.log.Voter;
 import io.surestate.statemachine.store.DamagedFileException;
-import io.surestate.statemachine.store.SnapshotFolder;
+import io.surestate.statemachine.store.SnapshotDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -51,7 +51,7 @@ class SnapshotTransferTest {
     private static final Duration SOON = Duration.ofMinutes(2);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private Duration electionTimeout = Duration.ofSeconds(2);
     private final List<Voter> voters = List.of(voter("s1"), voter("s2"));
@@ -170,7 +170,7 @@ class SnapshotTransferTest {
     }
 
     private List<Path> transfers() {
-        try (Stream<Path> children = Files.list(folder.resolve("s2/incoming"))) {
+        try (Stream<Path> children = Files.list(directory.resolve("s2/incoming"))) {
             return children.toList();
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);
@@ -188,8 +188,9 @@ class SnapshotTransferTest {
     }
 
     private void writeFollowersSnapshot() throws IOException {
-        SnapshotFolder.seal(
-                Files.createDirectories(folder.resolve("s2/snapshots/s_1_1")), SnapshotManifest.getDefaultInstance());
+        SnapshotDirectory.seal(
+                Files.createDirectories(directory.resolve("s2/snapshots/s_1_1")),
+                SnapshotManifest.getDefaultInstance());
     }
 
     private void transferTo(Replica follower) throws IOException {
@@ -198,7 +199,9 @@ class SnapshotTransferTest {
                 RaftServer second = follower.start()) {
             await().atMost(SOON).until(() -> committed(first) > INDEX && committed(second) > INDEX);
         }
-        assertThat(SnapshotFolder.verify(snapshot("s2"))).isPresent().isEqualTo(SnapshotFolder.verify(snapshot("s1")));
+        assertThat(SnapshotDirectory.verify(snapshot("s2")))
+                .isPresent()
+                .isEqualTo(SnapshotDirectory.verify(snapshot("s1")));
     }
 
     private static long committed(RaftServer server) throws IOException {
@@ -215,11 +218,11 @@ class SnapshotTransferTest {
             random.nextBytes(content);
             Files.write(snapshot.resolve(i + ".sst"), content);
         }
-        SnapshotFolder.seal(snapshot, SnapshotManifest.getDefaultInstance());
+        SnapshotDirectory.seal(snapshot, SnapshotManifest.getDefaultInstance());
     }
 
     private Path snapshot(String server) {
-        return folder.resolve(server + "/snapshots/s_1_" + INDEX);
+        return directory.resolve(server + "/snapshots/s_1_" + INDEX);
     }
 
     private static Voter voter(String id) {
@@ -238,12 +241,12 @@ class SnapshotTransferTest {
         Replica(String id, int failingChunk) {
             this.id = id;
             this.failingChunk = failingChunk;
-            this.snapshots = new SnapshotStore(folder.resolve(id));
+            this.snapshots = new SnapshotStore(directory.resolve(id));
         }
 
         RaftServer start() throws IOException {
-            RaftSettings settings =
-                    new RaftSettings(id, "transfer", voters, false, folder.resolve(id), electionTimeout, 100, 1 << 20);
+            RaftSettings settings = new RaftSettings(
+                    id, "transfer", voters, false, directory.resolve(id), electionTimeout, 100, 1 << 20);
             RaftServer server = RaftServer.newBuilder()
                     .setServerId(RaftPeerId.valueOf(id))
                     .setGroup(RaftGroup.valueOf(

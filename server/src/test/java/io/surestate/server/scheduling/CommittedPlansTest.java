@@ -97,7 +97,7 @@ class CommittedPlansTest {
         spec.addNics(Nic.newBuilder().setName("eth0").setBitsPerSecond(100))
                 .addNics(Nic.newBuilder().setName("ib0").setBitsPerSecond(400))
                 .addStorage(Storage.newBuilder().setName("nvme0").setCapacityBytes(1_000))
-                .addCountables(countable(random.nextInt(10)))
+                .addCountables(consumable(random.nextInt(10)))
                 .addDomains(Domain.newBuilder().setLevel("rack").setName("r" + random.nextInt(2)));
         return LoneServer.hello(name, "i", 1).toBuilder().setSpec(spec).build();
     }
@@ -114,7 +114,7 @@ class CommittedPlansTest {
                 .build();
     }
 
-    private static Countable countable(long amount) {
+    private static Countable consumable(long amount) {
         return Countable.newBuilder().setName("licenses/a").setAmount(amount).build();
     }
 
@@ -145,26 +145,26 @@ class CommittedPlansTest {
     }
 
     private static Resources resources(Random random) {
-        Resources.Builder asked = Resources.newBuilder()
+        Resources.Builder requested = Resources.newBuilder()
                 .setCpuMillicores(random.nextInt(10) * 250L)
                 .setMemoryBytes(random.nextInt(2) * GIB)
                 .setNumaAligned(random.nextInt(4) == 0);
         for (int i = random.nextInt(3); i > 0; i--) {
-            asked.addDevices(request(random));
+            requested.addDevices(request(random));
         }
         if (random.nextInt(4) == 0) {
-            asked.setDeviceLinkBitsPerSecond(1 + random.nextInt(1_100));
+            requested.setDeviceLinkBitsPerSecond(1 + random.nextInt(1_100));
         }
         if (random.nextInt(4) == 0) {
-            asked.setNetworkBitsPerSecond(1 + random.nextInt(450));
+            requested.setNetworkBitsPerSecond(1 + random.nextInt(450));
         }
         if (random.nextInt(4) == 0) {
-            asked.setStorageBytes(1 + random.nextInt(500));
+            requested.setStorageBytes(1 + random.nextInt(500));
         }
         if (random.nextInt(5) == 0) {
-            asked.addCountables(countable(1 + random.nextInt(3)));
+            requested.addCountables(consumable(1 + random.nextInt(3)));
         }
-        return asked.build();
+        return requested.build();
     }
 
     private static DeviceRequest request(Random random) {

@@ -2,7 +2,8 @@ package io.surestate.server.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.AgentLimits;
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.DesiredState;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.ErrorCode;
@@ -235,7 +236,7 @@ class AgentHubTest {
     }
 
     @Test
-    void aMachineThatLostItsDataFolderIsNotifiedOfUntilItIsTakenOrGivesUp() {
+    void aMachineThatLostItsDataDirectoryIsNotifiedOfUntilItIsTakenOrGivesUp() {
         register("n1", "a");
         server.submit(LoneServer.job("stays", 1, 1_000));
         server.advance(2 * SILENCE_MILLIS + LoneServer.LEASE_MILLIS + LoneServer.MARGIN_MILLIS);
@@ -254,7 +255,7 @@ class AgentHubTest {
         register("n1", "a");
         assertThat(hub.refusedAgents().all()).isEmpty();
         hub.hello(new Heard(), emptied);
-        server.advance(Limits.REFUSED_AGENT_MILLIS_MAX + 100);
+        server.advance(NodeLimits.REFUSED_AGENT_MILLIS_MAX + 100);
         assertThat(hub.refusedAgents().all()).isEmpty();
     }
 
@@ -437,18 +438,18 @@ class AgentHubTest {
         server.submit(LoneServer.job("slow", 1, 1_000));
         server.advance(100);
         long sent = link.timesPlaced();
-        server.advance(Limits.DESIRED_RESEND_MILLIS_MIN + 1_000);
+        server.advance(AgentLimits.DESIRED_RESEND_MILLIS_MIN + 1_000);
         assertThat(link.timesPlaced()).isEqualTo(sent + 1);
-        server.advance(Limits.DESIRED_RESEND_MILLIS_MIN + 1_000);
+        server.advance(AgentLimits.DESIRED_RESEND_MILLIS_MIN + 1_000);
         assertThat(link.timesPlaced()).isEqualTo(sent + 1);
         beat(link);
-        server.advance(Limits.DESIRED_RESEND_MILLIS_MIN);
+        server.advance(AgentLimits.DESIRED_RESEND_MILLIS_MIN);
         assertThat(link.timesPlaced()).isEqualTo(sent + 2);
         assertThat(link.placed().getTasksList()).hasSize(1);
         reportRunning(link);
         beat(link);
         long started = link.timesPlaced();
-        server.advance(Limits.DESIRED_RESEND_MILLIS_MAX);
+        server.advance(AgentLimits.DESIRED_RESEND_MILLIS_MAX);
         assertThat(link.timesPlaced()).isEqualTo(started);
     }
 

@@ -2,7 +2,7 @@ package io.surestate.server.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.DesiredState;
@@ -64,7 +64,7 @@ class DesiredStateLimitTest {
 
         List<DesiredTask> listed = DesiredStateLimit.apply(whole.build()).getTasksList();
 
-        assertThat(listed.size()).isEqualTo(2 * Limits.TASKS_PER_NODE_MAX + 5);
+        assertThat(listed.size()).isEqualTo(2 * AgentLimits.TASKS_PER_NODE_MAX + 5);
         assertThat(listed).filteredOn(DesiredTask::getStarted).hasSize(5);
     }
 }

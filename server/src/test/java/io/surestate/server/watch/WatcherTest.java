@@ -2,7 +2,7 @@ package io.surestate.server.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.WatchLimits;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.ClusterMeta;
@@ -188,7 +188,7 @@ class WatcherTest {
         apply(node("a"));
         Watcher watcher = after(1, EVERYTHING);
         run(watcher);
-        int tasks = 2 * Limits.WATCH_EVENTS_PER_MESSAGE_MAX + 500;
+        int tasks = 2 * WatchLimits.WATCH_EVENTS_PER_MESSAGE_MAX + 500;
         apply(changes(job(2, "t", tasks), tasks));
         sink.room = 1;
         run(watcher);
@@ -244,7 +244,7 @@ class WatcherTest {
 
     @Test
     void aListThatIsOlderThanWhatIsKeptIsCompacted() {
-        int tasks = 3 * Limits.WATCH_EVENTS_PER_MESSAGE_MAX;
+        int tasks = 3 * WatchLimits.WATCH_EVENTS_PER_MESSAGE_MAX;
         apply(changes(job(1, "t", tasks), tasks));
         Watcher watcher = listing(EVERYTHING);
         sink.room = 1;

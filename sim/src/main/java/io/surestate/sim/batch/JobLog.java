@@ -1,6 +1,6 @@
 package io.surestate.sim.batch;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.FileLimits;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 import java.util.function.IntUnaryOperator;
@@ -119,18 +119,18 @@ public final class JobLog {
         /**
          * One more job.
          *
-         * @throws IllegalStateException there are {@link Limits#TRACE_JOBS_MAX} already
+         * @throws IllegalStateException there are {@link FileLimits#TRACE_JOBS_MAX} already
          */
-        public Builder add(long submitted, long ran, long asked, int wide, int owner) {
-            if (size == Limits.TRACE_JOBS_MAX) {
-                throw new IllegalStateException("more than " + Limits.TRACE_JOBS_MAX + " jobs");
+        public Builder add(long submitted, long ran, long wanted, int wide, int owner) {
+            if (size == FileLimits.TRACE_JOBS_MAX) {
+                throw new IllegalStateException("more than " + FileLimits.TRACE_JOBS_MAX + " jobs");
             }
             if (size == submit.length) {
                 resize(2 * size);
             }
             submit[size] = submitted;
             run[size] = ran;
-            requested[size] = asked;
+            requested[size] = wanted;
             processors[size] = wide;
             user[size] = owner;
             size++;

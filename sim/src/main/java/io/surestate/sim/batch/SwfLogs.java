@@ -47,10 +47,10 @@ public final class SwfLogs {
                     silent.add(it.submit(), it.run(), it.run(), wide, it.user());
                 }
             }
-            boolean nobodyAsked = asking.size() == 0;
-            JobLog log = (nobodyAsked ? silent : asking).build();
+            boolean noRequests = asking.size() == 0;
+            JobLog log = (noRequests ? silent : asking).build();
             List<String> notes = new ArrayList<>();
-            if (nobodyAsked) {
+            if (noRequests) {
                 skipped.remove(NO_REQUESTED_TIME);
                 notes.add("no job asked for a time: each asks for exactly what it took");
             }

@@ -1,6 +1,6 @@
 package io.surestate.sim.cluster;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.AdvanceReservation;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.ClusterMeta;
@@ -99,9 +99,9 @@ public final class ClusterCopy {
                 .addAllRules(original.getRulesList())
                 .setSettings(Settings.newBuilder()
                         .setKeepRoomAfterMillis(original.getSettings().getKeepRoomAfterMillis())
-                        .setLeaseMillis(Limits.LEASE_MILLIS_DEFAULT)
-                        .setLeaseMarginMillis(Limits.LEASE_MARGIN_MILLIS_DEFAULT)
-                        .setHeartbeatMillis(Limits.HEARTBEAT_MILLIS_DEFAULT))
+                        .setLeaseMillis(NodeLimits.LEASE_MILLIS_DEFAULT)
+                        .setLeaseMarginMillis(NodeLimits.LEASE_MARGIN_MILLIS_DEFAULT)
+                        .setHeartbeatMillis(NodeLimits.HEARTBEAT_MILLIS_DEFAULT))
                 .build());
         ClusterState state = loader.build(revision, TERM);
         List<String> problems = Conservation.problems(state);

@@ -15,7 +15,7 @@ import java.util.OptionalDouble;
 
 /**
  * Training jobs as tab-separated lines of seven columns (kind, command, argument, needs data, steps, arrival, GPUs) or ten (kind, command,
- * folder, argument, needs data, steps, GPUs, priority, objective, arrival); arrival in seconds. How long a job takes is its steps by the steps
+ * directory, argument, needs data, steps, GPUs, priority, objective, arrival); arrival in seconds. How long a job takes is its steps by the steps
  * per second that were measured for its kind on one type of GPU. Reads one file, in one thread.
  */
 public final class GavelTrace {
@@ -28,8 +28,8 @@ public final class GavelTrace {
     private static final String GPUS = "GPUs";
     private static final String ARRIVAL = "arrival";
     private static final List<String> SHORT = List.of(KIND, "command", "argument", "needs data", STEPS, ARRIVAL, GPUS);
-    private static final List<String> LONG =
-            List.of(KIND, "command", "folder", "argument", "needs data", STEPS, GPUS, "priority", "objective", ARRIVAL);
+    private static final List<String> LONG = List.of(
+            KIND, "command", "directory", "argument", "needs data", STEPS, GPUS, "priority", "objective", ARRIVAL);
 
     private final TraceLines lines;
     private final Throughputs throughputs;

@@ -1,7 +1,7 @@
 package io.surestate.sim.nodes;
 
-import io.surestate.api.Limits;
 import io.surestate.api.Names;
+import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.DeviceRequest;
 import io.surestate.api.v1.Job;
@@ -24,7 +24,7 @@ public record GangForm(String pack, boolean required) {
 
     /** Accelerators of the widest job that a cluster can take. */
     public static int widest(GangCluster cluster) {
-        return Math.min(Limits.TASKS_PER_GROUP_MAX, cluster.total());
+        return Math.min(JobLimits.TASKS_PER_GROUP_MAX, cluster.total());
     }
 
     Job job(String name, DeviceKind kind, int accelerators, int mostFree) {

@@ -94,14 +94,14 @@ public final class NodeMachine implements Machine {
     }
 
     private Optional<Found> place(QueuedJob job) {
-        Job asked = asked(job);
-        PendingGang gang = new PendingGang(asked.getName(), 1, 1, asked.getSpec());
+        Job request = request(job);
+        PendingGang gang = new PendingGang(request.getName(), 1, 1, request.getSpec());
         Schedule schedule = scheduler.place(offers.of(cluster.state(), changed), List.of(gang));
         changed.clear();
         return schedule.plan().getGangsList().stream().findFirst().map(placed -> new Found(job.id(), placed));
     }
 
-    private Job asked(QueuedJob job) {
+    private Job request(QueuedJob job) {
         return form.job("job-" + job.id(), gangCluster.kind(), job.processors(), mostFree);
     }
 
@@ -114,7 +114,7 @@ public final class NodeMachine implements Machine {
         found = Optional.empty();
         counted.take(job, now);
         cluster.advance(now * SECOND_MILLIS);
-        Job submitted = cluster.submit(asked(job));
+        Job submitted = cluster.submit(request(job));
         cluster.commit(Plan.newBuilder()
                 .setScheduler(Names.SCHEDULER_DEFAULT)
                 .setSeenRevision(cluster.state().revision())

@@ -24,15 +24,15 @@ final class Arrivals {
         for (int i = arrivals.size() - 1; i > 0; i--) {
             Collections.swap(arrivals, i, random.nextInt(i + 1));
         }
-        long asked = arrivals.stream().mapToLong(OpenbPod::totalGpuMilli).sum();
-        while (asked > limitMilli) {
-            asked -= arrivals.remove(random.nextInt(arrivals.size())).totalGpuMilli();
+        long requested = arrivals.stream().mapToLong(OpenbPod::totalGpuMilli).sum();
+        while (requested > limitMilli) {
+            requested -= arrivals.remove(random.nextInt(arrivals.size())).totalGpuMilli();
         }
         boolean grows = arrivals.stream().anyMatch(pod -> pod.totalGpuMilli() > 0);
         int originals = arrivals.size();
         while (grows && originals == pods.size()) {
             OpenbPod clone = arrivals.get(random.nextInt(originals));
-            if (asked + clone.gpuMilli() > limitMilli) {
+            if (requested + clone.gpuMilli() > limitMilli) {
                 break;
             }
             if (arrivals.size() == ARRIVALS_MAX) {
@@ -40,7 +40,7 @@ final class Arrivals {
                 throw new IllegalArgumentException(Names.message("inflate", (long) limitMilli + " milli", expected));
             }
             arrivals.add(clone);
-            asked += clone.totalGpuMilli();
+            requested += clone.totalGpuMilli();
         }
         return arrivals;
     }

@@ -142,17 +142,17 @@ public final class InflationExperiment {
 
         SeedRun run() {
             Columns columns = new Columns();
-            long asked = 0;
+            long requested = 0;
             long used = 0;
             int placed = 0;
             for (int i = 0; i < arrivals.size(); i++) {
                 OpenbPod pod = arrivals.get(i);
-                asked += pod.totalGpuMilli();
+                requested += pod.totalGpuMilli();
                 if (place(pod)) {
                     used += pod.totalGpuMilli();
                     placed++;
                 }
-                columns.note(percent(asked), percent(used));
+                columns.note(percent(requested), percent(used));
                 report(i + 1);
             }
             books.ifPresent(all -> all.check(pool));

@@ -1,6 +1,7 @@
 package io.surestate.sim.openb;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.JobLimits;
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.scheduler.pool.DeviceRequirement;
 import io.surestate.sim.trace.TraceBounds;
 import io.surestate.sim.trace.TraceException;
@@ -21,7 +22,7 @@ import java.util.Set;
  * further columns are not looked at. A bad file is refused with file, line and column. Stateless.
  */
 public final class OpenbReader {
-    private static final long MEMORY_MIB_MAX = Limits.MEMORY_BYTES_MAX >> 20;
+    private static final long MEMORY_MIB_MAX = JobLimits.MEMORY_BYTES_MAX >> 20;
     /** Each pod is an object. */
     private static final int PODS_MAX = 1_000_000;
 
@@ -36,7 +37,7 @@ public final class OpenbReader {
         List<OpenbNode> nodes = new ArrayList<>();
         Set<String> names = new HashSet<>();
         try (TraceTable table = TraceTable.open(
-                file, most(bounds, Limits.NODES_MAX), "sn", "cpu_milli", "memory_mib", "gpu", "model")) {
+                file, most(bounds, NodeLimits.NODES_MAX), "sn", "cpu_milli", "memory_mib", "gpu", "model")) {
             for (Optional<TraceRow> row = table.next(); row.isPresent(); row = table.next()) {
                 nodes.add(node(row.get(), names));
             }
@@ -47,9 +48,9 @@ public final class OpenbReader {
     private static OpenbNode node(TraceRow row, Set<String> names) {
         OpenbNode node = new OpenbNode(
                 unique(row, "sn", names),
-                row.whole("cpu_milli", Limits.CORES_PER_NODE_MAX * 1000L),
+                row.whole("cpu_milli", NodeLimits.CORES_PER_NODE_MAX * 1000L),
                 row.whole("memory_mib", MEMORY_MIB_MAX),
-                (int) row.whole("gpu", Limits.DEVICES_PER_NODE_MAX),
+                (int) row.whole("gpu", NodeLimits.DEVICES_PER_NODE_MAX),
                 row.text("model"));
         if (node.gpus() > 0 && node.model().isEmpty()) {
             throw row.wrong("model", "", "the model of the node's devices");
@@ -77,9 +78,9 @@ public final class OpenbReader {
     private static OpenbPod pod(TraceRow row, Set<String> names) {
         OpenbPod pod = new OpenbPod(
                 unique(row, "name", names),
-                row.whole("cpu_milli", Limits.CPU_MILLICORES_MAX),
+                row.whole("cpu_milli", JobLimits.CPU_MILLICORES_MAX),
                 row.whole("memory_mib", MEMORY_MIB_MAX),
-                (int) row.whole("num_gpu", Limits.DEVICES_PER_TASK_MAX),
+                (int) row.whole("num_gpu", JobLimits.DEVICES_PER_TASK_MAX),
                 (int) row.whole("gpu_milli", DeviceRequirement.WHOLE_MILLI),
                 models(row.text("gpu_spec")));
         if (pod.gpus() > 0 && pod.gpuMilli() == 0) {

@@ -51,7 +51,7 @@ final class PodLedger {
     private static NodeSpec spec(OpenbNode node) {
         NodeSpec.Builder spec = NodeSpec.newBuilder()
                 .setMemoryBytes(node.memoryMib() << MEBIBYTE_SHIFT)
-                .addCountables(countable(node.cpuMilli()));
+                .addCountables(consumable(node.cpuMilli()));
         for (int ordinal = 0; ordinal < node.gpus(); ordinal++) {
             spec.addDevices(Device.newBuilder()
                     .setOrdinal(ordinal)
@@ -62,7 +62,7 @@ final class PodLedger {
         return spec.build();
     }
 
-    private static Countable countable(long cpuMilli) {
+    private static Countable consumable(long cpuMilli) {
         return Countable.newBuilder().setName(CPU).setAmount(cpuMilli).build();
     }
 
@@ -77,11 +77,11 @@ final class PodLedger {
                         .addGroups(TaskGroup.newBuilder()
                                 .setName(GROUP)
                                 .setCount(1)
-                                .setResources(asked(pod))))
+                                .setResources(request(pod))))
                 .build());
         Claim.Builder claim = node.claim(fit).toBuilder().clearCores();
         if (pod.cpuMilli() > 0) {
-            claim.addCountables(countable(pod.cpuMilli()));
+            claim.addCountables(consumable(pod.cpuMilli()));
         }
         cluster.commit(Plan.newBuilder()
                 .setScheduler(Names.SCHEDULER_DEFAULT)
@@ -98,19 +98,19 @@ final class PodLedger {
                 .build());
     }
 
-    private static Resources asked(OpenbPod pod) {
-        Resources.Builder asked = Resources.newBuilder().setMemoryBytes(pod.memoryMib() << MEBIBYTE_SHIFT);
+    private static Resources request(OpenbPod pod) {
+        Resources.Builder request = Resources.newBuilder().setMemoryBytes(pod.memoryMib() << MEBIBYTE_SHIFT);
         if (pod.cpuMilli() > 0) {
-            asked.addCountables(countable(pod.cpuMilli()));
+            request.addCountables(consumable(pod.cpuMilli()));
         }
         if (pod.gpus() > 0) {
-            asked.addDevices(DeviceRequest.newBuilder()
+            request.addDevices(DeviceRequest.newBuilder()
                     .setKind(DeviceKind.DEVICE_KIND_GPU)
                     .setCount(pod.gpus())
                     .setShareMilli(pod.gpuMilli())
                     .addAllModels(pod.models()));
         }
-        return asked.build();
+        return request.build();
     }
 
     /** Refuses a pool that has anything else free than the ledger. */

@@ -1,6 +1,6 @@
 package io.surestate.sim.trace;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.FileLimits;
 
 /**
  * How much of one trace is read.
@@ -11,7 +11,7 @@ import io.surestate.api.Limits;
  */
 public record TraceBounds(long bytes, int lineChars, int rows) {
     public static TraceBounds ordinary() {
-        return new TraceBounds(Limits.TRACE_BYTES_MAX, Limits.TRACE_LINE_CHARS_MAX, Limits.TRACE_JOBS_MAX);
+        return new TraceBounds(FileLimits.TRACE_BYTES_MAX, FileLimits.TRACE_LINE_CHARS_MAX, FileLimits.TRACE_JOBS_MAX);
     }
 
     /** The same with another bound of bytes. */

@@ -125,15 +125,15 @@ class BatchReplayTest {
         for (int i = 0; i < 3_000; i++) {
             many.add(i, 1, 1, 1, -1);
         }
-        List<Long> told = new ArrayList<>();
+        List<Long> reported = new ArrayList<>();
 
         new BatchReplay(
                         new ReplaySetting(QueueOrder.FCFS, Backfill.EASY, EventOrder.TOGETHER, 1),
                         many.build(),
-                        told::add)
+                        reported::add)
                 .play();
 
-        assertThat(told.stream().mapToLong(Long::longValue).sum()).isEqualTo(3_000);
+        assertThat(reported.stream().mapToLong(Long::longValue).sum()).isEqualTo(3_000);
     }
 
     @Property(tries = 200)

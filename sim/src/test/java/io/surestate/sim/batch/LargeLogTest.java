@@ -31,10 +31,10 @@ class LargeLogTest {
     private static final double HALF_DAY = 43_200;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private Path log() throws IOException {
-        Path file = folder.resolve("large.swf");
+        Path file = directory.resolve("large.swf");
         Random random = new Random(1);
         double gap = MEAN_WIDTH * MEAN_RUN / (LOAD * PROCESSORS);
         double now = 0;
@@ -43,10 +43,10 @@ class LargeLogTest {
             for (int job = 1; job <= JOBS; job++) {
                 now += random.nextExponential() * gap / ((long) (now / HALF_DAY) % 2 == 0 ? BY_DAY : BY_NIGHT);
                 long run = 1 + (long) (random.nextExponential() * MEAN_RUN);
-                long asked = run * (1 + random.nextInt(10));
+                long requested = run * (1 + random.nextInt(10));
                 int wide = WIDTHS[random.nextInt(WIDTHS.length)];
-                out.write(job + " " + (long) now + " -1 " + run + " " + wide + " -1 -1 " + wide + " " + asked + " -1 1 "
-                        + random.nextInt(500) + " 1 -1 -1 -1 -1 -1\n");
+                out.write(job + " " + (long) now + " -1 " + run + " " + wide + " -1 -1 " + wide + " " + requested
+                        + " -1 1 " + random.nextInt(500) + " 1 -1 -1 -1 -1 -1\n");
             }
         }
         return file;

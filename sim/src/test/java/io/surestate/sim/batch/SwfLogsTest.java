@@ -16,10 +16,10 @@ class SwfLogsTest {
     private static final String HEADER = "; MaxProcs: 8\n";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private Path file(String text) throws IOException {
-        return Files.writeString(folder.resolve("log.swf"), text);
+        return Files.writeString(directory.resolve("log.swf"), text);
     }
 
     private static String job(int id, long submit, long run, int allocated, int processors, long seconds) {

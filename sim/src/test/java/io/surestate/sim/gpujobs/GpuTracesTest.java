@@ -24,10 +24,10 @@ class GpuTracesTest {
             """;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private Path file(String name, String text) throws IOException {
-        return Files.writeString(folder.resolve(name), text);
+        return Files.writeString(directory.resolve(name), text);
     }
 
     private Workload philly(String text) throws IOException {

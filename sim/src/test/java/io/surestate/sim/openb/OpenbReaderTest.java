@@ -24,10 +24,10 @@ class OpenbReaderTest {
     private static final String PODS = "name,cpu_milli,memory_mib,num_gpu,gpu_milli,gpu_spec,qos\n";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private Path file(String name, String text) throws IOException {
-        return Files.writeString(folder.resolve(name), text);
+        return Files.writeString(directory.resolve(name), text);
     }
 
     @Test
@@ -113,7 +113,7 @@ class OpenbReaderTest {
 
     @Test
     void refusesWhatIsNotText() throws IOException {
-        Path file = folder.resolve("nodes.csv");
+        Path file = directory.resolve("nodes.csv");
         Files.write(file, new byte[] {'s', 'n', (byte) 0xff, (byte) 0xfe, 0, 1});
         assertThatThrownBy(() -> OpenbReader.nodes(file, TraceBounds.ordinary()))
                 .isInstanceOf(TraceException.class);
@@ -128,7 +128,7 @@ class OpenbReaderTest {
 
     @Test
     void readsGzip() throws IOException {
-        Path file = folder.resolve("nodes.csv.gz");
+        Path file = directory.resolve("nodes.csv.gz");
         try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file))) {
             out.write((NODES + "n1,1,1,0,\n").getBytes(StandardCharsets.UTF_8));
         }
@@ -137,7 +137,7 @@ class OpenbReaderTest {
 
     @Test
     void refusesAGzipBombAndAListThatIsTooLong() throws IOException {
-        Path file = folder.resolve("pods.csv.gz");
+        Path file = directory.resolve("pods.csv.gz");
         try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file))) {
             out.write((PODS + "\n".repeat(1 << 20)).getBytes(StandardCharsets.UTF_8));
         }
@@ -159,7 +159,7 @@ class OpenbReaderTest {
 
     @Test
     void readsNamesInAnyAlphabet() throws IOException {
-        Path file = folder.resolve("nodes.csv");
+        Path file = directory.resolve("nodes.csv");
         Files.write(file, (NODES + "узел,1,1,0,\n").getBytes(StandardCharsets.UTF_8));
         assertThat(OpenbReader.nodes(file, TraceBounds.ordinary()).get(0).name())
                 .isEqualTo("узел");

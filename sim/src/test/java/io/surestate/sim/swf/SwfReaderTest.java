@@ -31,10 +31,10 @@ class SwfReaderTest {
             """;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private Path file(String text) throws IOException {
-        return Files.writeString(folder.resolve("log.swf"), text);
+        return Files.writeString(directory.resolve("log.swf"), text);
     }
 
     private static List<SwfJob> read(Path file, TraceBounds bounds) throws IOException {
@@ -70,7 +70,7 @@ class SwfReaderTest {
 
     @Test
     void readsGzip() throws IOException {
-        Path file = folder.resolve("log.swf.gz");
+        Path file = directory.resolve("log.swf.gz");
         try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file))) {
             out.write(LOG.getBytes(StandardCharsets.UTF_8));
         }
@@ -80,7 +80,7 @@ class SwfReaderTest {
 
     @Test
     void refusesAGzipBombAndNamesTheBound() throws IOException {
-        Path file = folder.resolve("bomb.swf.gz");
+        Path file = directory.resolve("bomb.swf.gz");
         try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file))) {
             byte[] lines = ";\n".repeat(1 << 15).getBytes(StandardCharsets.UTF_8);
             for (int i = 0; i < 64; i++) {
@@ -96,7 +96,7 @@ class SwfReaderTest {
 
     @Test
     void refusesADamagedGzipFile() throws IOException {
-        Path file = folder.resolve("cut.swf.gz");
+        Path file = directory.resolve("cut.swf.gz");
         try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file))) {
             out.write(LOG.getBytes(StandardCharsets.UTF_8));
         }
@@ -110,7 +110,7 @@ class SwfReaderTest {
 
     @Test
     void refusesTheBareBeginningOfAGzipFile() throws IOException {
-        Path file = Files.write(folder.resolve("bare.swf.gz"), new byte[] {0x1f, (byte) 0x8b, 8});
+        Path file = Files.write(directory.resolve("bare.swf.gz"), new byte[] {0x1f, (byte) 0x8b, 8});
 
         assertThatThrownBy(() -> read(file, TraceBounds.ordinary()))
                 .isInstanceOf(TraceException.class)

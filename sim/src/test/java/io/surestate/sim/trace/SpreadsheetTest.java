@@ -13,12 +13,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SpreadsheetTest {
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE"})
-    void readsATableAsSpreadsheetsSaveIt(String charset, @TempDir Path folder) throws IOException {
+    void readsATableAsSpreadsheetsSaveIt(String charset, @TempDir Path directory) throws IOException {
         for (String text : List.of(
                 "num_gpu,name\r\n8,grün\r\n",
                 "Jobs in May;\n;\nNum GPU;Name\n8.0;\"grün\"\n;\n",
                 "num_gpu\tname\r8E+00\tgrün\r")) {
-            Path file = Files.write(folder.resolve("jobs.csv"), ("\uFEFF" + text).getBytes(charset));
+            Path file = Files.write(directory.resolve("jobs.csv"), ("\uFEFF" + text).getBytes(charset));
             try (TraceTable table = TraceTable.open(file, new TraceBounds(1_000, 1_000, 1_000), "num_gpu", "name")) {
                 TraceRow row = table.next().orElseThrow();
                 assertThat(row.whole("num_gpu") + row.name("name")).isEqualTo("8grün");

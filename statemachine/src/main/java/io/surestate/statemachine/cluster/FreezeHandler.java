@@ -1,6 +1,6 @@
 package io.surestate.statemachine.cluster;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.log.v1.FreezeCluster;
@@ -17,12 +17,12 @@ import io.surestate.statemachine.state.Change;
 public final class FreezeHandler {
     public Outcome freeze(StateTransaction txn, FreezeCluster command) {
         long length = command.getForMillis();
-        if (length < Limits.FREEZE_MILLIS_MIN || length > Limits.FREEZE_MILLIS_MAX) {
+        if (length < NodeLimits.FREEZE_MILLIS_MIN || length > NodeLimits.FREEZE_MILLIS_MAX) {
             return Outcomes.rejected(
                     ErrorCode.ERROR_CODE_INVALID_ARGUMENT,
                     "for",
                     Long.toString(length),
-                    Limits.FREEZE_MILLIS_MIN + " to " + Limits.FREEZE_MILLIS_MAX + " milliseconds");
+                    NodeLimits.FREEZE_MILLIS_MIN + " to " + NodeLimits.FREEZE_MILLIS_MAX + " milliseconds");
         }
         ClusterMeta meta = txn.state().meta();
         long reach = Leases.reachMillis(txn.timeMillis(), length);

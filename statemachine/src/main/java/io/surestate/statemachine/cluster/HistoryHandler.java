@@ -1,6 +1,6 @@
 package io.surestate.statemachine.cluster;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.LogLimits;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.HistoryLimits;
@@ -33,8 +33,12 @@ public final class HistoryHandler {
 
     /** Why these cannot be the limits; empty = they can. */
     static Optional<Outcome> problem(HistoryLimits limits) {
-        return outside("maxAge", limits.getAgeMillis(), Limits.HISTORY_AGE_MILLIS_MIN, Limits.HISTORY_AGE_MILLIS_MAX)
-                .or(() -> outside("maxSize", limits.getBytes(), Limits.HISTORY_BYTES_MIN, Long.MAX_VALUE));
+        return outside(
+                        "maxAge",
+                        limits.getAgeMillis(),
+                        LogLimits.HISTORY_AGE_MILLIS_MIN,
+                        LogLimits.HISTORY_AGE_MILLIS_MAX)
+                .or(() -> outside("maxSize", limits.getBytes(), LogLimits.HISTORY_BYTES_MIN, Long.MAX_VALUE));
     }
 
     private static Optional<Outcome> outside(String field, long value, long least, long most) {

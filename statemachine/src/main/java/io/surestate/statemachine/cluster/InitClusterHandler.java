@@ -1,6 +1,7 @@
 package io.surestate.statemachine.cluster;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.NodeLimits;
+import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Settings;
@@ -46,31 +47,32 @@ public final class InitClusterHandler {
         return Outcomes.accepted();
     }
 
-    private static Settings defaulted(Settings asked) {
+    private static Settings defaulted(Settings requested) {
         return Settings.newBuilder()
-                .setLeaseMillis(orDefault(asked.getLeaseMillis(), Limits.LEASE_MILLIS_DEFAULT))
-                .setLeaseMarginMillis(orDefault(asked.getLeaseMarginMillis(), Limits.LEASE_MARGIN_MILLIS_DEFAULT))
-                .setHeartbeatMillis(orDefault(asked.getHeartbeatMillis(), Limits.HEARTBEAT_MILLIS_DEFAULT))
+                .setLeaseMillis(orDefault(requested.getLeaseMillis(), NodeLimits.LEASE_MILLIS_DEFAULT))
+                .setLeaseMarginMillis(
+                        orDefault(requested.getLeaseMarginMillis(), NodeLimits.LEASE_MARGIN_MILLIS_DEFAULT))
+                .setHeartbeatMillis(orDefault(requested.getHeartbeatMillis(), NodeLimits.HEARTBEAT_MILLIS_DEFAULT))
                 .setKeepRoomAfterMillis(
-                        orDefault(asked.getKeepRoomAfterMillis(), Limits.KEEP_ROOM_AFTER_MILLIS_DEFAULT))
-                .setHoldDownMillis(orDefault(asked.getHoldDownMillis(), Limits.HOLD_DOWN_MILLIS_DEFAULT))
+                        orDefault(requested.getKeepRoomAfterMillis(), SchedulingLimits.RESERVE_AFTER_MILLIS_DEFAULT))
+                .setHoldDownMillis(orDefault(requested.getHoldDownMillis(), NodeLimits.HOLD_DOWN_MILLIS_DEFAULT))
                 .build();
     }
 
     private static Optional<Outcome> problem(Settings settings) {
-        return outside("lease", settings.getLeaseMillis(), Limits.LEASE_MILLIS_MIN, Limits.LEASE_MILLIS_MAX)
-                .or(() -> outside("leaseMargin", settings.getLeaseMarginMillis(), 1, Limits.LEASE_MILLIS_MAX))
+        return outside("lease", settings.getLeaseMillis(), NodeLimits.LEASE_MILLIS_MIN, NodeLimits.LEASE_MILLIS_MAX)
+                .or(() -> outside("leaseMargin", settings.getLeaseMarginMillis(), 1, NodeLimits.LEASE_MILLIS_MAX))
                 .or(() -> outside("heartbeat", settings.getHeartbeatMillis(), 1, settings.getLeaseMillis()))
                 .or(() -> outside(
                         "keepRoomAfter",
                         settings.getKeepRoomAfterMillis(),
-                        Limits.KEEP_ROOM_AFTER_MILLIS_MIN,
-                        Limits.KEEP_ROOM_AFTER_MILLIS_MAX))
+                        SchedulingLimits.RESERVE_AFTER_MILLIS_MIN,
+                        SchedulingLimits.RESERVE_AFTER_MILLIS_MAX))
                 .or(() -> outside(
                         "holdDown",
                         settings.getHoldDownMillis(),
-                        Limits.HOLD_DOWN_MILLIS_MIN,
-                        Limits.HOLD_DOWN_MILLIS_MAX));
+                        NodeLimits.HOLD_DOWN_MILLIS_MIN,
+                        NodeLimits.HOLD_DOWN_MILLIS_MAX));
     }
 
     private static Optional<Outcome> outside(String field, long millis, long least, long most) {
@@ -83,7 +85,7 @@ public final class InitClusterHandler {
                         least + " to " + most + " milliseconds"));
     }
 
-    private static long orDefault(long asked, long byDefault) {
-        return asked == 0 ? byDefault : asked;
+    private static long orDefault(long requested, long byDefault) {
+        return requested == 0 ? byDefault : requested;
     }
 }

@@ -1,6 +1,6 @@
 package io.surestate.statemachine.cluster;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.AdvanceReservation;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Recurrence;
@@ -15,13 +15,13 @@ import java.util.Optional;
 
 /** Creates and deletes advance reservations. The leader has checked names, times and the time zone. */
 public final class ReservationHandler {
-    public Outcome create(StateTransaction txn, AdvanceReservation asked) {
+    public Outcome create(StateTransaction txn, AdvanceReservation requested) {
         if (!txn.hasLevel(FeatureLevels.TENANTS)) {
             return Outcomes.needsLevel(txn.state().meta(), FeatureLevels.TENANTS);
         }
-        AdvanceReservation reservation = asked.getStartMillis() == 0
-                ? asked.toBuilder().setStartMillis(txn.timestampMillis()).build()
-                : asked;
+        AdvanceReservation reservation = requested.getStartMillis() == 0
+                ? requested.toBuilder().setStartMillis(txn.timestampMillis()).build()
+                : requested;
         Optional<Outcome> refusal = conflict(txn.state(), reservation).or(() -> tooMany(txn.state(), reservation));
         if (refusal.isPresent()) {
             return refusal.get();
@@ -54,12 +54,12 @@ public final class ReservationHandler {
                 + present.stream()
                         .mapToLong(AdvanceReservation::getSerializedSize)
                         .sum();
-        return present.size() < Limits.RESERVATIONS_MAX && bytes <= Limits.RESERVATIONS_BYTES_MAX
+        return present.size() < SchedulingLimits.RESERVATIONS_MAX && bytes <= SchedulingLimits.RESERVATIONS_BYTES_MAX
                 ? Optional.empty()
                 : Optional.of(Outcomes.rejected(
                         ErrorCode.ERROR_CODE_ILLEGAL_STATE,
                         "reservations: " + (present.size() + 1) + " with " + bytes + " bytes (expected: at most "
-                                + Limits.RESERVATIONS_MAX + " with " + Limits.RESERVATIONS_BYTES_MAX
+                                + SchedulingLimits.RESERVATIONS_MAX + " with " + SchedulingLimits.RESERVATIONS_BYTES_MAX
                                 + "; delete some first)"));
     }
 

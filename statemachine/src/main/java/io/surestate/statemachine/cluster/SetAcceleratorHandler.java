@@ -1,7 +1,8 @@
 package io.surestate.statemachine.cluster;
 
-import io.surestate.api.Limits;
 import io.surestate.api.Names;
+import io.surestate.api.limits.ApiLimits;
+import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.AcceleratorModel;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.ErrorCode;
@@ -18,68 +19,70 @@ import java.util.TreeMap;
 /** Adds, replaces or removes a model in the accelerator performance table. */
 public final class SetAcceleratorHandler {
     public Outcome decide(StateTransaction txn, SetAccelerator command) {
-        AcceleratorModel asked = command.getAccelerator();
-        return problem(asked)
+        AcceleratorModel requested = command.getAccelerator();
+        return problem(requested)
                 .map(message -> Outcomes.rejected(ErrorCode.ERROR_CODE_INVALID_ARGUMENT, message))
-                .orElseGet(() -> set(txn, asked));
+                .orElseGet(() -> set(txn, requested));
     }
 
-    private static Optional<String> problem(AcceleratorModel asked) {
-        boolean printable = asked.getModel().chars().noneMatch(Character::isISOControl);
-        if (asked.getModel().isBlank() || asked.getModel().length() > Limits.NAME_CHARS_MAX || !printable) {
+    private static Optional<String> problem(AcceleratorModel requested) {
+        boolean printable = requested.getModel().chars().noneMatch(Character::isISOControl);
+        if (requested.getModel().isBlank() || requested.getModel().length() > ApiLimits.NAME_CHARS_MAX || !printable) {
             return Optional.of(Names.message(
-                    "model", asked.getModel(), "a name of 1 to " + Limits.NAME_CHARS_MAX + " printable characters"));
+                    "model",
+                    requested.getModel(),
+                    "a name of 1 to " + ApiLimits.NAME_CHARS_MAX + " printable characters"));
         }
-        return counts(asked).or(() -> units(asked)).or(() -> classes(asked));
+        return counts(requested).or(() -> units(requested)).or(() -> classes(requested));
     }
 
-    private static Optional<String> counts(AcceleratorModel asked) {
-        boolean many = asked.getUnitsCount() > Limits.PRECISIONS_PER_MODEL_MAX
-                || asked.getClassesCount() > Limits.CLASSES_PER_MODEL_MAX;
+    private static Optional<String> counts(AcceleratorModel requested) {
+        boolean many = requested.getUnitsCount() > SchedulingLimits.PRECISIONS_PER_MODEL_MAX
+                || requested.getClassesCount() > SchedulingLimits.CLASSES_PER_MODEL_MAX;
         return many
-                ? Optional.of("units, classes: " + asked.getUnitsCount() + ", " + asked.getClassesCount()
-                        + " (expected: at most " + Limits.PRECISIONS_PER_MODEL_MAX + " and "
-                        + Limits.CLASSES_PER_MODEL_MAX + ")")
+                ? Optional.of("units, classes: " + requested.getUnitsCount() + ", " + requested.getClassesCount()
+                        + " (expected: at most " + SchedulingLimits.PRECISIONS_PER_MODEL_MAX + " and "
+                        + SchedulingLimits.CLASSES_PER_MODEL_MAX + ")")
                 : Optional.empty();
     }
 
-    private static Optional<String> units(AcceleratorModel asked) {
-        for (PrecisionUnits units : asked.getUnitsList()) {
+    private static Optional<String> units(AcceleratorModel requested) {
+        for (PrecisionUnits units : requested.getUnitsList()) {
             Optional<String> name = Names.labelProblem("precision", units.getPrecision());
             if (name.isPresent()) {
                 return name;
             }
-            if (units.getUnits() < 1 || units.getUnits() > Limits.UNITS_PER_DEVICE_MAX) {
+            if (units.getUnits() < 1 || units.getUnits() > SchedulingLimits.UNITS_PER_DEVICE_MAX) {
                 return Optional.of(Names.message(
                         units.getPrecision(),
                         Long.toString(units.getUnits()),
-                        "1 to " + Limits.UNITS_PER_DEVICE_MAX + " units"));
+                        "1 to " + SchedulingLimits.UNITS_PER_DEVICE_MAX + " units"));
             }
         }
         return Optional.empty();
     }
 
-    private static Optional<String> classes(AcceleratorModel asked) {
-        return asked.getClassesList().stream()
+    private static Optional<String> classes(AcceleratorModel requested) {
+        return requested.getClassesList().stream()
                 .flatMap(name -> Names.labelProblem("class", name).stream())
                 .findFirst();
     }
 
-    private static Outcome set(StateTransaction txn, AcceleratorModel asked) {
+    private static Outcome set(StateTransaction txn, AcceleratorModel requested) {
         ClusterMeta meta = txn.state().meta();
         TreeMap<String, AcceleratorModel> models = new TreeMap<>();
         meta.getAcceleratorsList().forEach(model -> models.put(model.getModel(), model));
-        if (asked.getUnitsCount() == 0 && asked.getClassesCount() == 0) {
-            models.remove(asked.getModel());
+        if (requested.getUnitsCount() == 0 && requested.getClassesCount() == 0) {
+            models.remove(requested.getModel());
         } else {
-            models.put(asked.getModel(), sorted(asked));
+            models.put(requested.getModel(), sorted(requested));
         }
-        if (models.size() > Limits.ACCELERATOR_MODELS_MAX) {
+        if (models.size() > SchedulingLimits.ACCELERATOR_MODELS_MAX) {
             return Outcomes.rejected(
                     ErrorCode.ERROR_CODE_INVALID_ARGUMENT,
                     "accelerator models",
                     Integer.toString(models.size()),
-                    "at most " + Limits.ACCELERATOR_MODELS_MAX + "; remove one first");
+                    "at most " + SchedulingLimits.ACCELERATOR_MODELS_MAX + "; remove one first");
         }
         ClusterMeta done = meta.toBuilder()
                 .clearAccelerators()
@@ -90,13 +93,13 @@ public final class SetAcceleratorHandler {
     }
 
     /** If a precision appears twice, the last wins. */
-    private static AcceleratorModel sorted(AcceleratorModel asked) {
+    private static AcceleratorModel sorted(AcceleratorModel requested) {
         TreeMap<String, PrecisionUnits> units = new TreeMap<>();
-        asked.getUnitsList().forEach(one -> units.put(one.getPrecision(), one));
+        requested.getUnitsList().forEach(one -> units.put(one.getPrecision(), one));
         List<String> classes =
-                asked.getClassesList().stream().sorted().distinct().toList();
+                requested.getClassesList().stream().sorted().distinct().toList();
         return AcceleratorModel.newBuilder()
-                .setModel(asked.getModel())
+                .setModel(requested.getModel())
                 .addAllUnits(units.values())
                 .addAllClasses(classes)
                 .build();

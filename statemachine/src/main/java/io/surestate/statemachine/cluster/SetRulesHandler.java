@@ -1,7 +1,7 @@
 package io.surestate.statemachine.cluster;
 
-import io.surestate.api.Limits;
 import io.surestate.api.Names;
+import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.JobType;
@@ -23,18 +23,18 @@ public final class SetRulesHandler {
                 .orElseGet(() -> set(txn, command));
     }
 
-    private static Optional<String> problem(TypeRules asked) {
-        if (asked.getType() == JobType.JOB_TYPE_UNSPECIFIED || asked.getType() == JobType.UNRECOGNIZED) {
+    private static Optional<String> problem(TypeRules requested) {
+        if (requested.getType() == JobType.JOB_TYPE_UNSPECIFIED || requested.getType() == JobType.UNRECOGNIZED) {
             return Optional.of(Names.message("type", "", "AI_TRAINING, HPC, BATCH or SERVICE"));
         }
-        for (RuleWeight one : asked.getWeightsList()) {
+        for (RuleWeight one : requested.getWeightsList()) {
             Optional<String> name = Names.labelProblem("rule", one.getRule());
             if (name.isPresent()) {
                 return name;
             }
-            if (one.getWeight() < 0 || one.getWeight() > Limits.RULE_WEIGHT_MAX) {
+            if (one.getWeight() < 0 || one.getWeight() > SchedulingLimits.RULE_WEIGHT_MAX) {
                 return Optional.of(Names.message(
-                        one.getRule(), Integer.toString(one.getWeight()), "0 to " + Limits.RULE_WEIGHT_MAX));
+                        one.getRule(), Integer.toString(one.getWeight()), "0 to " + SchedulingLimits.RULE_WEIGHT_MAX));
             }
         }
         return Optional.empty();
@@ -50,12 +50,12 @@ public final class SetRulesHandler {
             rules.get(type.getNumber()).getWeightsList().forEach(one -> weights.put(one.getRule(), one));
         }
         command.getRules().getWeightsList().forEach(one -> weights.put(one.getRule(), one));
-        if (weights.size() > Limits.RULES_PER_TYPE_MAX) {
+        if (weights.size() > SchedulingLimits.RULES_PER_TYPE_MAX) {
             return Outcomes.rejected(
                     ErrorCode.ERROR_CODE_INVALID_ARGUMENT,
                     "rules",
                     Integer.toString(weights.size()),
-                    "at most " + Limits.RULES_PER_TYPE_MAX);
+                    "at most " + SchedulingLimits.RULES_PER_TYPE_MAX);
         }
         if (weights.isEmpty()) {
             rules.remove(type.getNumber());

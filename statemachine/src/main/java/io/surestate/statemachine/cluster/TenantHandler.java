@@ -1,6 +1,6 @@
 package io.surestate.statemachine.cluster;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Tenant;
 import io.surestate.api.v1.TenantUpdate;
@@ -29,12 +29,12 @@ public final class TenantHandler {
         if (!command.getCreate() && before.isEmpty()) {
             return notFound(update.getName());
         }
-        if (command.getCreate() && policy.tenants().size() >= Limits.TENANTS_MAX) {
+        if (command.getCreate() && policy.tenants().size() >= SchedulingLimits.TENANTS_MAX) {
             return Outcomes.rejected(
                     ErrorCode.ERROR_CODE_ILLEGAL_STATE,
                     "tenants",
                     Integer.toString(policy.tenants().size()),
-                    "fewer than " + Limits.TENANTS_MAX + "; delete one first");
+                    "fewer than " + SchedulingLimits.TENANTS_MAX + "; delete one first");
         }
         Tenant tenant = updated(
                         before.map(Tenant::toBuilder)

@@ -1,8 +1,8 @@
 package io.surestate.statemachine.cluster;
 
-import io.surestate.api.Limits;
 import io.surestate.api.Names;
 import io.surestate.api.Quotas;
+import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.Countable;
 import io.surestate.api.v1.Tenant;
@@ -77,10 +77,12 @@ final class TenantRules {
                         .count())
                 .max()
                 .orElse(0);
-        return deepest <= Limits.TENANT_DEPTH_MAX
+        return deepest <= SchedulingLimits.TENANT_DEPTH_MAX
                 ? Optional.empty()
                 : Optional.of(Names.message(
-                        "parent", changed.getParent(), "a tree of at most " + Limits.TENANT_DEPTH_MAX + " levels"));
+                        "parent",
+                        changed.getParent(),
+                        "a tree of at most " + SchedulingLimits.TENANT_DEPTH_MAX + " levels"));
     }
 
     private Optional<String> guaranteeAboveMax() {

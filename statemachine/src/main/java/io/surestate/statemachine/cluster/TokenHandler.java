@@ -1,6 +1,6 @@
 package io.surestate.statemachine.cluster;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.AccessLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Token;
 import io.surestate.log.v1.CreateToken;
@@ -24,7 +24,7 @@ public final class TokenHandler {
         if (txn.state().token(token.getId()).isPresent()) {
             return Outcomes.rejected(ErrorCode.ERROR_CODE_ALREADY_EXISTS, "token", token.getId(), "a new random token");
         }
-        return insert(txn, caller, token.toBuilder(), Limits.TOKENS_MAX);
+        return insert(txn, caller, token.toBuilder(), AccessLimits.TOKENS_MAX);
     }
 
     public Outcome revoke(StateTransaction txn, Caller caller, RevokeToken command) {
@@ -43,7 +43,7 @@ public final class TokenHandler {
                 .setId(command.getId())
                 .clearSha256()
                 .setRevoked(true);
-        return insert(txn, caller, revocation, Limits.TOKENS_MAX + Limits.REVOCATIONS_RESERVED);
+        return insert(txn, caller, revocation, AccessLimits.TOKENS_MAX + AccessLimits.REVOCATIONS_RESERVED);
     }
 
     private static Outcome insert(StateTransaction txn, Caller caller, Token.Builder token, int limit) {

@@ -5,7 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.surestate.api.ElementName;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEvent;
@@ -88,7 +88,7 @@ public record StoredHistory(StateStore store, long revision) implements HistoryR
             int count = page.size();
             boolean more = collect.row(key, value);
             bytes[0] += page.size() > count ? HeapSize.of(page.get(count)) : 0;
-            return more && bytes[0] < Limits.PAGE_BYTES_MAX;
+            return more && bytes[0] < ApiLimits.PAGE_BYTES_MAX;
         });
         return List.copyOf(page);
     }

@@ -1,6 +1,6 @@
 package io.surestate.statemachine.job;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.RetryPolicy;
 import io.surestate.statemachine.decision.StateTransaction;
@@ -25,8 +25,8 @@ final class Backoff {
      */
     static long millis(RetryPolicy retry, int failures, long index, String uid) {
         long longest = retry.getBackoffMaxMillis() <= 0
-                ? Limits.BACKOFF_MILLIS_MAX
-                : Math.min(retry.getBackoffMaxMillis(), Limits.BACKOFF_MILLIS_MAX);
+                ? JobLimits.BACKOFF_MILLIS_MAX
+                : Math.min(retry.getBackoffMaxMillis(), JobLimits.BACKOFF_MILLIS_MAX);
         long first = retry.getBackoffMillis() <= 0 ? FIRST_MILLIS_DEFAULT : Math.min(retry.getBackoffMillis(), longest);
         int doublings = Math.min(Math.max(0, failures - 1), DOUBLINGS_MAX);
         long full = Math.min(first << doublings, longest);

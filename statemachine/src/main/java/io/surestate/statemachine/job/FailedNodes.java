@@ -1,6 +1,6 @@
 package io.surestate.statemachine.job;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.FailedNode;
 import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.Task;
@@ -24,6 +24,6 @@ final class FailedNodes {
                 .setLaunchFailed(NodeStarts.launchFailed(failed))
                 .build());
         status.clearFailedNodes()
-                .addAllFailedNodes(nodes.subList(Math.max(0, nodes.size() - Limits.FAILED_NODES_MAX), nodes.size()));
+                .addAllFailedNodes(nodes.subList(Math.max(0, nodes.size() - JobLimits.FAILED_NODES_MAX), nodes.size()));
     }
 }

@@ -1,6 +1,6 @@
 package io.surestate.statemachine.job;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.Checkpoint;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEventKind;
@@ -177,7 +177,7 @@ public final class Gang {
             case DENIED -> "not retried";
             case FAILS_JOB -> "its exit code ends the job";
             case IGNORED ->
-                counted.getIgnoredFailures() <= Limits.IGNORED_FAILURES_MAX
+                counted.getIgnoredFailures() <= JobLimits.IGNORED_FAILURES_MAX
                         ? ""
                         : "too many failures that were ignored";
             case COUNTS -> counted.getFailures() < Math.max(1, retry.getMaxAttempts()) ? "" : "no attempt is left";
@@ -189,7 +189,7 @@ public final class Gang {
         JobEdit edit = new JobEdit(txn, job);
         edit.status().setNodeLosses(losses).setNotBeforeMillis(0);
         edit.event(JobEventKind.JOB_EVENT_KIND_NODE_LOST, task, task.getReason());
-        boolean goesOn = losses <= Limits.NODE_LOSSES_MAX;
+        boolean goesOn = losses <= JobLimits.NODE_LOSSES_MAX;
         edit.status()
                 .setPhase(goesOn ? JobPhase.JOB_PHASE_RESTARTING : JobPhase.JOB_PHASE_FAILING)
                 .setReason(Tasks.cut("task " + Tasks.label(task) + " lost: " + task.getReason()

@@ -3,8 +3,8 @@ package io.surestate.statemachine.job;
 import io.surestate.api.ElementName;
 import io.surestate.api.IndexSet;
 import io.surestate.api.JobGates;
-import io.surestate.api.Limits;
 import io.surestate.api.Words;
+import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.ArrayElement;
 import io.surestate.api.v1.ArrayStatus;
 import io.surestate.api.v1.Job;
@@ -44,7 +44,7 @@ public final class JobArrays {
         int limit = array.getSpec().getArray().getMaxRunning();
         return JobGates.isGated(array)
                 ? 0
-                : Math.min(limit == 0 ? Integer.MAX_VALUE : limit, Limits.ARRAY_ACTIVE_MAX)
+                : Math.min(limit == 0 ? Integer.MAX_VALUE : limit, JobLimits.ARRAY_ACTIVE_MAX)
                         - array.getStatus().getArray().getActive();
     }
 

@@ -1,7 +1,7 @@
 package io.surestate.statemachine.job;
 
 import io.surestate.api.Dependency;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEvent;
 import io.surestate.api.v1.JobEventKind;
@@ -14,7 +14,7 @@ import java.util.List;
 /** Pending changes to a job and its events, within a state transaction. */
 public final class JobEdit {
     /** Caps checkpoint events so that they cannot crowd out lifecycle events. */
-    private static final int CHECKPOINT_EVENTS_MAX = Limits.JOB_EVENTS_MAX / 2;
+    private static final int CHECKPOINT_EVENTS_MAX = JobLimits.JOB_EVENTS_MAX / 2;
 
     private final StateTransaction txn;
     private final Job.Builder job;
@@ -77,7 +77,7 @@ public final class JobEdit {
         return switch (kind) {
             case JOB_EVENT_KIND_CHECKPOINT_COMMITTED -> CHECKPOINT_EVENTS_MAX;
             case JOB_EVENT_KIND_SUCCEEDED, JOB_EVENT_KIND_FAILED, JOB_EVENT_KIND_CANCELLED -> Integer.MAX_VALUE;
-            default -> Limits.JOB_EVENTS_MAX;
+            default -> JobLimits.JOB_EVENTS_MAX;
         };
     }
 }

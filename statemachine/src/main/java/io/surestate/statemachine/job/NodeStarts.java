@@ -1,7 +1,7 @@
 package io.surestate.statemachine.job;
 
-import io.surestate.api.Limits;
 import io.surestate.api.Names;
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.Job;
@@ -38,7 +38,8 @@ public final class NodeStarts {
     }
 
     private static boolean endedEarly(Task task) {
-        return task.getStartedMillis() == 0 || task.getFinishedMillis() - task.getStartedMillis() < Limits.START_MILLIS;
+        return task.getStartedMillis() == 0
+                || task.getFinishedMillis() - task.getStartedMillis() < NodeLimits.START_MILLIS;
     }
 
     /** Counts a task whose end its agent has just reported, before its gang hears of it. */
@@ -65,7 +66,7 @@ public final class NodeStarts {
         expire(status, txn.timeMillis());
         Optional<NodeCondition> before = condition(status);
         StartFailures.Builder failures = status.getStartFailuresBuilder()
-                .setUntilMillis(txn.timeMillis() + Limits.START_FAILURES_REMEMBERED_MILLIS)
+                .setUntilMillis(txn.timeMillis() + NodeLimits.START_FAILURES_REMEMBERED_MILLIS)
                 .setRevision(txn.index());
         int source = source(job, task).hashCode();
         if (!NodeEntry.failsStarts(status) && !failures.getSourcesList().contains(source)) {

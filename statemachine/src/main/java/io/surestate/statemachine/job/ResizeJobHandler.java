@@ -57,7 +57,7 @@ public final class ResizeJobHandler {
                 : Optional.empty();
     }
 
-    private static Optional<Outcome> groupProblem(Job job, Optional<TaskGroup> group, String asked) {
+    private static Optional<Outcome> groupProblem(Job job, Optional<TaskGroup> group, String requested) {
         if (group.filter(GroupSize::elastic).isPresent()) {
             return Optional.empty();
         }
@@ -68,7 +68,7 @@ public final class ResizeJobHandler {
         return Optional.of(Outcomes.rejected(
                 ErrorCode.ERROR_CODE_INVALID_ARGUMENT,
                 "group",
-                asked,
+                requested,
                 elastic.isEmpty()
                         ? "a job with a group that has a minCount below its count; this one has none"
                         : "one that has a minCount below its count: " + String.join(", ", elastic)));

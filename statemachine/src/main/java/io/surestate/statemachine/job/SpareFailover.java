@@ -12,7 +12,7 @@ import io.surestate.api.v1.TaskState;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.decision.StoredText;
 import io.surestate.statemachine.state.Amounts;
-import io.surestate.statemachine.state.ClusterResources;
+import io.surestate.statemachine.state.ConsumableTable;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.Optional;
@@ -52,7 +52,7 @@ final class SpareFailover {
         spare.ifPresent(allocation -> {
             take(branch, open, allocation);
             NodeEntry node = branch.state().node(allocation.getNode()).orElseThrow();
-            boolean ofCluster = branch.state().countables().free().covers(ClusterResources.of(allocation.getClaim()));
+            boolean ofCluster = branch.state().consumables().free().covers(ConsumableTable.of(allocation.getClaim()));
             if (ofCluster && node.free().covers(Amounts.of(allocation.getClaim()))) {
                 Allocation bound = branch.put(like(branch, allocation, open, open.getAttempt())
                         .setState(AllocationState.ALLOCATION_STATE_BOUND));
@@ -152,7 +152,7 @@ final class SpareFailover {
     /** May fail if the node lost hardware or is cordoned. */
     private static boolean nominate(StateTransaction txn, JobEntry entry, Task task, Allocation like) {
         NodeEntry node = txn.state().node(like.getNode()).orElseThrow();
-        boolean ofCluster = txn.state().countables().nominable().covers(ClusterResources.of(like.getClaim()));
+        boolean ofCluster = txn.state().consumables().nominable().covers(ConsumableTable.of(like.getClaim()));
         if (node.cordoned() || !ofCluster || !node.nominable().covers(Amounts.of(like.getClaim()))) {
             return false;
         }

@@ -2,8 +2,8 @@ package io.surestate.statemachine.job;
 
 import io.surestate.api.Dependency;
 import io.surestate.api.GroupSize;
-import io.surestate.api.Limits;
 import io.surestate.api.Words;
+import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEventKind;
@@ -22,8 +22,8 @@ import java.util.TreeSet;
 /** Creates a job. The spec was validated and defaulted before; only what state depends on is checked again. */
 public final class SubmitJobHandler {
     public Outcome decide(StateTransaction txn, SubmitJob command) {
-        Job asked = command.getJob();
-        return refusal(txn, asked).orElseGet(() -> Outcomes.job(create(txn, asked)));
+        Job request = command.getJob();
+        return refusal(txn, request).orElseGet(() -> Outcomes.job(create(txn, request)));
     }
 
     static Optional<Outcome> refusal(StateTransaction txn, Job job) {
@@ -39,18 +39,20 @@ public final class SubmitJobHandler {
                     "a name that no live job of tenant " + job.getTenant() + " has"));
         }
         Counts counts = txn.state().counts();
-        if (counts.liveJobs() >= Limits.LIVE_JOBS_MAX) {
-            return exhausted("live jobs", counts.liveJobs() + 1L, Limits.LIVE_JOBS_MAX);
+        if (counts.liveJobs() >= JobLimits.LIVE_JOBS_MAX) {
+            return exhausted("live jobs", counts.liveJobs() + 1L, JobLimits.LIVE_JOBS_MAX);
         }
         long tasks = counts.liveTasks() + taskCount(job);
-        return tasks > Limits.LIVE_TASKS_MAX ? exhausted("live tasks", tasks, Limits.LIVE_TASKS_MAX) : Optional.empty();
+        return tasks > JobLimits.LIVE_TASKS_MAX
+                ? exhausted("live tasks", tasks, JobLimits.LIVE_TASKS_MAX)
+                : Optional.empty();
     }
 
     private static Optional<Outcome> shapeProblem(Job job) {
         TreeSet<String> names = new TreeSet<>();
         for (TaskGroup group : job.getSpec().getGroupsList()) {
-            if (group.getCount() < 1 || group.getCount() > Limits.TASKS_PER_GROUP_MAX) {
-                return invalid("count", Integer.toString(group.getCount()), "1 to " + Limits.TASKS_PER_GROUP_MAX);
+            if (group.getCount() < 1 || group.getCount() > JobLimits.TASKS_PER_GROUP_MAX) {
+                return invalid("count", Integer.toString(group.getCount()), "1 to " + JobLimits.TASKS_PER_GROUP_MAX);
             }
             Optional<Outcome> size = sizeProblem(group);
             if (size.isPresent()) {
@@ -60,11 +62,11 @@ public final class SubmitJobHandler {
                 return invalid("groups", group.getName(), "each name once");
             }
         }
-        if (names.isEmpty() || names.size() > Limits.GROUPS_PER_JOB_MAX) {
-            return invalid("groups", names.size() + " of them", "1 to " + Limits.GROUPS_PER_JOB_MAX);
+        if (names.isEmpty() || names.size() > JobLimits.GROUPS_PER_JOB_MAX) {
+            return invalid("groups", names.size() + " of them", "1 to " + JobLimits.GROUPS_PER_JOB_MAX);
         }
-        return taskCount(job) > Limits.TASKS_PER_JOB_MAX
-                ? invalid("tasks", Long.toString(taskCount(job)), "at most " + Limits.TASKS_PER_JOB_MAX)
+        return taskCount(job) > JobLimits.TASKS_PER_JOB_MAX
+                ? invalid("tasks", Long.toString(taskCount(job)), "at most " + JobLimits.TASKS_PER_JOB_MAX)
                 : Optional.empty();
     }
 
@@ -77,17 +79,17 @@ public final class SubmitJobHandler {
         if (target < min || target > group.getCount()) {
             return invalid("targetCount", Integer.toString(target), min + " to the count, " + group.getCount());
         }
-        return group.getSpares() < 0 || group.getSpares() > Limits.SPARES_PER_GROUP_MAX
-                ? invalid("spares", Integer.toString(group.getSpares()), "0 to " + Limits.SPARES_PER_GROUP_MAX)
+        return group.getSpares() < 0 || group.getSpares() > JobLimits.SPARES_PER_GROUP_MAX
+                ? invalid("spares", Integer.toString(group.getSpares()), "0 to " + JobLimits.SPARES_PER_GROUP_MAX)
                 : Optional.empty();
     }
 
-    static Job create(StateTransaction txn, Job asked) {
+    static Job create(StateTransaction txn, Job request) {
         Job job = Job.newBuilder()
-                .setName(asked.getName())
-                .setTenant(asked.getTenant())
-                .setPrincipal(asked.getPrincipal())
-                .setSpec(asked.getSpec())
+                .setName(request.getName())
+                .setTenant(request.getTenant())
+                .setPrincipal(request.getPrincipal())
+                .setSpec(request.getSpec())
                 .setUid(txn.nextId())
                 .setGeneration(1)
                 .setCreatedMillis(txn.timestampMillis())
@@ -97,8 +99,8 @@ public final class SubmitJobHandler {
                 .build();
         JobEdit edit = new JobEdit(txn, job);
         if (txn.hasLevel(FeatureLevels.BATCH_JOBS)) {
-            gate(txn, edit, asked);
-            if (asked.getSpec().hasArray()) {
+            gate(txn, edit, request);
+            if (request.getSpec().hasArray()) {
                 return JobArrays.create(edit);
             }
         }
@@ -112,14 +114,14 @@ public final class SubmitJobHandler {
         return done;
     }
 
-    private static void gate(StateTransaction txn, JobEdit edit, Job asked) {
-        if (asked.hasElement()) {
-            edit.job().setElement(asked.getElement());
+    private static void gate(StateTransaction txn, JobEdit edit, Job request) {
+        if (request.hasElement()) {
+            edit.job().setElement(request.getElement());
         }
-        edit.status().setDeferred(asked.getSpec().getNotBeforeMillis() > txn.timestampMillis());
-        if (asked.getSpec().hasDependencies()) {
-            edit.waitFor(Dependency.listOf(asked.getSpec().getDependencies()).stream()
-                    .map(one -> new Dependency(one.kind(), LiveJobs.pin(txn.state(), asked.getTenant(), one.job())))
+        edit.status().setDeferred(request.getSpec().getNotBeforeMillis() > txn.timestampMillis());
+        if (request.getSpec().hasDependencies()) {
+            edit.waitFor(Dependency.listOf(request.getSpec().getDependencies()).stream()
+                    .map(one -> new Dependency(one.kind(), LiveJobs.pin(txn.state(), request.getTenant(), one.job())))
                     .distinct()
                     .toList());
         }

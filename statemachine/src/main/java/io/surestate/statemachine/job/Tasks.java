@@ -1,6 +1,6 @@
 package io.surestate.statemachine.job;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.Task;
@@ -71,10 +71,10 @@ public final class Tasks {
     }
 
     static String cut(String text) {
-        if (text.length() <= Limits.REASON_CHARS_MAX) {
+        if (text.length() <= ApiLimits.REASON_CHARS_MAX) {
             return text;
         }
-        boolean splitsPair = Character.isHighSurrogate(text.charAt(Limits.REASON_CHARS_MAX - 1));
-        return text.substring(0, Limits.REASON_CHARS_MAX - (splitsPair ? 1 : 0));
+        boolean splitsPair = Character.isHighSurrogate(text.charAt(ApiLimits.REASON_CHARS_MAX - 1));
+        return text.substring(0, ApiLimits.REASON_CHARS_MAX - (splitsPair ? 1 : 0));
     }
 }

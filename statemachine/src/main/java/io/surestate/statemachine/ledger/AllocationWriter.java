@@ -17,7 +17,7 @@ import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.job.LeaseExpiryPolicy;
 import io.surestate.statemachine.state.Amounts;
-import io.surestate.statemachine.state.ClusterResources;
+import io.surestate.statemachine.state.ConsumableTable;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.ArrayList;
@@ -111,7 +111,7 @@ final class AllocationWriter {
         return claim.getCountablesCount() + claim.getClusterCountablesCount() == 0
                 ? placement
                 : placement.toBuilder()
-                        .setClaim(txn.state().countables().assigned(claim))
+                        .setClaim(txn.state().consumables().assigned(claim))
                         .build();
     }
 
@@ -151,7 +151,7 @@ final class AllocationWriter {
 
     private boolean fits(Claim claim, NodeEntry node) {
         boolean nominated = state == AllocationState.ALLOCATION_STATE_NOMINATED;
-        ClusterResources all = txn.state().countables();
+        ConsumableTable all = txn.state().consumables();
         return fit.check(claim, node, nominated ? node.nominable() : node.free())
                 && fit.ofCluster(claim, txn.state(), nominated ? all.nominable() : all.free());
     }

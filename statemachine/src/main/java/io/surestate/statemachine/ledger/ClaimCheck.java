@@ -17,7 +17,7 @@ import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.decision.StoredText;
 import io.surestate.statemachine.state.Accelerators;
 import io.surestate.statemachine.state.Amounts;
-import io.surestate.statemachine.state.ClusterResources;
+import io.surestate.statemachine.state.ConsumableTable;
 import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.Shares;
 import java.util.ArrayList;
@@ -42,38 +42,38 @@ final class ClaimCheck {
     boolean check(Placement placement, TaskGroup group, NodeEntry node) {
         boolean selected = LabelSelector.of(group.getNodeSelectorList())
                 .matches(placement.getNode(), node.node().getSpec());
-        Resources asked = group.getResources();
+        Resources request = group.getResources();
         if (group.getExclusive()) {
-            asked = asked.toBuilder()
+            request = request.toBuilder()
                     .setCpuMillicores(
-                            Math.max(asked.getCpuMillicores(), node.usage().capacityCoreMilli()))
+                            Math.max(request.getCpuMillicores(), node.usage().capacityCoreMilli()))
                     .setMemoryBytes(
-                            Math.max(asked.getMemoryBytes(), node.usage().capacityMemoryBytes()))
+                            Math.max(request.getMemoryBytes(), node.usage().capacityMemoryBytes()))
                     .build();
         }
         return (selected
                         || conflicts.rejectClaim(
                                 placement, "node", placement.getNode(), "one that matches the group's nodeSelector"))
-                && check(placement, asked, node, grantsAllDevices && group.getAllDevices());
+                && check(placement, request, node, grantsAllDevices && group.getAllDevices());
     }
 
     /** Adds conflicts; returns true if there are none. */
-    boolean check(Placement placement, Resources asked, NodeEntry node) {
-        return check(placement, asked, node, false);
+    boolean check(Placement placement, Resources request, NodeEntry node) {
+        return check(placement, request, node, false);
     }
 
-    private boolean check(Placement placement, Resources asked, NodeEntry node, boolean allDevices) {
-        return cores(placement, asked)
-                && memory(placement, asked)
-                && named(placement, asked)
-                && (allDevices ? allDevices(placement, asked, node) : devices(placement, asked, node))
-                && aligned(placement, asked, node)
-                && linked(placement, asked, node);
+    private boolean check(Placement placement, Resources request, NodeEntry node, boolean allDevices) {
+        return cores(placement, request)
+                && memory(placement, request)
+                && named(placement, request)
+                && (allDevices ? allDevices(placement, request, node) : devices(placement, request, node))
+                && aligned(placement, request, node)
+                && linked(placement, request, node);
     }
 
-    private boolean cores(Placement placement, Resources asked) {
-        long whole = asked.getCpuMillicores() / Amounts.WHOLE_MILLI;
-        long fraction = asked.getCpuMillicores() % Amounts.WHOLE_MILLI;
+    private boolean cores(Placement placement, Resources request) {
+        long whole = request.getCpuMillicores() / Amounts.WHOLE_MILLI;
+        long fraction = request.getCpuMillicores() % Amounts.WHOLE_MILLI;
         List<Integer> parts = new ArrayList<>();
         for (CoreShare core : placement.getClaim().getCoresList()) {
             if (core.getMilli() != Amounts.WHOLE_MILLI) {
@@ -90,35 +90,35 @@ final class ClaimCheck {
                         whole + " whole cores and one part of " + fraction + " thousandths");
     }
 
-    private boolean memory(Placement placement, Resources asked) {
+    private boolean memory(Placement placement, Resources request) {
         long claimed = placement.getClaim().getMemoryBytes();
-        return claimed == asked.getMemoryBytes()
+        return claimed == request.getMemoryBytes()
                 || conflicts.rejectClaim(
-                        placement, "memory", Long.toString(claimed), asked.getMemoryBytes() + " bytes");
+                        placement, "memory", Long.toString(claimed), request.getMemoryBytes() + " bytes");
     }
 
-    private boolean named(Placement placement, Resources asked) {
+    private boolean named(Placement placement, Resources request) {
         Claim claim = placement.getClaim();
         long network = sum(claim.getNicsList(), NicShare::getBitsPerSecond);
         long storage = sum(claim.getStorageList(), StorageShare::getBytes);
-        long wholes = asked.getStorageBytes() == 0 ? 0 : 1;
+        long wholes = request.getStorageBytes() == 0 ? 0 : 1;
         return (claim.getLinksCount() == 0
                         || conflicts.rejectClaim(placement, "links", claim.getLinksCount() + " shares", "none"))
-                && (network == asked.getNetworkBitsPerSecond()
+                && (network == request.getNetworkBitsPerSecond()
                         || conflicts.rejectClaim(
-                                placement, "network", network + " bit/s", asked.getNetworkBitsPerSecond() + " bit/s"))
-                && ((storage == asked.getStorageBytes() && claim.getStorageCount() == wholes)
+                                placement, "network", network + " bit/s", request.getNetworkBitsPerSecond() + " bit/s"))
+                && ((storage == request.getStorageBytes() && claim.getStorageCount() == wholes)
                         || conflicts.rejectClaim(
                                 placement,
                                 "storage",
                                 storage + " bytes of " + claim.getStorageCount(),
-                                asked.getStorageBytes() + " bytes of " + wholes))
-                && (ClusterResources.all(claim).equals(asked.getCountablesList())
+                                request.getStorageBytes() + " bytes of " + wholes))
+                && (ConsumableTable.all(claim).equals(request.getCountablesList())
                         || conflicts.rejectClaim(
                                 placement,
                                 "countables",
-                                ClusterResources.all(claim).size() + " claimed",
-                                "exactly the " + asked.getCountablesCount() + " that the task asks for"));
+                                ConsumableTable.all(claim).size() + " claimed",
+                                "exactly the " + request.getCountablesCount() + " that the task asks for"));
     }
 
     private static <T> long sum(List<T> shares, ToLongFunction<T> amount) {
@@ -129,25 +129,25 @@ final class ClaimCheck {
         return sum;
     }
 
-    private boolean devices(Placement placement, Resources asked, NodeEntry node) {
+    private boolean devices(Placement placement, Resources request, NodeEntry node) {
         Claim claim = placement.getClaim();
-        boolean served = accelerators.alternatives(asked).stream()
+        boolean served = accelerators.alternatives(request).stream()
                 .anyMatch(variant -> DeviceMatch.exact(
                         variant.getDevicesList(),
                         claim.getDevicesList(),
                         node.node().getSpec()));
         return served
-                || conflicts.rejectClaim(placement, "devices", claim.getDevicesCount() + " claimed", expected(asked));
+                || conflicts.rejectClaim(placement, "devices", claim.getDevicesCount() + " claimed", expected(request));
     }
 
     /** The claim has every usable device whole, and the requested ones are among them. */
-    private boolean allDevices(Placement placement, Resources asked, NodeEntry node) {
+    private boolean allDevices(Placement placement, Resources request, NodeEntry node) {
         Claim claim = placement.getClaim();
         Shares claimed = Amounts.of(claim).devices();
         Shares usable = node.usableDevices();
         boolean served =
                 IntStream.range(0, usable.size()).allMatch(at -> claimed.milli(usable.idAt(at)) >= usable.milliAt(at))
-                        && accelerators.alternatives(asked).stream()
+                        && accelerators.alternatives(request).stream()
                                 .anyMatch(variant -> DeviceMatch.among(
                                         variant.getDevicesList(),
                                         claim.getDevicesList(),
@@ -157,12 +157,12 @@ final class ClaimCheck {
                         placement,
                         "devices",
                         claim.getDevicesCount() + " claimed",
-                        "all usable devices of the node, at least " + expected(asked));
+                        "all usable devices of the node, at least " + expected(request));
     }
 
     /** If NUMA alignment is requested, all resources of known locality are on one NUMA node. */
-    private boolean aligned(Placement placement, Resources asked, NodeEntry node) {
-        if (!asked.getNumaAligned()) {
+    private boolean aligned(Placement placement, Resources request, NodeEntry node) {
+        if (!request.getNumaAligned()) {
             return true;
         }
         NodeSpec spec = node.node().getSpec();
@@ -186,8 +186,8 @@ final class ClaimCheck {
     }
 
     /** If link bandwidth is requested, every pair of devices has it. */
-    private boolean linked(Placement placement, Resources asked, NodeEntry node) {
-        long least = asked.getDeviceLinkBitsPerSecond();
+    private boolean linked(Placement placement, Resources request, NodeEntry node) {
+        long least = request.getDeviceLinkBitsPerSecond();
         if (least == 0) {
             return true;
         }
@@ -214,22 +214,22 @@ final class ClaimCheck {
                 .sum();
     }
 
-    private static String expected(Resources asked) {
+    private static String expected(Resources request) {
         List<String> wanted =
-                asked.getDevicesList().stream().map(ClaimCheck::expected).toList();
+                request.getDevicesList().stream().map(ClaimCheck::expected).toList();
         return wanted.isEmpty() ? "none" : String.join(", ", wanted);
     }
 
-    private static String expected(DeviceRequest asked) {
-        List<String> words = new ArrayList<>(
-                List.of((asked.getUnits() == 0 ? asked.getCount() : asked.getUnits() + " units " + asked.getPrecision())
-                        + " of " + asked.getKind().name().replace("DEVICE_KIND_", "")));
-        words.add(asked.getDeviceClass().isEmpty() ? "" : "class " + asked.getDeviceClass());
-        words.add(asked.getVendor());
-        words.add(asked.getModel() + String.join("|", asked.getModelsList()));
-        words.add(asked.getPartition());
-        words.add(asked.getMemoryBytes() == 0 ? "" : "with at least " + asked.getMemoryBytes() + " bytes");
-        words.add(asked.getShareMilli() == 0 ? "" : asked.getShareMilli() + " thousandths each");
+    private static String expected(DeviceRequest request) {
+        List<String> words = new ArrayList<>(List.of(
+                (request.getUnits() == 0 ? request.getCount() : request.getUnits() + " units " + request.getPrecision())
+                        + " of " + request.getKind().name().replace("DEVICE_KIND_", "")));
+        words.add(request.getDeviceClass().isEmpty() ? "" : "class " + request.getDeviceClass());
+        words.add(request.getVendor());
+        words.add(request.getModel() + String.join("|", request.getModelsList()));
+        words.add(request.getPartition());
+        words.add(request.getMemoryBytes() == 0 ? "" : "with at least " + request.getMemoryBytes() + " bytes");
+        words.add(request.getShareMilli() == 0 ? "" : request.getShareMilli() + " thousandths each");
         words.removeIf(String::isEmpty);
         return String.join(" ", words);
     }

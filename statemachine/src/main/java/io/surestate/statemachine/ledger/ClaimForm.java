@@ -9,7 +9,7 @@ import io.surestate.api.v1.NicShare;
 import io.surestate.api.v1.Placement;
 import io.surestate.api.v1.StorageShare;
 import io.surestate.statemachine.state.Amounts;
-import io.surestate.statemachine.state.NamedAmounts;
+import io.surestate.statemachine.state.ConsumableAmounts;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,20 +44,22 @@ final class ClaimForm {
                 (a, b) -> claim.getStorage(a)
                         .getStorage()
                         .compareTo(claim.getStorage(b).getStorage()));
-        boolean countables = ascends(claim.getCountablesList()) && ascends(claim.getClusterCountablesList());
+        boolean consumables = ascends(claim.getCountablesList()) && ascends(claim.getClusterCountablesList());
         return ordered(placement, "cores", cores)
                 && ordered(placement, "devices", devices)
                 && ordered(placement, "nics", nics)
                 && ordered(placement, "links", links)
                 && ordered(placement, "storage", storage)
-                && ordered(placement, "countables", countables);
+                && ordered(placement, "countables", consumables);
     }
 
-    private static boolean ascends(List<Countable> countables) {
+    private static boolean ascends(List<Countable> consumables) {
         return ascends(
-                countables.size(),
-                (a, b) ->
-                        countables.get(a).getName().compareTo(countables.get(b).getName()));
+                consumables.size(),
+                (a, b) -> consumables
+                        .get(a)
+                        .getName()
+                        .compareTo(consumables.get(b).getName()));
     }
 
     private boolean ordered(Placement placement, String what, boolean ascends) {
@@ -137,7 +139,7 @@ final class ClaimForm {
                 missing.add("device " + device.getOrdinal());
             }
         }
-        for (String name : NamedAmounts.of(claim).names()) {
+        for (String name : ConsumableAmounts.of(claim).names()) {
             if (!has.named().names().contains(name)) {
                 missing.add(name);
             }

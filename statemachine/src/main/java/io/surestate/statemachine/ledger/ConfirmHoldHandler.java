@@ -145,7 +145,7 @@ public final class ConfirmHoldHandler {
                 var unused = fit.ofCluster(
                         allocation.getClaim(),
                         txn.state(),
-                        txn.state().countables().capacityFor(allocation));
+                        txn.state().consumables().capacityFor(allocation));
             }
         }
     }

@@ -76,10 +76,10 @@ final class Conflicts {
                         ConflictKind.CONFLICT_KIND_TAKEN,
                         node,
                         what,
-                        Long.toString(amount.asked()),
+                        Long.toString(amount.requested()),
                         "at most " + amount.free() + ", which is free" + by)
                 .setHolder(holder.getId())
-                .setAsked(amount.asked())
+                .setAsked(amount.requested())
                 .setFree(amount.free())
                 .setSinceRevision(since)
                 .build());
@@ -90,7 +90,7 @@ final class Conflicts {
     }
 
     /** In thousandths, bytes or bit/s. */
-    record Amount(long asked, long free) {}
+    record Amount(long requested, long free) {}
 
     private PlanConflict.Builder conflict(ConflictKind kind, String node, String what, String value, String expected) {
         return PlanConflict.newBuilder()

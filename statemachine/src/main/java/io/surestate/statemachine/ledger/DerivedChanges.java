@@ -9,7 +9,7 @@ import io.surestate.statemachine.job.JobArrays;
 import io.surestate.statemachine.node.NodeConditions;
 import io.surestate.statemachine.state.AllocationStates;
 import io.surestate.statemachine.state.Change;
-import io.surestate.statemachine.state.ClusterResources;
+import io.surestate.statemachine.state.ConsumableTable;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.Set;
 import java.util.TreeSet;
@@ -66,7 +66,7 @@ public final class DerivedChanges {
     private static boolean moreOfCluster(StateTransaction txn) {
         return txn.changes().stream()
                 .anyMatch(change -> change instanceof Change.AllocationRemoved removed
-                        ? ClusterResources.in(removed.allocation())
+                        ? ConsumableTable.in(removed.allocation())
                         : change instanceof Change.MetaPut);
     }
 

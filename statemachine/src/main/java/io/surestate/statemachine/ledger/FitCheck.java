@@ -8,7 +8,7 @@ import io.surestate.api.v1.Countable;
 import io.surestate.api.v1.DeviceShare;
 import io.surestate.statemachine.state.Amounts;
 import io.surestate.statemachine.state.ClusterState;
-import io.surestate.statemachine.state.NamedAmounts;
+import io.surestate.statemachine.state.ConsumableAmounts;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.Collection;
 import java.util.Comparator;
@@ -38,17 +38,17 @@ final class FitCheck {
 
     /** The same check for cluster-wide resources. */
     boolean ofCluster(Claim claim, ClusterState state, Amounts there) {
-        for (Countable asked : claim.getClusterCountablesList()) {
-            long free = there.countable(asked.getName());
-            if (free < asked.getAmount()) {
+        for (Countable requested : claim.getClusterCountablesList()) {
+            long free = there.consumable(requested.getName());
+            if (free < requested.getAmount()) {
                 Allocation holder = newest(
                         state.takersOfCluster(),
                         other -> other.getClaim().getClusterCountablesList().stream()
-                                .anyMatch(held -> held.getName().equals(asked.getName())));
+                                .anyMatch(held -> held.getName().equals(requested.getName())));
                 conflicts.taken(
                         "",
-                        asked.getName(),
-                        new Conflicts.Amount(asked.getAmount(), free),
+                        requested.getName(),
+                        new Conflicts.Amount(requested.getAmount(), free),
                         holder,
                         holder.getEpoch() == 0 ? state.revision() : holder.getEpoch());
                 return false;
@@ -94,21 +94,22 @@ final class FitCheck {
     }
 
     private boolean named(Claim claim, NodeEntry node, Amounts there) {
-        for (Map.Entry<String, Long> asked : NamedAmounts.of(claim).byName().entrySet()) {
-            String name = asked.getKey();
+        for (Map.Entry<String, Long> requested :
+                ConsumableAmounts.of(claim).byName().entrySet()) {
+            String name = requested.getKey();
             long free = there.named().of(name);
-            if (free < asked.getValue()) {
-                return taken(node, name, asked.getValue(), free, a -> holds(a, name));
+            if (free < requested.getValue()) {
+                return taken(node, name, requested.getValue(), free, a -> holds(a, name));
             }
         }
         return true;
     }
 
-    private boolean taken(NodeEntry node, String what, long asked, long free, Predicate<Allocation> holds) {
+    private boolean taken(NodeEntry node, String what, long requested, long free, Predicate<Allocation> holds) {
         Allocation holder = newest(node.allocations(), holds);
         long since = holder.getEpoch() == 0 ? node.node().getRevision() : holder.getEpoch();
         String mark = holder.getState() == AllocationState.ALLOCATION_STATE_RELEASING ? BEING_RELEASED : "";
-        conflicts.taken(node.node().getName(), what + mark, new Conflicts.Amount(asked, free), holder, since);
+        conflicts.taken(node.node().getName(), what + mark, new Conflicts.Amount(requested, free), holder, since);
         return false;
     }
 
@@ -130,6 +131,6 @@ final class FitCheck {
     }
 
     private static boolean holds(Allocation allocation, String name) {
-        return NamedAmounts.of(allocation.getClaim()).of(name) > 0;
+        return ConsumableAmounts.of(allocation.getClaim()).of(name) > 0;
     }
 }

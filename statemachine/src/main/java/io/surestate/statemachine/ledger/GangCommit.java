@@ -113,7 +113,7 @@ final class GangCommit {
         }
         withJob(entry -> {
             new GangCheck(conflicts)
-                    .check(entry.job(), asked(), commitContext.scheduler(), commitContext.caller(), txn);
+                    .check(entry.job(), requested(), commitContext.scheduler(), commitContext.caller(), txn);
             if (conflicts.none()) {
                 placeTasks(JobAllocations.recordPrediction(txn, entry, gang.getPredictedRunMillis()));
             }
@@ -129,7 +129,7 @@ final class GangCommit {
                                 ConflictKind.CONFLICT_KIND_NOT_FOUND, "job", gang.getJobUid(), "a live job"));
     }
 
-    private HeldGang asked() {
+    private HeldGang requested() {
         return HeldGang.newBuilder()
                 .setJobUid(gang.getJobUid())
                 .setGeneration(gang.getGeneration())
@@ -138,7 +138,7 @@ final class GangCommit {
     }
 
     private void move(JobEntry entry) {
-        new GangCheck(conflicts).checkMove(entry.job(), asked(), commitContext.scheduler(), commitContext.caller());
+        new GangCheck(conflicts).checkMove(entry.job(), requested(), commitContext.scheduler(), commitContext.caller());
         GangMigration move = new GangMigration(txn, entry, conflicts);
         List<Task> leaving = conflicts.none() ? move.leaving(gang.getEvictionsList()) : List.of();
         if (!conflicts.none()) {

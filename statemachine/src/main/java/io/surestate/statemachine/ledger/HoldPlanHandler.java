@@ -1,6 +1,6 @@
 package io.surestate.statemachine.ledger;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.LedgerLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.HeldGang;
@@ -29,12 +29,12 @@ public final class HoldPlanHandler {
 
     private static Optional<Outcome> refusal(StateTransaction txn, Caller caller, HoldPlan command) {
         long ttl = command.getTtlMillis();
-        if (ttl < Limits.HOLD_TTL_MILLIS_MIN || ttl > Limits.HOLD_TTL_MILLIS_MAX) {
+        if (ttl < LedgerLimits.HOLD_TTL_MILLIS_MIN || ttl > LedgerLimits.HOLD_TTL_MILLIS_MAX) {
             return Optional.of(Outcomes.rejected(
                     ErrorCode.ERROR_CODE_INVALID_ARGUMENT,
                     "ttl",
                     Long.toString(ttl),
-                    Limits.HOLD_TTL_MILLIS_MIN + " to " + Limits.HOLD_TTL_MILLIS_MAX + " milliseconds"));
+                    LedgerLimits.HOLD_TTL_MILLIS_MIN + " to " + LedgerLimits.HOLD_TTL_MILLIS_MAX + " milliseconds"));
         }
         boolean onlyPlacements = command.getPlan().getGangsList().stream()
                 .allMatch(gang -> !gang.getNominate() && gang.getMove().isEmpty() && gang.getEvictionsCount() == 0);
@@ -65,13 +65,13 @@ public final class HoldPlanHandler {
     private static Optional<Outcome> tooMany(StateTransaction txn, HoldOwner owner) {
         boolean onlyActive = txn.hasLevel(FeatureLevels.ONLY_ACTIVE_HOLDS_COUNT);
         int holds = onlyActive ? txn.state().activeHoldsOf(owner) : txn.state().holdsOf(owner);
-        return holds < Limits.HOLDS_PER_TENANT_MAX
+        return holds < LedgerLimits.HOLDS_PER_TENANT_MAX
                 ? Optional.empty()
                 : Optional.of(Outcomes.rejected(
                         ErrorCode.ERROR_CODE_RESOURCE_EXHAUSTED,
                         "holds",
                         Integer.toString(holds + 1),
-                        "at most " + Limits.HOLDS_PER_TENANT_MAX
+                        "at most " + LedgerLimits.HOLDS_PER_TENANT_MAX
                                 + (txn.hasLevel(FeatureLevels.HOLDS_PER_PRINCIPAL)
                                         ? " of one principal"
                                         : " of one tenant")
@@ -80,7 +80,7 @@ public final class HoldPlanHandler {
 
     /** Drops the oldest ended holds beyond the limit. */
     private static void forgetOldest(StateTransaction txn, HoldOwner owner) {
-        if (txn.state().holdsOf(owner) >= Limits.HOLDS_PER_TENANT_MAX) {
+        if (txn.state().holdsOf(owner) >= LedgerLimits.HOLDS_PER_TENANT_MAX) {
             txn.state().oldestEndedHoldOf(owner).ifPresent(oldest -> txn.add(new Change.HoldRemoved(oldest)));
         }
     }

@@ -8,8 +8,8 @@ import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.decision.StoredText;
 import io.surestate.statemachine.job.JobAllocations;
 import io.surestate.statemachine.state.Amounts;
-import io.surestate.statemachine.state.ClusterResources;
 import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.ConsumableTable;
 import io.surestate.statemachine.state.Ids;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.Collection;
@@ -47,7 +47,7 @@ final class Nominations {
 
     /** The same for a cluster-wide resource whose total was lowered. */
     private static void withdrawWhatCannotFit(StateTransaction txn) {
-        while (!txn.state().countables().nominationsFit()) {
+        while (!txn.state().consumables().nominationsFit()) {
             Allocation youngest =
                     gangs(txn.state().nominatedOfCluster()).lastEntry().getValue();
             withdraw(txn, youngest, StoredText.CLUSTER_SHRANK.in(txn));
@@ -125,9 +125,9 @@ final class Nominations {
             wanted.merge(nomination.getNode(), Amounts.of(nomination.getClaim()), Amounts::plus);
         }
         Amounts ofCluster = gang.stream()
-                .map(nomination -> ClusterResources.of(nomination.getClaim()))
+                .map(nomination -> ConsumableTable.of(nomination.getClaim()))
                 .reduce(Amounts.NOTHING, Amounts::plus);
-        return state.countables().unoccupied().covers(ofCluster)
+        return state.consumables().unoccupied().covers(ofCluster)
                 && wanted.entrySet().stream()
                         .allMatch(entry -> state.node(entry.getKey())
                                 .orElseThrow()

@@ -1,6 +1,6 @@
 package io.surestate.statemachine.ledger;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.LedgerLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Plan;
@@ -31,13 +31,13 @@ final class PlanCommit {
                     "0 to " + (txn.index() - 1) + ", the newest revision"));
         }
         long live = txn.state().counts().allocations() + placements;
-        return tooMany("placements", placements, Limits.PLACEMENTS_PER_PLAN_MAX, ErrorCode.ERROR_CODE_TOO_LARGE)
-                .or(() ->
-                        tooMany("evictions", evictions, Limits.PLACEMENTS_PER_PLAN_MAX, ErrorCode.ERROR_CODE_TOO_LARGE))
+        return tooMany("placements", placements, LedgerLimits.PLACEMENTS_PER_PLAN_MAX, ErrorCode.ERROR_CODE_TOO_LARGE)
+                .or(() -> tooMany(
+                        "evictions", evictions, LedgerLimits.PLACEMENTS_PER_PLAN_MAX, ErrorCode.ERROR_CODE_TOO_LARGE))
                 .or(() -> tooMany(
                         "live allocations",
                         live,
-                        Limits.LIVE_ALLOCATIONS_MAX,
+                        LedgerLimits.LIVE_ALLOCATIONS_MAX,
                         ErrorCode.ERROR_CODE_RESOURCE_EXHAUSTED));
     }
 

@@ -1,6 +1,6 @@
 package io.surestate.statemachine.node;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.Cordon;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Node;
@@ -19,12 +19,12 @@ import java.util.Optional;
 public final class CordonHandler {
     public Outcome cordon(StateTransaction txn, Caller caller, CordonNode command) {
         long after = command.getDeadlineAfterMillis();
-        if (after != 0 && (!command.getDrain() || after < 0 || after > Limits.DRAIN_DEADLINE_MILLIS_MAX)) {
+        if (after != 0 && (!command.getDrain() || after < 0 || after > NodeLimits.DRAIN_DEADLINE_MILLIS_MAX)) {
             return Outcomes.rejected(
                     ErrorCode.ERROR_CODE_INVALID_ARGUMENT,
                     "deadline",
                     Long.toString(after),
-                    "with a drain, at most " + Limits.DRAIN_DEADLINE_MILLIS_MAX + " milliseconds");
+                    "with a drain, at most " + NodeLimits.DRAIN_DEADLINE_MILLIS_MAX + " milliseconds");
         }
         return refusal(txn, command.getNode(), command.getExpectedEpoch())
                 .orElseGet(() -> cordon(txn, caller, command, NodeCheck.node(txn, command.getNode())));

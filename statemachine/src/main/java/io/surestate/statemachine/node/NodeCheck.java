@@ -1,6 +1,6 @@
 package io.surestate.statemachine.node;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Node;
 import io.surestate.log.v1.Outcome;
@@ -34,13 +34,13 @@ final class NodeCheck {
     /** Empty if the node limit allows a node of this name. */
     static Optional<Outcome> tooMany(StateTransaction txn, String name) {
         int nodes = txn.state().counts().nodes();
-        return txn.state().node(name).isPresent() || nodes < Limits.NODES_MAX
+        return txn.state().node(name).isPresent() || nodes < NodeLimits.NODES_MAX
                 ? Optional.empty()
                 : Optional.of(Outcomes.rejected(
                         ErrorCode.ERROR_CODE_RESOURCE_EXHAUSTED,
                         "nodes",
                         Integer.toString(nodes + 1),
-                        "at most " + Limits.NODES_MAX));
+                        "at most " + NodeLimits.NODES_MAX));
     }
 
     static Node node(StateTransaction txn, String name) {

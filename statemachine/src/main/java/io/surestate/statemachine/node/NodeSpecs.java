@@ -1,7 +1,9 @@
 package io.surestate.statemachine.node;
 
-import io.surestate.api.Limits;
 import io.surestate.api.Names;
+import io.surestate.api.limits.JobLimits;
+import io.surestate.api.limits.LedgerLimits;
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.Countable;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.Link;
@@ -9,7 +11,7 @@ import io.surestate.api.v1.Nic;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NumaNode;
 import io.surestate.api.v1.Storage;
-import io.surestate.statemachine.state.NamedAmounts;
+import io.surestate.statemachine.state.ConsumableAmounts;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -21,8 +23,8 @@ final class NodeSpecs {
 
     /** The first validation error, if any. */
     static Optional<String> problem(NodeSpec spec) {
-        if (spec.getMemoryBytes() < 0 || spec.getMemoryBytes() > Limits.MEMORY_BYTES_MAX) {
-            return problem("memory", Long.toString(spec.getMemoryBytes()), "0 to " + Limits.MEMORY_BYTES_MAX);
+        if (spec.getMemoryBytes() < 0 || spec.getMemoryBytes() > JobLimits.MEMORY_BYTES_MAX) {
+            return problem("memory", Long.toString(spec.getMemoryBytes()), "0 to " + JobLimits.MEMORY_BYTES_MAX);
         }
         return coreProblem(spec).or(() -> deviceProblem(spec)).or(() -> namedProblem(spec));
     }
@@ -36,8 +38,8 @@ final class NodeSpecs {
                 }
             }
         }
-        return seen.size() > Limits.CORES_PER_NODE_MAX
-                ? problem("cores", Integer.toString(seen.size()), "at most " + Limits.CORES_PER_NODE_MAX)
+        return seen.size() > NodeLimits.CORES_PER_NODE_MAX
+                ? problem("cores", Integer.toString(seen.size()), "at most " + NodeLimits.CORES_PER_NODE_MAX)
                 : Optional.empty();
     }
 
@@ -55,8 +57,11 @@ final class NodeSpecs {
                 return problem("device.parent", Integer.toString(parent), "the ordinal of a whole device of the node");
             }
         }
-        return spec.getDevicesCount() > Limits.DEVICES_PER_NODE_MAX
-                ? problem("devices", Integer.toString(spec.getDevicesCount()), "at most " + Limits.DEVICES_PER_NODE_MAX)
+        return spec.getDevicesCount() > NodeLimits.DEVICES_PER_NODE_MAX
+                ? problem(
+                        "devices",
+                        Integer.toString(spec.getDevicesCount()),
+                        "at most " + NodeLimits.DEVICES_PER_NODE_MAX)
                 : Optional.empty();
     }
 
@@ -68,27 +73,27 @@ final class NodeSpecs {
     private static Optional<String> namedProblem(NodeSpec spec) {
         TreeSet<String> seen = new TreeSet<>();
         for (Nic nic : spec.getNicsList()) {
-            if (!seen.add(NamedAmounts.nicName(nic.getName()))) {
+            if (!seen.add(ConsumableAmounts.nicName(nic.getName()))) {
                 return problem("nic", nic.getName(), "each name once");
             }
         }
         for (Link link : spec.getLinksList()) {
-            if (!seen.add(NamedAmounts.linkName(link.getFromOrdinal(), link.getToOrdinal()))) {
+            if (!seen.add(ConsumableAmounts.linkName(link.getFromOrdinal(), link.getToOrdinal()))) {
                 return problem("link", link.getFromOrdinal() + "-" + link.getToOrdinal(), "each pair of devices once");
             }
         }
         for (Storage storage : spec.getStorageList()) {
-            if (!seen.add(NamedAmounts.storageName(storage.getName()))) {
+            if (!seen.add(ConsumableAmounts.storageName(storage.getName()))) {
                 return problem("storage", storage.getName(), "each name once");
             }
         }
-        for (Countable countable : spec.getCountablesList()) {
-            Optional<String> unnamed = Names.countableProblem("countable", countable.getName());
+        for (Countable consumable : spec.getCountablesList()) {
+            Optional<String> unnamed = Names.consumableProblem("countable", consumable.getName());
             if (unnamed.isPresent()) {
                 return unnamed;
             }
-            if (!seen.add(countable.getName())) {
-                return problem("countable", countable.getName(), "each name once");
+            if (!seen.add(consumable.getName())) {
+                return problem("countable", consumable.getName(), "each name once");
             }
         }
         return Stream.of(
@@ -97,9 +102,10 @@ final class NodeSpecs {
                         spec.getStorageList().stream().map(Storage::getCapacityBytes),
                         spec.getCountablesList().stream().map(Countable::getAmount))
                 .flatMap(Function.identity())
-                .filter(amount -> amount < 0 || amount > Limits.NAMED_AMOUNT_MAX)
+                .filter(amount -> amount < 0 || amount > LedgerLimits.CONSUMABLE_AMOUNT_MAX)
                 .findFirst()
-                .flatMap(amount -> problem("amount", Long.toString(amount), "0 to " + Limits.NAMED_AMOUNT_MAX));
+                .flatMap(amount ->
+                        problem("amount", Long.toString(amount), "0 to " + LedgerLimits.CONSUMABLE_AMOUNT_MAX));
     }
 
     private static Optional<String> problem(String field, String value, String expected) {

@@ -1,6 +1,6 @@
 package io.surestate.statemachine.node;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.DeviceFalls;
 import io.surestate.api.v1.NodeStatus;
@@ -101,13 +101,13 @@ final class Quarantines {
                 ? 0
                 : Math.min(
                         settings.getHoldDownMillis() << Math.min(times - 2, DOUBLINGS_MAX),
-                        Limits.HOLD_DOWN_MILLIS_MAX);
+                        NodeLimits.HOLD_DOWN_MILLIS_MAX);
     }
 
     private boolean isForgotten(DeviceFalls fallen) {
         return fallen.getUsableSinceMillis() != 0
                 && nowMillis - (fallen.getUsableSinceMillis() - fallen.getUsableSinceOffsetMillis())
-                        >= Limits.DEVICE_FALLS_REMEMBERED_MILLIS;
+                        >= NodeLimits.DEVICE_FALLS_REMEMBERED_MILLIS;
     }
 
     /** Writes the result back to the node status. */

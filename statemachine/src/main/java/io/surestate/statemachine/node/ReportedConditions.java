@@ -1,6 +1,6 @@
 package io.surestate.statemachine.node;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.NodeCondition;
 import io.surestate.api.v1.NodeConditionList;
 import io.surestate.api.v1.NodeStatus;
@@ -24,7 +24,7 @@ final class ReportedConditions {
                             .setSinceMillis(known.getName().isEmpty() ? nowMillis : known.getSinceMillis())
                             .build());
         }
-        while (now.size() > Limits.CONDITIONS_PER_NODE_MAX) {
+        while (now.size() > NodeLimits.CONDITIONS_PER_NODE_MAX) {
             now.pollLastEntry();
         }
         NodeStarts.condition(status).ifPresent(kept -> now.put(kept.getName(), kept));

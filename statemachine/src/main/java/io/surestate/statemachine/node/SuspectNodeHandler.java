@@ -1,6 +1,6 @@
 package io.surestate.statemachine.node;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeState;
@@ -26,7 +26,7 @@ public final class SuspectNodeHandler {
                         .setState(NodeState.NODE_STATE_SUSPECTED)
                         .setSuspectedMillis(txn.timestampMillis())
                         .setSuspectedOffsetMillis(txn.wallOffsetMillis())
-                        .setReason(reason.substring(0, Math.min(reason.length(), Limits.REASON_CHARS_MAX)));
+                        .setReason(reason.substring(0, Math.min(reason.length(), ApiLimits.REASON_CHARS_MAX)));
                 txn.put(suspected);
                 yield Outcomes.accepted();
             }

@@ -1,6 +1,6 @@
 package io.surestate.statemachine.request;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.ApiLimits;
 import io.surestate.log.v1.AcknowledgeRequests;
 import io.surestate.log.v1.Outcome;
 import io.surestate.log.v1.RequestKey;
@@ -20,7 +20,7 @@ public final class AcknowledgeRequestsHandler {
         for (String id : command.getRequestIdsList()) {
             RequestKey key = caller.request(id);
             Optional<RequestOutcome> known = txn.state().outcome(key).filter(RequestOutcome::hasOutcome);
-            if (known.isPresent() && txn.state().usedIdsOfOwner(key) < Limits.USED_IDS_PER_PRINCIPAL_MAX) {
+            if (known.isPresent() && txn.state().usedIdsOfOwner(key) < ApiLimits.USED_IDS_PER_PRINCIPAL_MAX) {
                 txn.add(new Change.OutcomePut(known.get().toBuilder()
                         .clearOutcome()
                         .setAcknowledged(true)

@@ -1,7 +1,7 @@
 package io.surestate.statemachine.request;
 
 import com.google.protobuf.CodedOutputStream;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.CommittedGang;
 import io.surestate.api.v1.Hold;
 import io.surestate.api.v1.Job;
@@ -19,7 +19,7 @@ final class OutcomeTruncator {
     private static final int COUNT_HEADROOM_BYTES = 256;
 
     Outcome cut(Outcome outcome) {
-        if (outcome.getSerializedSize() <= Limits.OUTCOME_BYTES_MAX) {
+        if (outcome.getSerializedSize() <= ApiLimits.OUTCOME_BYTES_MAX) {
             return outcome;
         }
         return switch (outcome.getResultCase()) {
@@ -34,7 +34,7 @@ final class OutcomeTruncator {
                 String message = outcome.getRejected().getMessage();
                 yield Outcomes.rejected(
                         outcome.getRejected().getCode(),
-                        message.substring(0, Math.min(message.length(), Limits.REASON_CHARS_MAX)));
+                        message.substring(0, Math.min(message.length(), ApiLimits.REASON_CHARS_MAX)));
             }
             default -> outcome;
         };
@@ -55,7 +55,7 @@ final class OutcomeTruncator {
     }
 
     private static PlanResult cut(PlanResult plan) {
-        int available = Limits.OUTCOME_BYTES_MAX - COUNT_HEADROOM_BYTES;
+        int available = ApiLimits.OUTCOME_BYTES_MAX - COUNT_HEADROOM_BYTES;
         PlanResult.Builder kept = PlanResult.newBuilder().setRevision(plan.getRevision());
         if (plan.hasHold()) {
             kept.setHold(cut(plan.getHold()));

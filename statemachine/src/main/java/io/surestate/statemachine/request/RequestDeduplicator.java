@@ -1,6 +1,6 @@
 package io.surestate.statemachine.request;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.Outcome;
@@ -59,13 +59,13 @@ public final class RequestDeduplicator {
                 ? Optional.of(refused(
                         ErrorCode.ERROR_CODE_RESOURCE_EXHAUSTED,
                         id,
-                        "at most " + Limits.REQUESTS_PER_PRINCIPAL_MAX
+                        "at most " + ApiLimits.REQUESTS_PER_PRINCIPAL_MAX
                                 + " unexpired outcomes of one principal; acknowledge those that arrived"))
                 : Optional.empty();
     }
 
     private static boolean full(ClusterState state, RequestKey key) {
-        return state.outcomesOfOwner(key) >= Limits.REQUESTS_PER_PRINCIPAL_MAX;
+        return state.outcomesOfOwner(key) >= ApiLimits.REQUESTS_PER_PRINCIPAL_MAX;
     }
 
     /** Requests that free resources are idempotent and never refused at the outcome limit. */

@@ -1,6 +1,6 @@
 package io.surestate.statemachine.request;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.log.v1.Outcome;
 import io.surestate.log.v1.RequestKey;
@@ -23,17 +23,17 @@ public final class SealRequestHandler {
         if (known.isPresent()) {
             return Outcomes.request(known.get());
         }
-        if (txn.state().usedIdsOfOwner(key) >= Limits.USED_IDS_PER_PRINCIPAL_MAX) {
+        if (txn.state().usedIdsOfOwner(key) >= ApiLimits.USED_IDS_PER_PRINCIPAL_MAX) {
             return Outcomes.rejected(
                     ErrorCode.ERROR_CODE_RESOURCE_EXHAUSTED,
                     "request id",
                     key.getRequestId(),
-                    "at most " + Limits.USED_IDS_PER_PRINCIPAL_MAX
+                    "at most " + ApiLimits.USED_IDS_PER_PRINCIPAL_MAX
                             + " sealed or acknowledged requests of one principal");
         }
         RequestOutcome sealed = RequestOutcome.newBuilder()
                 .setKey(key)
-                .setExpiresMillis(txn.timeMillis() + Limits.REQUEST_TTL_MILLIS_MAX)
+                .setExpiresMillis(txn.timeMillis() + ApiLimits.REQUEST_TTL_MILLIS_MAX)
                 .setRevision(txn.index())
                 .setSealed(true)
                 .build();

@@ -1,7 +1,7 @@
 package io.surestate.statemachine.row;
 
 import com.google.protobuf.ByteString;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.LogLimits;
 import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.store.Family;
@@ -43,8 +43,8 @@ public final class ChangeApplier {
         touched.deletedHistory().forEach(key -> batch.delete(Family.HISTORY, key));
         ByteString digest = digest();
         batch.put(Family.DIGEST, StateRows.digest(after.revision()), digest);
-        if (after.revision() > Limits.DIGESTS_KEPT) {
-            batch.delete(Family.DIGEST, StateRows.digest(after.revision() - Limits.DIGESTS_KEPT));
+        if (after.revision() > LogLimits.DIGESTS_KEPT) {
+            batch.delete(Family.DIGEST, StateRows.digest(after.revision() - LogLimits.DIGESTS_KEPT));
         }
         return digest;
     }

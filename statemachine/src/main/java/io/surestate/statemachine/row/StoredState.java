@@ -2,7 +2,7 @@ package io.surestate.statemachine.row;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.LogLimits;
 import io.surestate.api.v1.AdvanceReservation;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.ClusterMeta;
@@ -58,7 +58,7 @@ public record StoredState(ClusterState state, TreeMap<Long, ByteString> digests,
         TreeMap<Long, ByteString> found = new TreeMap<>();
         store.scan(Family.DIGEST, StateRows.digests(), ByteString.EMPTY, (key, value) -> {
             found.put(StateRows.revisionOf(key), value);
-            return found.size() < 2 * Limits.DIGESTS_KEPT;
+            return found.size() < 2 * LogLimits.DIGESTS_KEPT;
         });
         return found;
     }

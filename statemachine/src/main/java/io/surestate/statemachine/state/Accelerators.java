@@ -1,6 +1,6 @@
 package io.surestate.statemachine.state;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.AcceleratorModel;
 import io.surestate.api.v1.DeviceRequest;
 import io.surestate.api.v1.JobSpec;
@@ -32,10 +32,10 @@ public final class Accelerators {
     private record Variant(String model, Resources resources) {}
 
     /** Resolves classes and compute units into models and counts, least wasteful first. Empty if no model qualifies. */
-    public List<Resources> alternatives(Resources asked) {
-        return plain(asked)
-                ? List.of(asked)
-                : variants(asked).stream().map(Variant::resources).toList();
+    public List<Resources> alternatives(Resources requested) {
+        return plain(requested)
+                ? List.of(requested)
+                : variants(requested).stream().map(Variant::resources).toList();
     }
 
     /** As {@link #alternatives(Resources)} for all groups of a job, all of their units on one model. */
@@ -75,20 +75,20 @@ public final class Accelerators {
                         spec.toBuilder().clearGroups().addAllGroups(groups).build());
     }
 
-    private static boolean plain(Resources asked) {
-        return asked.getDevicesList().stream()
+    private static boolean plain(Resources requested) {
+        return requested.getDevicesList().stream()
                 .allMatch(line -> line.getUnits() == 0 && line.getDeviceClass().isEmpty());
     }
 
-    private static Optional<Integer> unitsLine(Resources asked) {
-        return IntStream.range(0, asked.getDevicesCount())
-                .filter(at -> asked.getDevices(at).getUnits() > 0)
+    private static Optional<Integer> unitsLine(Resources requested) {
+        return IntStream.range(0, requested.getDevicesCount())
+                .filter(at -> requested.getDevices(at).getUnits() > 0)
                 .boxed()
                 .findFirst();
     }
 
-    private List<Variant> variants(Resources asked) {
-        Resources.Builder named = asked.toBuilder();
+    private List<Variant> variants(Resources requested) {
+        Resources.Builder named = requested.toBuilder();
         for (DeviceRequest.Builder line : named.getDevicesBuilderList()) {
             List<String> members = ofClass(line.getDeviceClass());
             if (!line.getDeviceClass().isEmpty() && members.isEmpty()) {
@@ -97,7 +97,7 @@ public final class Accelerators {
             line.addAllModels(members).clearDeviceClass();
         }
         Resources byModel = named.build();
-        return unitsLine(asked)
+        return unitsLine(requested)
                 .map(at -> options(byModel.getDevices(at)).stream()
                         .map(option -> new Variant(option.model(), counted(byModel, at, option)))
                         .toList())
@@ -111,15 +111,15 @@ public final class Accelerators {
                 .toList();
     }
 
-    private static Resources counted(Resources asked, int at, Option option) {
-        DeviceRequest line = asked.getDevices(at).toBuilder()
+    private static Resources counted(Resources requested, int at, Option option) {
+        DeviceRequest line = requested.getDevices(at).toBuilder()
                 .clearUnits()
                 .clearPrecision()
                 .clearModels()
                 .setModel(option.model())
                 .setCount(option.count())
                 .build();
-        return asked.toBuilder().setDevices(at, line).build();
+        return requested.toBuilder().setDevices(at, line).build();
     }
 
     private List<Option> options(DeviceRequest line) {
@@ -128,7 +128,7 @@ public final class Accelerators {
                 .flatMap(model -> model.getUnitsList().stream()
                         .filter(units -> units.getPrecision().equals(line.getPrecision()))
                         .map(units -> option(model.getModel(), line.getUnits(), units)))
-                .filter(option -> option.count() <= Limits.DEVICES_PER_TASK_MAX)
+                .filter(option -> option.count() <= JobLimits.DEVICES_PER_TASK_MAX)
                 .sorted(Comparator.comparingLong(Option::wasted).thenComparingInt(Option::count))
                 .toList();
     }
@@ -138,8 +138,8 @@ public final class Accelerators {
         return any || line.getModel().equals(model) || line.getModelsList().contains(model);
     }
 
-    private static Option option(String model, long asked, PrecisionUnits units) {
-        long count = Math.min((asked - 1) / units.getUnits() + 1, Limits.DEVICES_PER_TASK_MAX + 1L);
-        return new Option(model, (int) count, count * units.getUnits() - asked);
+    private static Option option(String model, long requested, PrecisionUnits units) {
+        long count = Math.min((requested - 1) / units.getUnits() + 1, JobLimits.DEVICES_PER_TASK_MAX + 1L);
+        return new Option(model, (int) count, count * units.getUnits() - requested);
     }
 }

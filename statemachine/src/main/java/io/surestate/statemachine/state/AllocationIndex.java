@@ -49,7 +49,7 @@ record AllocationIndex(TreePSet<Entry> entries) {
     static final String NOMINATED_OF_CLUSTER = "cluster-nominated/";
 
     private static List<String> keys(Allocation allocation) {
-        if (!ClusterResources.in(allocation)) {
+        if (!ConsumableTable.in(allocation)) {
             return owners(allocation);
         }
         List<String> keys = new ArrayList<>(owners(allocation));

@@ -19,11 +19,11 @@ import java.util.stream.Collectors;
  * @param devices by node-local ordinal
  * @param named NICs, device links, storage and consumable resources by name
  */
-public record Amounts(Shares cores, long memoryBytes, Shares devices, NamedAmounts named) implements FreeAmounts {
+public record Amounts(Shares cores, long memoryBytes, Shares devices, ConsumableAmounts named) implements FreeAmounts {
     /** A whole core or device. */
     public static final int WHOLE_MILLI = 1_000;
     /** Nothing. */
-    public static final Amounts NOTHING = new Amounts(Shares.NONE, 0, Shares.NONE, NamedAmounts.NONE);
+    public static final Amounts NOTHING = new Amounts(Shares.NONE, 0, Shares.NONE, ConsumableAmounts.NONE);
 
     public Amounts {
         Invariants.check(memoryBytes >= 0, "memory never below 0: %d", memoryBytes);
@@ -41,12 +41,12 @@ public record Amounts(Shares cores, long memoryBytes, Shares devices, NamedAmoun
 
     @Override
     public long nic(String name) {
-        return named.of(NamedAmounts.nicName(name));
+        return named.of(ConsumableAmounts.nicName(name));
     }
 
     @Override
     public long storage(String name) {
-        return named.of(NamedAmounts.storageName(name));
+        return named.of(ConsumableAmounts.storageName(name));
     }
 
     @Override
@@ -76,7 +76,7 @@ public record Amounts(Shares cores, long memoryBytes, Shares devices, NamedAmoun
                 Shares.adopt(cores, coreMilli),
                 spec.getMemoryBytes(),
                 Shares.adopt(devices, deviceMilli),
-                NamedAmounts.capacity(spec));
+                ConsumableAmounts.capacity(spec));
     }
 
     /** What a claim takes. */
@@ -97,7 +97,7 @@ public record Amounts(Shares cores, long memoryBytes, Shares devices, NamedAmoun
                 Shares.adopt(cores, coreMilli),
                 claim.getMemoryBytes(),
                 Shares.adopt(devices, deviceMilli),
-                NamedAmounts.of(claim));
+                ConsumableAmounts.of(claim));
     }
 
     public boolean isNothing() {

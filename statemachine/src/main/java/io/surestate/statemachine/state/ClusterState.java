@@ -83,7 +83,7 @@ public final class ClusterState {
     }
 
     /** Totals and usage of cluster-wide consumable resources. */
-    public ClusterResources countables() {
+    public ConsumableTable consumables() {
         return nodes.ofCluster();
     }
 

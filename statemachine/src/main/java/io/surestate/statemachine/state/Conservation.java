@@ -40,7 +40,7 @@ public final class Conservation {
         state.jobs().forEach(job -> jobProblems(state, job, found));
         state.holds().forEach(hold -> holdProblems(state, hold, found));
         countProblems(state, found);
-        found.addAll(new ClusterResourceAudit(state.nodes().stream()
+        found.addAll(new ConsumableAudit(state.nodes().stream()
                         .flatMap(node -> node.allocations().stream())
                         .toList())
                 .problems(state));
@@ -64,16 +64,16 @@ public final class Conservation {
             Invariants.check(problems.isEmpty(), "conservation on node %s: %s", name, problems);
         }
         if (changes.stream().anyMatch(Conservation::ofCluster)
-                && state.countables().takers() <= TAKERS_COUNTED_MAX) {
-            List<String> problems = new ClusterResourceAudit(state.takersOfCluster()).problems(state);
+                && state.consumables().takers() <= TAKERS_COUNTED_MAX) {
+            List<String> problems = new ConsumableAudit(state.takersOfCluster()).problems(state);
             Invariants.check(problems.isEmpty(), "conservation of countables: %s", problems);
         }
     }
 
     private static boolean ofCluster(Change change) {
         return change instanceof Change.AllocationPut put
-                ? ClusterResources.in(put.allocation())
-                : change instanceof Change.AllocationRemoved removed && ClusterResources.in(removed.allocation());
+                ? ConsumableTable.in(put.allocation())
+                : change instanceof Change.AllocationRemoved removed && ConsumableTable.in(removed.allocation());
     }
 
     private static void nodeProblems(ClusterState state, NodeEntry node, List<String> found) {

@@ -1,6 +1,6 @@
 package io.surestate.statemachine.state;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.LedgerLimits;
 import io.surestate.api.v1.Hold;
 import io.surestate.api.v1.HoldState;
 import java.util.List;
@@ -21,7 +21,7 @@ record HoldTable(
             return new Due(
                     isActive
                             ? hold.getExpiresMillis()
-                            : hold.getEndedMillis() - hold.getEndedOffsetMillis() + Limits.HOLD_REMEMBERED_MILLIS,
+                            : hold.getEndedMillis() - hold.getEndedOffsetMillis() + LedgerLimits.HOLD_REMEMBERED_MILLIS,
                     hold.getId());
         }
 

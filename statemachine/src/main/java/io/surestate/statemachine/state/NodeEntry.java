@@ -1,7 +1,7 @@
 package io.surestate.statemachine.state;
 
-import io.surestate.api.Limits;
 import io.surestate.api.Names;
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.Node;
@@ -134,7 +134,7 @@ public final class NodeEntry {
     }
 
     public static boolean failsStarts(NodeStatusOrBuilder status) {
-        return status.getStartFailures().getSourcesCount() >= Limits.START_FAILURES_MIN;
+        return status.getStartFailures().getSourcesCount() >= NodeLimits.START_FAILURES_MIN;
     }
 
     /** Cluster time at which the next probation ends, of a device or of a node that {@link #failsStarts()}; {@link Long#MAX_VALUE} = there is none. */

@@ -22,7 +22,7 @@ record NodeTable(
         TreePSet<String> cordoned,
         TreePSet<String> probation,
         AllocationIndex byOwner,
-        ClusterResources ofCluster,
+        ConsumableTable ofCluster,
         int allocations,
         long bytes) {
     static final NodeTable EMPTY = new NodeTable(
@@ -31,7 +31,7 @@ record NodeTable(
             TreePSet.empty(),
             TreePSet.empty(),
             AllocationIndex.EMPTY,
-            ClusterResources.NONE,
+            ConsumableTable.NONE,
             0,
             0);
 
@@ -43,9 +43,9 @@ record NodeTable(
         return Optional.ofNullable(nameById.get(id)).flatMap(this::node);
     }
 
-    /** @param countables the cluster-wide totals */
-    NodeTable counting(List<Countable> countables) {
-        ClusterResources changed = ofCluster.counting(countables);
+    /** @param consumables the cluster-wide totals */
+    NodeTable counting(List<Countable> consumables) {
+        ConsumableTable changed = ofCluster.counting(consumables);
         return new NodeTable(byName, nameById, cordoned, probation, byOwner, changed, allocations, bytes);
     }
 

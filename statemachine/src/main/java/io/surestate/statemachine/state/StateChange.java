@@ -49,11 +49,11 @@ record StateChange(ClusterState state) implements Change.Visitor<ClusterState> {
     @Override
     public ClusterState allocation(Change.AllocationPut change) {
         Allocation now = change.allocation();
-        if (ClusterResources.in(now)) {
+        if (ConsumableTable.in(now)) {
             AllocationState before = state.allocation(now.getNode(), now.getId())
                     .map(Allocation::getState)
                     .orElse(AllocationState.ALLOCATION_STATE_UNSPECIFIED);
-            state.countables().check(now, before);
+            state.consumables().check(now, before);
         }
         boolean newSpare = AllocationStates.isSpare(now)
                 && state.allocation(now.getNode(), now.getId())

@@ -29,10 +29,10 @@ public final class InMemoryStateStore implements StateStore {
         }
     }
 
-    /** Reads the rows of a checkpoint, or starts empty where the folder holds none. */
-    public static InMemoryStateStore open(Path folder) {
+    /** Reads the rows of a checkpoint, or starts empty where the directory holds none. */
+    public static InMemoryStateStore open(Path directory) {
         InMemoryStateStore store = new InMemoryStateStore();
-        Path file = folder.resolve(ROWS_NAME);
+        Path file = directory.resolve(ROWS_NAME);
         if (Files.exists(file)) {
             try (DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
                 for (int left = in.readInt(); left > 0; left--) {
@@ -77,16 +77,16 @@ public final class InMemoryStateStore implements StateStore {
     }
 
     @Override
-    public PendingCheckpoint beginCheckpoint(Path folder) {
-        save(folder);
+    public PendingCheckpoint beginCheckpoint(Path directory) {
+        save(directory);
         return () -> true;
     }
 
-    private synchronized void save(Path folder) {
+    private synchronized void save(Path directory) {
         try {
-            Files.createDirectory(folder);
-            try (DataOutputStream out =
-                    new DataOutputStream(new BufferedOutputStream(Files.newOutputStream(folder.resolve(ROWS_NAME))))) {
+            Files.createDirectory(directory);
+            try (DataOutputStream out = new DataOutputStream(
+                    new BufferedOutputStream(Files.newOutputStream(directory.resolve(ROWS_NAME))))) {
                 out.writeInt(rows.values().stream().mapToInt(Map::size).sum());
                 for (Family family : Family.values()) {
                     for (Map.Entry<ByteString, ByteString> row : family(family).entrySet()) {

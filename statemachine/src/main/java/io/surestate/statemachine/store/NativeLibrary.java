@@ -24,7 +24,7 @@ public final class NativeLibrary {
     private NativeLibrary() {}
 
     /** Does nothing the second time. Call it before a snapshot is verified. */
-    public static synchronized void load(Path folder) {
+    public static synchronized void load(Path directory) {
         if (loaded) {
             return;
         }
@@ -33,8 +33,8 @@ public final class NativeLibrary {
             // It knows fallbacks, and names the platform if there is none.
             RocksDB.loadLibrary();
         } else {
-            unpack(packed, folder.resolve(Environment.getJniLibraryFileName("rocksdbjni")));
-            RocksDB.loadLibrary(List.of(folder.toString()));
+            unpack(packed, directory.resolve(Environment.getJniLibraryFileName("rocksdbjni")));
+            RocksDB.loadLibrary(List.of(directory.toString()));
         }
         loaded = true;
     }

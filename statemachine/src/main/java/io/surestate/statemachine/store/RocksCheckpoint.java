@@ -38,7 +38,7 @@ final class RocksCheckpoint {
     }
 
     /** False if later rows may be in the files. */
-    boolean finish(Path folder) throws RocksDBException, IOException {
+    boolean finish(Path directory) throws RocksDBException, IOException {
         awaitFlush();
         RocksDB db = handles.db();
         db.disableFileDeletions();
@@ -47,7 +47,7 @@ final class RocksCheckpoint {
             if (!allLaterRowsAreInActiveMemtables()) {
                 return false;
             }
-            link(live, Path.of(db.getName()), Files.createDirectory(folder));
+            link(live, Path.of(db.getName()), Files.createDirectory(directory));
             return true;
         } finally {
             db.enableFileDeletions();

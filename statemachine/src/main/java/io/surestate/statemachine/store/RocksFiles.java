@@ -39,23 +39,23 @@ final class RocksFiles {
      * @param names of the files to read whole
      * @throws DamagedFileException naming the first damaged file
      */
-    static void check(Path folder, Collection<String> names) throws IOException {
-        if (!Files.exists(folder.resolve("CURRENT"))) {
+    static void check(Path directory, Collection<String> names) throws IOException {
+        if (!Files.exists(directory.resolve("CURRENT"))) {
             return;
         }
-        Path reading = folder;
+        Path reading = directory;
         try (Options options = new Options()) {
             for (String name : names) {
                 if (name.endsWith(TABLE)) {
-                    reading = folder.resolve(name);
+                    reading = directory.resolve(name);
                     try (SstFileReader table = new SstFileReader(options)) {
                         table.open(reading.toString());
                         table.verifyChecksum();
                     }
                 }
             }
-            reading = folder;
-            requireAllTablesListed(folder);
+            reading = directory;
+            requireAllTablesListed(directory);
         } catch (RocksDBException failed) {
             // A damaged version or name is reported as unsupported or missing, not as corruption.
             if (failed.getStatus() != null && failed.getStatus().getCode() == Status.Code.IOError) {
@@ -66,13 +66,13 @@ final class RocksFiles {
     }
 
     /** RocksDB verifies its MANIFEST as it opens, but skips a last record whose length is damaged. */
-    private static void requireAllTablesListed(Path folder) throws RocksDBException, IOException {
-        Set<String> listed = tables(liveFiles(folder).stream().map(Path::of));
-        try (Stream<Path> files = Files.list(folder)) {
+    private static void requireAllTablesListed(Path directory) throws RocksDBException, IOException {
+        Set<String> listed = tables(liveFiles(directory).stream().map(Path::of));
+        try (Stream<Path> files = Files.list(directory)) {
             Set<String> present = tables(files);
             if (!listed.equals(present)) {
                 throw new DamagedFileException(
-                        folder + ": MANIFEST lists " + listed.size() + " tables, " + present.size() + " are there");
+                        directory + ": MANIFEST lists " + listed.size() + " tables, " + present.size() + " are there");
             }
         }
     }
@@ -83,7 +83,7 @@ final class RocksFiles {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    private static List<String> liveFiles(Path folder) throws RocksDBException {
+    private static List<String> liveFiles(Path directory) throws RocksDBException {
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         try (DBOptions options = new DBOptions();
                 ColumnFamilyOptions familyOptions = new ColumnFamilyOptions()) {
@@ -94,7 +94,7 @@ final class RocksFiles {
                                     .map(family -> family.label().getBytes(StandardCharsets.UTF_8)))
                     .map(name -> new ColumnFamilyDescriptor(name, familyOptions))
                     .toList();
-            try (RocksDB db = RocksDB.openReadOnly(options, folder.toString(), families, handles)) {
+            try (RocksDB db = RocksDB.openReadOnly(options, directory.toString(), families, handles)) {
                 return db.getLiveFiles(false).files;
             }
         }

@@ -51,11 +51,11 @@ final class RocksHandles implements AutoCloseable {
     private final RocksDB db;
     private final WriteOptions withoutLog;
 
-    private RocksHandles(Path folder) throws RocksDBException {
-        NativeLibrary.load(Objects.requireNonNull(folder.toAbsolutePath().getParent()));
+    private RocksHandles(Path directory) throws RocksDBException {
+        NativeLibrary.load(Objects.requireNonNull(directory.toAbsolutePath().getParent()));
         withoutLog = owned(new WriteOptions()).setDisableWAL(true);
         try {
-            db = owned(open(folder.toString()));
+            db = owned(open(directory.toString()));
             handles.forEach(this::owned);
             for (Family family : Family.values()) {
                 families.put(family, named(family));
@@ -67,11 +67,11 @@ final class RocksHandles implements AutoCloseable {
         }
     }
 
-    static RocksHandles at(Path folder) {
+    static RocksHandles at(Path directory) {
         try {
-            return new RocksHandles(folder);
+            return new RocksHandles(directory);
         } catch (RocksDBException failed) {
-            throw new StoreException("open " + folder, failed);
+            throw new StoreException("open " + directory, failed);
         }
     }
 
@@ -84,7 +84,7 @@ final class RocksHandles implements AutoCloseable {
         throw new RocksDBException("no family " + family.label());
     }
 
-    private RocksDB open(String folder) throws RocksDBException {
+    private RocksDB open(String directory) throws RocksDBException {
         Cache cache = owned(new LRUCache(CACHE_BYTES));
         DBOptions options = owned(new DBOptions());
         options.setCreateIfMissing(true)
@@ -118,7 +118,7 @@ final class RocksHandles implements AutoCloseable {
             descriptors.add(new ColumnFamilyDescriptor(
                     name, family == Family.HISTORY ? forHistory(familyOptions) : familyOptions));
         }
-        return RocksDB.open(options, folder, descriptors, handles);
+        return RocksDB.open(options, directory, descriptors, handles);
     }
 
     /** A key's first byte names its table, and most tables grow at their end, so an insert searches from the table's last one. */

@@ -40,9 +40,9 @@ public final class RocksStateStore implements StateStore {
         this.handles = handles;
     }
 
-    /** Opens or makes the store in a folder that no one else has open. */
-    public static RocksStateStore open(Path folder) {
-        return new RocksStateStore(RocksHandles.at(folder));
+    /** Opens or makes the store in a directory that no one else has open. */
+    public static RocksStateStore open(Path directory) {
+        return new RocksStateStore(RocksHandles.at(directory));
     }
 
     @Override
@@ -119,27 +119,27 @@ public final class RocksStateStore implements StateStore {
     }
 
     @Override
-    public PendingCheckpoint beginCheckpoint(Path folder) {
+    public PendingCheckpoint beginCheckpoint(Path directory) {
         RocksCheckpoint checkpoint = reading(() -> {
             try {
                 return RocksCheckpoint.begin(handles, writeLock);
             } catch (RocksDBException failed) {
-                throw new StoreException("checkpoint into " + folder, failed);
+                throw new StoreException("checkpoint into " + directory, failed);
             }
         });
-        return () -> finish(checkpoint, folder);
+        return () -> finish(checkpoint, directory);
     }
 
-    private boolean finish(RocksCheckpoint checkpoint, Path folder) {
+    private boolean finish(RocksCheckpoint checkpoint, Path directory) {
         lock.readLock().lock();
         try {
-            boolean made = open && checkpoint.finish(folder);
+            boolean made = open && checkpoint.finish(directory);
             if (made) {
                 startCompactions();
             }
             return made;
         } catch (RocksDBException | IOException failed) {
-            throw new StoreException("checkpoint into " + folder, failed);
+            throw new StoreException("checkpoint into " + directory, failed);
         } finally {
             lock.readLock().unlock();
         }

@@ -18,7 +18,7 @@ public interface StateStore extends AutoCloseable {
     /** The slow half of a checkpoint, for any thread; writes go on meanwhile. */
     interface PendingCheckpoint {
         /**
-         * Makes the folder, from which the same rows can be opened again; its files are not yet forced to disk. Returns
+         * Makes the directory, from which the same rows can be opened again; its files are not yet forced to disk. Returns
          * false and makes nothing if the store was closed, or later writes have reached its files.
          */
         boolean finish();
@@ -35,8 +35,8 @@ public interface StateStore extends AutoCloseable {
     /** Meanwhile readers may see a part of the batch; a checkpoint holds it whole. */
     void write(StoreBatch batch);
 
-    /** Fixes the rows of a checkpoint, between two writes. The folder must not exist. */
-    PendingCheckpoint beginCheckpoint(Path folder);
+    /** Fixes the rows of a checkpoint, between two writes. The directory must not exist. */
+    PendingCheckpoint beginCheckpoint(Path directory);
 
     @Override
     void close();

@@ -3,7 +3,7 @@ package io.surestate.statemachine.cluster;
 import static io.surestate.statemachine.fixture.TestCluster.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.RaiseFeatureLevel;
@@ -27,7 +27,8 @@ class InitClusterTest {
     void theBootstrapSetsDefaultsOnce() {
         try (TestCluster cluster = TestCluster.empty()) {
             cluster.run(Commands.init());
-            assertThat(cluster.state().meta().getSettings().getLeaseMillis()).isEqualTo(Limits.LEASE_MILLIS_DEFAULT);
+            assertThat(cluster.state().meta().getSettings().getLeaseMillis())
+                    .isEqualTo(NodeLimits.LEASE_MILLIS_DEFAULT);
             assertThat(cluster.state().meta().getFeatureLevel()).isEqualTo(1);
             assertThat(cluster.state().meta().getTimeMillis()).isEqualTo(cluster.timeMillis());
             assertRefused(cluster.run(Commands.init()), ErrorCode.ERROR_CODE_ILLEGAL_STATE);
@@ -63,7 +64,7 @@ class InitClusterTest {
     void settingsOutsideTheirRangeAreRefused() {
         try (TestCluster cluster = TestCluster.empty()) {
             Envelope.Builder init = Commands.init().toBuilder();
-            init.getInitClusterBuilder().getSettingsBuilder().setLeaseMillis(Limits.LEASE_MILLIS_MIN - 1);
+            init.getInitClusterBuilder().getSettingsBuilder().setLeaseMillis(NodeLimits.LEASE_MILLIS_MIN - 1);
             assertRefused(cluster.run(init.build()), ErrorCode.ERROR_CODE_INVALID_ARGUMENT);
             init.getInitClusterBuilder().getSettingsBuilder().setLeaseMillis(-1);
             assertRefused(cluster.run(init.build()), ErrorCode.ERROR_CODE_INVALID_ARGUMENT);

@@ -3,7 +3,7 @@ package io.surestate.statemachine.cluster;
 import static io.surestate.statemachine.fixture.TestCluster.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.JobType;
 import io.surestate.api.v1.RuleWeight;
@@ -50,7 +50,7 @@ class SetRulesTest {
     @Test
     void aTypeHasSoManyRulesAndNoMore() {
         try (TestCluster cluster = TestCluster.with()) {
-            RuleWeight[] all = IntStream.range(0, Limits.RULES_PER_TYPE_MAX)
+            RuleWeight[] all = IntStream.range(0, SchedulingLimits.RULES_PER_TYPE_MAX)
                     .mapToObj(at -> weight("rule-" + at, 1))
                     .toArray(RuleWeight[]::new);
             assertThat(cluster.run(set(JobType.JOB_TYPE_HPC, false, all)).hasMeta())

@@ -2,7 +2,7 @@ package io.surestate.statemachine.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.AdvanceReservation;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Quota;
@@ -99,7 +99,7 @@ class TenantHandlerTest {
     void refusesCyclesOrphansAndDeepTrees() {
         raise();
         put(true, "t0", tenant -> {});
-        IntStream.range(1, Limits.TENANT_DEPTH_MAX)
+        IntStream.range(1, SchedulingLimits.TENANT_DEPTH_MAX)
                 .forEach(level -> put(true, "t" + level, tenant -> tenant.setParent("t" + (level - 1))));
         put(true, "top", tenant -> {});
         SchedulingPolicy before = cluster.state().policy();
@@ -141,7 +141,7 @@ class TenantHandlerTest {
     }
 
     @Test
-    void tenantsAndReservationsAreLoadedFromTheStore(@TempDir Path folder) {
+    void tenantsAndReservationsAreLoadedFromTheStore(@TempDir Path directory) {
         InMemoryStateStore store = new InMemoryStateStore();
         StateEngine engine = StateEngine.open(store);
         LogEntry.Builder entry = LogEntry.newBuilder().setTimeMillis(1);
@@ -161,7 +161,7 @@ class TenantHandlerTest {
                 .setName("r")
                 .setDurationMillis(1_000);
         engine.apply(List.of(CommittedEntry.of(1, 1, entry.build())));
-        engine.checkpoint(folder.resolve("snapshot"));
+        engine.checkpoint(directory.resolve("snapshot"));
         SchedulingPolicy loaded = StoredState.load(store).state().policy();
         assertThat(loaded.tenants()).extracting(Tenant::getName).containsExactly("a");
         assertThat(loaded.reservations())

@@ -5,7 +5,7 @@ import static io.surestate.statemachine.fixture.Plans.named;
 import static io.surestate.statemachine.fixture.Plans.on;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.LedgerLimits;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.DeviceHealth;
 import io.surestate.api.v1.Hello;
@@ -141,7 +141,8 @@ class TimestampsTest {
         assertThat(cluster.state().activeHolds()).isEqualTo(1);
         cluster.advance(30_000);
         cluster.run(Commands.tick());
-        assertThat(cluster.state().earliestHoldMillis()).hasValue(cluster.timeMillis() + Limits.HOLD_REMEMBERED_MILLIS);
+        assertThat(cluster.state().earliestHoldMillis())
+                .hasValue(cluster.timeMillis() + LedgerLimits.HOLD_REMEMBERED_MILLIS);
     }
 
     @Test

@@ -2,7 +2,7 @@ package io.surestate.statemachine.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.AccessLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Token;
 import io.surestate.log.v1.CreateToken;
@@ -85,7 +85,7 @@ class TokenHandlerTest {
     void aFullTableEvictsRevokedTokensButNoExpiredOnesOrRevokedCertificates() {
         raise();
         ClusterState state = cluster.state();
-        for (int i = 0; i < Limits.TOKENS_MAX; i++) {
+        for (int i = 0; i < AccessLimits.TOKENS_MAX; i++) {
             state = state.apply(new Change.TokenPut(token("t" + i)));
         }
         state = decide(

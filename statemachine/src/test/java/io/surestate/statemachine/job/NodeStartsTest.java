@@ -2,7 +2,8 @@ package io.surestate.statemachine.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.JobLimits;
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.FailedNode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
@@ -102,7 +103,7 @@ class NodeStartsTest {
         Job job = start("ada");
         for (int i = 0; i < 4; i++) {
             fail(job, 1, NO_LAUNCH);
-            cluster.advance(Limits.BACKOFF_MILLIS_MAX);
+            cluster.advance(JobLimits.BACKOFF_MILLIS_MAX);
             cluster.place(job.getUid());
         }
         assertThat(conditions()).isEmpty();
@@ -117,11 +118,11 @@ class NodeStartsTest {
     @Test
     void aJobRemembersItsLatestNodes() {
         JobStatus.Builder status = JobStatus.newBuilder();
-        IntStream.rangeClosed(0, Limits.FAILED_NODES_MAX)
+        IntStream.rangeClosed(0, JobLimits.FAILED_NODES_MAX)
                 .forEach(i -> FailedNodes.add(
                         status, Task.newBuilder().setNode("n" + i).build()));
         assertThat(status.getFailedNodesList())
-                .hasSize(Limits.FAILED_NODES_MAX)
+                .hasSize(JobLimits.FAILED_NODES_MAX)
                 .first()
                 .extracting(FailedNode::getNode)
                 .isEqualTo("n1");
@@ -158,7 +159,7 @@ class NodeStartsTest {
             case "success" -> cluster.reportAll(start("bob").getUid(), TaskState.TASK_STATE_SUCCEEDED);
             case "late failure" -> {
                 Job job = start("bob");
-                cluster.advance(Limits.START_MILLIS + 1);
+                cluster.advance(NodeLimits.START_MILLIS + 1);
                 fail(job, 127, "exit code 127");
             }
             case "uncordon" -> cluster.run(Commands.uncordon("n1", false));
@@ -166,7 +167,7 @@ class NodeStartsTest {
                 cluster.run(Commands.register(
                         Commands.hello("n1").setBootId("boot-2").setIncarnation("i2")));
             default -> {
-                cluster.advance(Limits.START_FAILURES_REMEMBERED_MILLIS - 1);
+                cluster.advance(NodeLimits.START_FAILURES_REMEMBERED_MILLIS - 1);
                 cluster.run(Commands.tick());
                 assertThat(conditions()).isNotEmpty();
                 cluster.advance(1);

@@ -2,7 +2,7 @@ package io.surestate.statemachine.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.ExitCodes;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
@@ -44,7 +44,7 @@ class RetryTest {
     }
 
     private static void startAgain(TestCluster cluster, Job job) {
-        cluster.advance(Limits.BACKOFF_MILLIS_MAX);
+        cluster.advance(JobLimits.BACKOFF_MILLIS_MAX);
         cluster.place(job.getUid());
     }
 
@@ -91,7 +91,7 @@ class RetryTest {
     void whatIsIgnoredIsNotIgnoredForEver() {
         try (TestCluster cluster = TestCluster.with("n1")) {
             Job job = cluster.start("train", spec(1));
-            for (int i = 0; i < Limits.IGNORED_FAILURES_MAX; i++) {
+            for (int i = 0; i < JobLimits.IGNORED_FAILURES_MAX; i++) {
                 fail(cluster, job, report -> report.setExitCode(75));
                 startAgain(cluster, job);
             }
@@ -115,7 +115,7 @@ class RetryTest {
     void backoffDoublesUpToTheLongestAndIsAtMostAQuarterShorter() {
         assertThat(Backoff.millis(RETRY, 1, 7, "u")).isBetween(1_500L, 2_000L);
         assertThat(Backoff.millis(RETRY, 3, 7, "u")).isBetween(6_000L, 8_000L);
-        assertThat(Backoff.millis(RETRY, 1_000, 7, "u")).isBetween(450_000L, Limits.BACKOFF_MILLIS_MAX);
+        assertThat(Backoff.millis(RETRY, 1_000, 7, "u")).isBetween(450_000L, JobLimits.BACKOFF_MILLIS_MAX);
         RetryPolicy capped = RETRY.toBuilder().setBackoffMaxMillis(5_000).build();
         assertThat(Backoff.millis(capped, 30, 7, "u")).isBetween(3_750L, 5_000L);
         assertThat(Backoff.millis(RetryPolicy.getDefaultInstance(), 1, 7, "u")).isBetween(750L, 1_000L);

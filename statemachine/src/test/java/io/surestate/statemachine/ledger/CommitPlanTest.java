@@ -4,7 +4,8 @@ import static io.surestate.statemachine.fixture.TestCluster.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.ApiLimits;
+import io.surestate.api.limits.LedgerLimits;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.CommittedGang;
@@ -205,8 +206,8 @@ class CommitPlanTest {
     void tooManyPlacementsAreRefusedAsAWhole() {
         try (TestCluster cluster = TestCluster.with("n1")) {
             GangPlacement gang = GangPlacement.newBuilder()
-                    .addAllPlacements(
-                            Collections.nCopies(Limits.PLACEMENTS_PER_PLAN_MAX + 1, Placement.getDefaultInstance()))
+                    .addAllPlacements(Collections.nCopies(
+                            LedgerLimits.PLACEMENTS_PER_PLAN_MAX + 1, Placement.getDefaultInstance()))
                     .build();
             assertRefused(cluster.run(Commands.plan(gang)), ErrorCode.ERROR_CODE_TOO_LARGE);
         }
@@ -224,7 +225,7 @@ class CommitPlanTest {
             }
             Envelope request = Commands.request("r1", cluster.timeMillis() + 1_000, Commands.plan(gang.build()));
             PlanResult result = cluster.run(request).getPlan();
-            assertThat(result.getSerializedSize()).isLessThan(Limits.OUTCOME_BYTES_MAX);
+            assertThat(result.getSerializedSize()).isLessThan(ApiLimits.OUTCOME_BYTES_MAX);
             PlanConflict last = result.getConflicts(result.getConflictsCount() - 1);
             assertThat(last.getMessage()).startsWith((5_000 - result.getConflictsCount() + 1) + " more conflicts");
             assertThat(cluster.run(request).getPlan()).isEqualTo(result);

@@ -80,10 +80,10 @@ class ComputeUnitsTest {
     @Test
     void theLeastWastefulWayComesFirst() {
         try (TestCluster cluster = cluster()) {
-            Resources asked = Resources.newBuilder()
+            Resources request = Resources.newBuilder()
                     .addDevices(gpus().setUnits(1_100).setPrecision("fp16"))
                     .build();
-            assertThat(cluster.state().accelerators().alternatives(asked))
+            assertThat(cluster.state().accelerators().alternatives(request))
                     .extracting(way -> way.getDevices(0).getCount() + " "
                             + way.getDevices(0).getModel())
                     .containsExactly("4 A100", "2 H100");

@@ -6,7 +6,7 @@ import static io.surestate.statemachine.fixture.Plans.named;
 import static io.surestate.statemachine.fixture.Plans.on;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.LedgerLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Hold;
 import io.surestate.api.v1.HoldState;
@@ -46,7 +46,7 @@ class HoldLimitTest {
         ClusterState state = cluster.state();
         state = state.apply(new Change.MetaPut(
                 state.meta().toBuilder().setFeatureLevel(level).build()));
-        for (int i = 0; i < Limits.HOLDS_PER_TENANT_MAX; i++) {
+        for (int i = 0; i < LedgerLimits.HOLDS_PER_TENANT_MAX; i++) {
             Hold.Builder hold = Hold.newBuilder()
                     .setId("%05d".formatted(i))
                     .setTenant(command.getTenant())
@@ -86,12 +86,12 @@ class HoldLimitTest {
         assertThat(decision.next().activeHoldsOf(HoldOwner.tenant(command.getTenant())))
                 .isEqualTo(4);
         assertThat(decision.next().holdsOf(HoldOwner.tenant(command.getTenant())))
-                .isEqualTo(Limits.HOLDS_PER_TENANT_MAX);
+                .isEqualTo(LedgerLimits.HOLDS_PER_TENANT_MAX);
     }
 
     @Test
     void activeHoldsAreNeverForgotten() {
-        ClusterState state = full(FeatureLevels.ONLY_ACTIVE_HOLDS_COUNT, Limits.HOLDS_PER_TENANT_MAX);
+        ClusterState state = full(FeatureLevels.ONLY_ACTIVE_HOLDS_COUNT, LedgerLimits.HOLDS_PER_TENANT_MAX);
         Decision decision = decide(state);
         assertExhausted(decision.outcome(), "(expected: at most 10000 of one tenant)");
         assertThat(decision.changes()).isEqualTo(List.of());
@@ -99,7 +99,7 @@ class HoldLimitTest {
 
     @Test
     void aPrincipalAtTheLimitDoesNotBlockItsTenant() {
-        ClusterState state = full(FeatureLevels.HOLDS_PER_PRINCIPAL, Limits.HOLDS_PER_TENANT_MAX);
+        ClusterState state = full(FeatureLevels.HOLDS_PER_PRINCIPAL, LedgerLimits.HOLDS_PER_TENANT_MAX);
         assertThat(decide(state).outcome().getPlan().hasHold()).isTrue();
         Decision own = core.decide(
                 state,

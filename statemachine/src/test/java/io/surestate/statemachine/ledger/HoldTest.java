@@ -8,7 +8,7 @@ import static io.surestate.statemachine.fixture.Plans.on;
 import static io.surestate.statemachine.fixture.TestCluster.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.LedgerLimits;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.ConflictKind;
 import io.surestate.api.v1.ErrorCode;
@@ -103,7 +103,7 @@ class HoldTest {
             assertThat(free(cluster, 0)).isEqualTo(1_000);
             assertThat(cluster.state().hold(hold.getId()).orElseThrow().getEndedMillis())
                     .isEqualTo(hold.getExpiresMillis());
-            cluster.advance(Limits.HOLD_REMEMBERED_MILLIS);
+            cluster.advance(LedgerLimits.HOLD_REMEMBERED_MILLIS);
             cluster.run(Commands.tick());
             assertThat(cluster.state().hold(hold.getId())).isEmpty();
             assertRefused(cluster.run(Plans.confirm(hold.getId())), ErrorCode.ERROR_CODE_NOT_FOUND);
@@ -157,7 +157,7 @@ class HoldTest {
     void timesThatAreNoneAndPlansThatCannotBeHeldAreRefused() {
         try (TestCluster cluster = cluster()) {
             GangPlacement.Builder good = named("a", on(cluster, "n1", device(0)));
-            for (long ttl : new long[] {0, -1, 999, Limits.HOLD_TTL_MILLIS_MAX + 1, Long.MAX_VALUE}) {
+            for (long ttl : new long[] {0, -1, 999, LedgerLimits.HOLD_TTL_MILLIS_MAX + 1, Long.MAX_VALUE}) {
                 assertRefused(cluster.run(hold(ttl, good)), ErrorCode.ERROR_CODE_INVALID_ARGUMENT);
             }
             assertRefused(cluster.run(hold(TTL_MILLIS)), ErrorCode.ERROR_CODE_INVALID_ARGUMENT);

@@ -129,25 +129,25 @@ class ResourceKindsTest {
     }
 
     @Test
-    void countablesAreCounted() {
+    void consumablesAreCounted() {
         try (TestCluster cluster = cluster()) {
             Resources licences = Resources.newBuilder()
-                    .addCountables(countable("licenses/ansys", 12))
+                    .addCountables(consumable("licenses/ansys", 12))
                     .build();
-            assertCommitted(place(cluster, licences, claim -> claim.addCountables(countable("licenses/ansys", 12))));
+            assertCommitted(place(cluster, licences, claim -> claim.addCountables(consumable("licenses/ansys", 12))));
             assertConflict(
-                    place(cluster, licences, claim -> claim.addCountables(countable("licenses/ansys", 12))),
+                    place(cluster, licences, claim -> claim.addCountables(consumable("licenses/ansys", 12))),
                     ConflictKind.CONFLICT_KIND_TAKEN,
                     "licenses/ansys");
             assertConflict(
-                    place(cluster, licences, claim -> claim.addCountables(countable("licenses/ansys", 8))),
+                    place(cluster, licences, claim -> claim.addCountables(consumable("licenses/ansys", 8))),
                     ConflictKind.CONFLICT_KIND_CLAIM,
                     "countables");
             Resources other = Resources.newBuilder()
-                    .addCountables(countable("dongles", 1))
+                    .addCountables(consumable("dongles", 1))
                     .build();
             assertConflict(
-                    place(cluster, other, claim -> claim.addCountables(countable("dongles", 1))),
+                    place(cluster, other, claim -> claim.addCountables(consumable("dongles", 1))),
                     ConflictKind.CONFLICT_KIND_CLAIM,
                     "dongles");
         }
@@ -198,7 +198,7 @@ class ResourceKindsTest {
                 .addNics(Nic.newBuilder().setName("eth1").setBitsPerSecond(100))
                 .addStorage(Storage.newBuilder().setName("nvme0").setCapacityBytes(100))
                 .addStorage(Storage.newBuilder().setName("nvme1").setCapacityBytes(100))
-                .addCountables(countable("licenses/ansys", 20)));
+                .addCountables(consumable("licenses/ansys", 20)));
         cluster.run(Commands.register(hello));
         return cluster;
     }
@@ -218,7 +218,7 @@ class ResourceKindsTest {
         return Resources.newBuilder().addDevices(request.apply(gpuRequest())).build();
     }
 
-    private static Countable countable(String name, long amount) {
+    private static Countable consumable(String name, long amount) {
         return Countable.newBuilder().setName(name).setAmount(amount).build();
     }
 
@@ -242,9 +242,9 @@ class ResourceKindsTest {
 
     /** A job of one task that asks for this, placed so. */
     @SafeVarargs
-    private PlanResult place(TestCluster cluster, Resources asked, Consumer<Claim.Builder>... parts) {
+    private PlanResult place(TestCluster cluster, Resources requested, Consumer<Claim.Builder>... parts) {
         JobSpec.Builder spec = Commands.gang(1, 0, 0);
-        spec.getGroupsBuilder(0).setResources(asked);
+        spec.getGroupsBuilder(0).setResources(requested);
         Job job = cluster.submit("job-" + jobs++, spec.build());
         Claim.Builder claim = Claim.newBuilder();
         for (Consumer<Claim.Builder> part : parts) {

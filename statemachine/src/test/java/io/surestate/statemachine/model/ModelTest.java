@@ -13,7 +13,7 @@ import io.surestate.statemachine.fixture.Plans;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.store.InMemoryStateStore;
 import io.surestate.statemachine.store.RocksStateStore;
-import io.surestate.statemachine.store.SnapshotFolder;
+import io.surestate.statemachine.store.SnapshotDirectory;
 import io.surestate.statemachine.store.StateStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,7 +39,7 @@ class ModelTest {
     private static final String SEED = "20261130";
 
     /** In the machine's memory, where it has room: checkpoints are forced, and a busy disk would take longer than all else. */
-    private static final Path FOLDERS = Stream.of("/dev/shm")
+    private static final Path DIRECTORIES = Stream.of("/dev/shm")
             .map(Path::of)
             .filter(memory -> Files.isWritable(memory) && memory.toFile().getUsableSpace() > 1L << 30)
             .findFirst()
@@ -95,10 +95,10 @@ class ModelTest {
 
     private static Seen check(List<Integer> numbers, Function<Path, StateStore> stores, int restoreEvery)
             throws IOException {
-        Path folder = Files.createTempDirectory(FOLDERS, "model");
+        Path directory = Files.createTempDirectory(DIRECTORIES, "model");
         TreeSet<String> seen = new TreeSet<>();
         boolean moved = false;
-        try (Replica replica = new Replica(folder, stores)) {
+        try (Replica replica = new Replica(directory, stores)) {
             NaiveCluster model = new NaiveCluster();
             RandomLedgerCommands commands = new RandomLedgerCommands();
             replica.apply(0, List.of(Commands.init()));
@@ -118,7 +118,7 @@ class ModelTest {
             assertThat(Words.of(replica.state())).isEqualTo(Words.of(model.state));
             return new Seen(seen, model.state.finished > 0, moved);
         } finally {
-            delete(folder);
+            delete(directory);
         }
     }
 
@@ -158,8 +158,8 @@ class ModelTest {
         return expected.get(0);
     }
 
-    private static void delete(Path folder) throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
+    private static void delete(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
             }
@@ -168,17 +168,17 @@ class ModelTest {
 
     /** One replica that is restored again and again: from its checkpoint, replaying what came after it. */
     private static final class Replica implements AutoCloseable {
-        private final Path folder;
+        private final Path directory;
         private final Function<Path, StateStore> stores;
         private final List<CommittedEntry> log = new ArrayList<>();
         private int restores;
         private int checkpointed;
         private StateEngine engine;
 
-        Replica(Path folder, Function<Path, StateStore> stores) throws IOException {
-            this.folder = folder;
+        Replica(Path directory, Function<Path, StateStore> stores) throws IOException {
+            this.directory = directory;
             this.stores = stores;
-            this.engine = open(Files.createDirectory(folder.resolve("live-0")));
+            this.engine = open(Files.createDirectory(directory.resolve("live-0")));
         }
 
         private StateEngine open(Path live) {
@@ -210,7 +210,7 @@ class ModelTest {
 
         private void checkpoint() {
             checkpointed++;
-            engine.checkpoint(folder.resolve("snapshot-" + checkpointed));
+            engine.checkpoint(directory.resolve("snapshot-" + checkpointed));
         }
 
         /** As a start after a crash, or an install: the newest checkpoint, then the log after it. */
@@ -218,11 +218,11 @@ class ModelTest {
             var digest = engine.digest(0);
             engine.close();
             restores++;
-            Path live = folder.resolve("live-" + restores);
+            Path live = directory.resolve("live-" + restores);
             if (checkpointed > 0) {
-                Path snapshot = folder.resolve("snapshot-" + checkpointed);
-                assertThat(SnapshotFolder.verify(snapshot)).isPresent();
-                SnapshotFolder.link(snapshot, live);
+                Path snapshot = directory.resolve("snapshot-" + checkpointed);
+                assertThat(SnapshotDirectory.verify(snapshot)).isPresent();
+                SnapshotDirectory.link(snapshot, live);
             }
             engine = open(live);
             engine.apply(log);

@@ -185,7 +185,7 @@ final class NaiveCluster {
                 new NaivePlanned(state).remove(command.getRemoveNode().getNode());
             case FREEZE_CLUSTER -> freeze(command.getFreezeCluster().getForMillis());
             case UNFREEZE_CLUSTER -> freeze(0);
-            case SET_COUNTABLE -> countable(command.getSetCountable());
+            case SET_COUNTABLE -> consumable(command.getSetCountable());
             case SET_RULES -> rules(command.getSetRules());
             case SEAL_REQUEST -> seal(command, command.getSealRequest().getRequestId());
             case ACKNOWLEDGE_REQUESTS -> acknowledge(command);
@@ -445,9 +445,9 @@ final class NaiveCluster {
         }
     }
 
-    private void conditions(NNode node, NodeConditionList told) {
+    private void conditions(NNode node, NodeConditionList reported) {
         TreeMap<String, Long> now = new TreeMap<>();
-        for (NodeCondition condition : told.getConditionsList()) {
+        for (NodeCondition condition : reported.getConditionsList()) {
             Long since = node.conditions.get(condition.getName());
             now.put(condition.getName(), since == null ? state.timeMillis : since);
         }
@@ -531,33 +531,33 @@ final class NaiveCluster {
     }
 
     private String cordon(Envelope command) {
-        var asked = command.getCordonNode();
-        NNode node = state.nodes.get(asked.getNode());
-        if (asked.getDeadlineAfterMillis() != 0 && !asked.getDrain()) {
+        var requested = command.getCordonNode();
+        NNode node = state.nodes.get(requested.getNode());
+        if (requested.getDeadlineAfterMillis() != 0 && !requested.getDrain()) {
             return "INVALID_ARGUMENT";
         }
         if (node == null) {
-            return state.planned.contains(asked.getNode()) ? "ILLEGAL_STATE" : "NOT_FOUND";
+            return state.planned.contains(requested.getNode()) ? "ILLEGAL_STATE" : "NOT_FOUND";
         }
-        if (asked.getExpectedEpoch() != 0 && asked.getExpectedEpoch() != node.epoch) {
+        if (requested.getExpectedEpoch() != 0 && requested.getExpectedEpoch() != node.epoch) {
             return "STALE_EPOCH";
         }
-        if (asked.getDrain() || !node.drains) {
+        if (requested.getDrain() || !node.drains) {
             node.cordoned = true;
-            node.drains = asked.getDrain();
+            node.drains = requested.getDrain();
             node.drainDeadline =
-                    asked.getDeadlineAfterMillis() == 0 ? 0 : state.timeMillis + asked.getDeadlineAfterMillis();
+                    requested.getDeadlineAfterMillis() == 0 ? 0 : state.timeMillis + requested.getDeadlineAfterMillis();
         }
         return "node " + node.name;
     }
 
     private String uncordon(Envelope command) {
-        var asked = command.getUncordonNode();
-        NNode node = state.nodes.get(asked.getNode());
+        var requested = command.getUncordonNode();
+        NNode node = state.nodes.get(requested.getNode());
         if (node == null) {
-            return state.planned.contains(asked.getNode()) ? "ILLEGAL_STATE" : "NOT_FOUND";
+            return state.planned.contains(requested.getNode()) ? "ILLEGAL_STATE" : "NOT_FOUND";
         }
-        if (node.cordoned && node.drains != asked.getDrain()) {
+        if (node.cordoned && node.drains != requested.getDrain()) {
             return "ILLEGAL_STATE";
         }
         node.cordoned = false;
@@ -607,12 +607,12 @@ final class NaiveCluster {
         return "meta " + state.frozenUntil;
     }
 
-    private String countable(SetCountable command) {
+    private String consumable(SetCountable command) {
         String thing = "cluster " + command.getCountable().getName();
         if (command.getRemove()) {
-            state.countables.remove(thing);
+            state.consumables.remove(thing);
         } else {
-            state.countables.put(thing, command.getCountable().getAmount());
+            state.consumables.put(thing, command.getCountable().getAmount());
         }
         return "meta " + state.frozenUntil;
     }

@@ -289,11 +289,11 @@ final class NaiveJobs {
 
     private void report(NJob job, NAllocation place, TaskState to, int exitCode) {
         NTask task = task(job, place.group, place.index).orElseThrow();
-        boolean told = to != TaskState.TASK_STATE_PENDING
+        boolean reported = to != TaskState.TASK_STATE_PENDING
                 && to != TaskState.TASK_STATE_ALLOCATED
                 && to != TaskState.TASK_STATE_PREEMPTED;
         boolean later = FINAL.contains(to) || ORDER.indexOf(to) > ORDER.indexOf(task.state);
-        if (!told || !later || FINAL.contains(task.state)) {
+        if (!reported || !later || FINAL.contains(task.state)) {
             return;
         }
         task.state = to;

@@ -284,7 +284,7 @@ final class NaivePlans {
                 }
                 Optional<ConflictKind> problem = node(placement)
                         .or(() -> form(placement))
-                        .or(() -> asked(job, placement))
+                        .or(() -> request(job, placement))
                         .or(() -> fit(placement));
                 if (problem.isPresent()) {
                     conflict(i, problem.get());
@@ -359,7 +359,7 @@ final class NaivePlans {
                     && claim.getMemoryBytes() >= 0
                     && things(claim).keySet().stream()
                             .allMatch(thing -> thing.equals("memory")
-                                    || state.countables.containsKey(thing)
+                                    || state.consumables.containsKey(thing)
                                     || state.nodes
                                             .get(placement.getNode())
                                             .capacity
@@ -372,8 +372,8 @@ final class NaivePlans {
         }
 
         /** The groups of these tests ask for cores, memory and consumable resources only. */
-        private Optional<ConflictKind> asked(NJob job, Placement placement) {
-            Resources asked = job.spec.getGroupsList().stream()
+        private Optional<ConflictKind> request(NJob job, Placement placement) {
+            Resources request = job.spec.getGroupsList().stream()
                     .filter(group -> group.getName().equals(placement.getGroup()))
                     .map(TaskGroup::getResources)
                     .findFirst()
@@ -382,14 +382,14 @@ final class NaivePlans {
             placement.getClaim().getCoresList().forEach(core -> milli.add(core.getMilli()));
             milli.sort(null);
             List<Integer> wantedMilli = new ArrayList<>();
-            for (long left = asked.getCpuMillicores(); left > 0; left -= 1_000) {
+            for (long left = request.getCpuMillicores(); left > 0; left -= 1_000) {
                 wantedMilli.add((int) Math.min(1_000, left));
             }
             wantedMilli.sort(null);
             boolean good = milli.equals(wantedMilli)
                     && placement.getClaim().getDevicesCount() == 0
-                    && placement.getClaim().getCountablesList().equals(asked.getCountablesList())
-                    && placement.getClaim().getMemoryBytes() == asked.getMemoryBytes();
+                    && placement.getClaim().getCountablesList().equals(request.getCountablesList())
+                    && placement.getClaim().getMemoryBytes() == request.getMemoryBytes();
             return good ? Optional.empty() : Optional.of(ConflictKind.CONFLICT_KIND_CLAIM);
         }
 
@@ -466,9 +466,11 @@ final class NaivePlans {
             things.put("memory", claim.getMemoryBytes());
         }
         claim.getCountablesList()
-                .forEach(countable -> things.merge("cluster " + countable.getName(), countable.getAmount(), Long::sum));
+                .forEach(consumable ->
+                        things.merge("cluster " + consumable.getName(), consumable.getAmount(), Long::sum));
         claim.getClusterCountablesList()
-                .forEach(countable -> things.merge("cluster " + countable.getName(), countable.getAmount(), Long::sum));
+                .forEach(consumable ->
+                        things.merge("cluster " + consumable.getName(), consumable.getAmount(), Long::sum));
         return things;
     }
 

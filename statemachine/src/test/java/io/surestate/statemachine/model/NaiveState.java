@@ -17,7 +17,7 @@ final class NaiveState {
     final TreeMap<String, NNode> nodes = new TreeMap<>();
     final TreeSet<String> planned = new TreeSet<>();
     /** What the whole cluster has, by the name of the thing. */
-    final TreeMap<String, Long> countables = new TreeMap<>();
+    final TreeMap<String, Long> consumables = new TreeMap<>();
     /** Weights by type of job and rule, {@code 3 uplink}. */
     final TreeMap<String, Integer> rules = new TreeMap<>();
 
@@ -42,7 +42,7 @@ final class NaiveState {
         clearAndCopy(nodes, other.nodes, NNode::copy);
         planned.clear();
         planned.addAll(other.planned);
-        clearAndCopy(countables, other.countables, amount -> amount);
+        clearAndCopy(consumables, other.consumables, amount -> amount);
         clearAndCopy(rules, other.rules, weight -> weight);
         clearAndCopy(allocations, other.allocations, NAllocation::copy);
         clearAndCopy(jobs, other.jobs, NJob::copy);
@@ -71,7 +71,7 @@ final class NaiveState {
 
     long has(String node, String thing) {
         return isOfCluster(thing)
-                ? countables.getOrDefault(thing, 0L)
+                ? consumables.getOrDefault(thing, 0L)
                 : nodes.get(node).has(thing);
     }
 

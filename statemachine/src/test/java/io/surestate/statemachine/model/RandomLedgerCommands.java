@@ -109,7 +109,7 @@ final class RandomLedgerCommands {
             case 24 -> Commands.resize("job-" + random.nextInt(6), random.nextInt(5));
             case 25 -> cordon(random);
             case 26, 27 -> move(state, random);
-            case 30 -> countable(random);
+            case 30 -> consumable(random);
             case 31 -> rules(random);
             default -> {
                 timeMillis += random.nextInt(3) == 0 ? 3_600_000 : 7_000;
@@ -187,7 +187,7 @@ final class RandomLedgerCommands {
                 .build();
     }
 
-    private static Envelope countable(Random random) {
+    private static Envelope consumable(Random random) {
         return Envelope.newBuilder()
                 .setSetCountable(SetCountable.newBuilder()
                         .setCountable(licenses(random.nextInt(6)))

@@ -130,12 +130,12 @@ final class Words {
         state.holds()
                 .forEach(hold -> words.add("hold " + hold.getId() + " " + state(hold) + " expires "
                         + hold.getExpiresMillis() + " ended " + hold.getEndedMillis()));
-        state.countables()
+        state.consumables()
                 .capacity()
                 .named()
                 .names()
-                .forEach(name -> words.add(
-                        "cluster " + name + " free " + state.countables().free().countable(name)));
+                .forEach(name -> words.add("cluster " + name + " free "
+                        + state.consumables().free().consumable(name)));
         state.meta()
                 .getRulesList()
                 .forEach(type -> type.getWeightsList()
@@ -194,7 +194,7 @@ final class Words {
             words.add("hold " + hold.id + " " + hold.state.name().replace("HOLD_STATE_", "") + " expires "
                     + hold.expires + " ended " + hold.ended);
         }
-        state.countables.forEach((thing, amount) -> {
+        state.consumables.forEach((thing, amount) -> {
             if (amount > 0) {
                 words.add(thing + " free " + state.free("", thing));
             }

@@ -3,7 +3,8 @@ package io.surestate.statemachine.request;
 import static io.surestate.statemachine.fixture.TestCluster.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.ApiLimits;
+import io.surestate.api.limits.LogLimits;
 import io.surestate.api.v1.EnvVar;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.JobSpec;
@@ -109,7 +110,7 @@ class ExactlyOnceTest {
     @Test
     void oneTickForgetsABoundedNumber() {
         try (TestCluster cluster = TestCluster.with()) {
-            int requests = Limits.EXPIRIES_PER_TICK_MAX + 5;
+            int requests = LogLimits.EXPIRIES_PER_TICK_MAX + 5;
             for (int i = 0; i < requests; i += 251) {
                 Envelope[] some = new Envelope[Math.min(251, requests - i)];
                 for (int k = 0; k < some.length; k++) {
@@ -130,7 +131,7 @@ class ExactlyOnceTest {
         try (TestCluster cluster = TestCluster.with()) {
             JobSpec.Builder spec = Commands.gang(1).toBuilder();
             spec.getGroupsBuilder(0)
-                    .addEnv(EnvVar.newBuilder().setName("A").setValue("x".repeat(Limits.OUTCOME_BYTES_MAX)));
+                    .addEnv(EnvVar.newBuilder().setName("A").setValue("x".repeat(ApiLimits.OUTCOME_BYTES_MAX)));
             Outcome outcome = cluster.run(
                     Commands.request("r1", cluster.timeMillis() + TTL_MILLIS, Commands.submit("train", spec.build())));
             assertThat(outcome.getSerializedSize()).isLessThan(1_000);

@@ -2,7 +2,7 @@ package io.surestate.statemachine.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.RequestOutcome;
@@ -26,7 +26,7 @@ class OutcomeLimitTest {
     @Test
     void aPrincipalThatNeverAcknowledgesDoesNotLockOutItsTenant() {
         StateLoader loader = new StateLoader();
-        for (int i = 0; i < Limits.REQUESTS_PER_PRINCIPAL_MAX; i++) {
+        for (int i = 0; i < ApiLimits.REQUESTS_PER_PRINCIPAL_MAX; i++) {
             loader.add(RequestOutcome.newBuilder()
                     .setKey(new Caller("t", "careless").request("r" + i))
                     .setOutcome(Outcomes.accepted())

@@ -3,7 +3,7 @@ package io.surestate.statemachine.request;
 import static io.surestate.statemachine.fixture.TestCluster.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.log.v1.AcknowledgeRequests;
 import io.surestate.log.v1.Envelope;
@@ -50,10 +50,10 @@ class SettledRequestTest {
         try (TestCluster cluster = TestCluster.with()) {
             Envelope request = Commands.request(
                     "r1",
-                    cluster.timeMillis() + Limits.REQUEST_TTL_MILLIS_MAX,
+                    cluster.timeMillis() + ApiLimits.REQUEST_TTL_MILLIS_MAX,
                     Commands.submit("train", Commands.gang(1)));
             cluster.run(seal("r1"));
-            cluster.advance(Limits.REQUEST_TTL_MILLIS_MAX - 1);
+            cluster.advance(ApiLimits.REQUEST_TTL_MILLIS_MAX - 1);
             cluster.run(Commands.tick());
             assertRefused(cluster.run(request), ErrorCode.ERROR_CODE_REQUEST_SEALED);
             cluster.advance(1);
@@ -66,10 +66,10 @@ class SettledRequestTest {
     void sealingWhatIsDoneTellsHowItEnded() {
         try (TestCluster cluster = TestCluster.with()) {
             Outcome done = cluster.run(submit(cluster, "r1", "train"));
-            RequestOutcome told = cluster.run(seal("r1")).getRequest();
-            assertThat(told.getSealed()).isFalse();
-            assertThat(told.getOutcome()).isEqualTo(done);
-            assertThat(told.getRevision()).isEqualTo(2);
+            RequestOutcome reported = cluster.run(seal("r1")).getRequest();
+            assertThat(reported.getSealed()).isFalse();
+            assertThat(reported.getOutcome()).isEqualTo(done);
+            assertThat(reported.getRevision()).isEqualTo(2);
         }
     }
 

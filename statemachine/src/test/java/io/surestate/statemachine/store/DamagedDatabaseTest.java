@@ -22,14 +22,14 @@ class DamagedDatabaseTest {
     private static final SnapshotManifest HEAD = SnapshotManifest.getDefaultInstance();
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private Path snapshot;
 
     @BeforeEach
     void checkpoint() {
-        snapshot = folder.resolve("snapshot");
-        try (StateStore store = RocksStateStore.open(folder.resolve("live"))) {
+        snapshot = directory.resolve("snapshot");
+        try (StateStore store = RocksStateStore.open(directory.resolve("live"))) {
             StoreBatch batch = new StoreBatch();
             batch.put(Family.LIVE, ByteString.copyFromUtf8("a"), ByteString.copyFromUtf8("1"));
             store.write(batch);
@@ -62,13 +62,13 @@ class DamagedDatabaseTest {
         Path damaged = file(pattern);
         for (int offset = 0; offset < Files.size(damaged) - 60; offset += 37) {
             flip(damaged, offset);
-            assertThatThrownBy(() -> SnapshotFolder.seal(snapshot, HEAD), "byte %d", offset)
+            assertThatThrownBy(() -> SnapshotDirectory.seal(snapshot, HEAD), "byte %d", offset)
                     .isInstanceOf(DamagedFileException.class)
                     .hasMessageContaining(snapshot.toString());
-            assertThat(SnapshotFolder.peek(snapshot)).isEmpty();
+            assertThat(SnapshotDirectory.peek(snapshot)).isEmpty();
             flip(damaged, offset);
         }
-        assertThat(SnapshotFolder.seal(snapshot, HEAD).getFilesList()).isNotEmpty();
+        assertThat(SnapshotDirectory.seal(snapshot, HEAD).getFilesList()).isNotEmpty();
     }
 
     /** RocksDB takes it for a write that a crash interrupted, and opens an earlier state. */
@@ -81,13 +81,13 @@ class DamagedDatabaseTest {
                         .substring(0, (int) Files.size(manifest) - 100)
                         .toByteArray());
 
-        assertThatThrownBy(() -> SnapshotFolder.seal(snapshot, HEAD)).isInstanceOf(DamagedFileException.class);
+        assertThatThrownBy(() -> SnapshotDirectory.seal(snapshot, HEAD)).isInstanceOf(DamagedFileException.class);
     }
 
     /** As 0.2.0 would have sealed it. */
     @Test
     void damageThatWasSealedIsFound() throws IOException {
-        SnapshotManifest.Builder manifest = SnapshotFolder.seal(snapshot, HEAD).toBuilder();
+        SnapshotManifest.Builder manifest = SnapshotDirectory.seal(snapshot, HEAD).toBuilder();
         flip(file(".*\\.sst"), 3);
         for (SnapshotFile.Builder file : manifest.getFilesBuilderList()) {
             Path path = snapshot.resolve(file.getName());
@@ -95,22 +95,22 @@ class DamagedDatabaseTest {
         }
         ByteString body = manifest.build().toByteString();
         Files.write(
-                snapshot.resolve(SnapshotFolder.MANIFEST_NAME),
+                snapshot.resolve(SnapshotDirectory.MANIFEST_NAME),
                 DiskFiles.sha256(body).concat(body).toByteArray());
 
-        assertThat(SnapshotFolder.peek(snapshot)).isPresent();
-        assertThat(SnapshotFolder.verify(snapshot)).isEmpty();
-        assertThat(SnapshotFolder.verifyQuickly(snapshot)).isEmpty();
+        assertThat(SnapshotDirectory.peek(snapshot)).isPresent();
+        assertThat(SnapshotDirectory.verify(snapshot)).isEmpty();
+        assertThat(SnapshotDirectory.verifyQuickly(snapshot)).isEmpty();
     }
 
     @Test
     void verifyingChangesNothing() throws IOException {
-        SnapshotFolder.seal(snapshot, HEAD);
+        SnapshotDirectory.seal(snapshot, HEAD);
         List<Path> before = files();
 
-        assertThat(SnapshotFolder.verify(snapshot)).isPresent();
+        assertThat(SnapshotDirectory.verify(snapshot)).isPresent();
 
         assertThat(files()).isEqualTo(before);
-        assertThat(SnapshotFolder.verify(snapshot)).isPresent();
+        assertThat(SnapshotDirectory.verify(snapshot)).isPresent();
     }
 }

@@ -16,8 +16,8 @@ class NativeLibraryTest {
     private static final URL PACKED = Objects.requireNonNull(RocksDB.class.getResource("RocksDB.class"));
 
     @Test
-    void anIntactCopyIsKeptAndADamagedOneReplaced(@TempDir Path folder) throws IOException {
-        Path copy = folder.resolve("copy");
+    void anIntactCopyIsKeptAndADamagedOneReplaced(@TempDir Path directory) throws IOException {
+        Path copy = directory.resolve("copy");
         NativeLibrary.unpack(PACKED, copy);
         byte[] intact = Files.readAllBytes(copy);
         Files.setLastModifiedTime(copy, FileTime.fromMillis(0));

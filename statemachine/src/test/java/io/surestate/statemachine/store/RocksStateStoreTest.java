@@ -17,41 +17,41 @@ class RocksStateStoreTest extends StateStoreContract {
 
     @Test
     void aCheckpointIsGivenUpOnceLaterRowsWereFlushed() {
-        try (StateStore store = open(folder.resolve("busy"))) {
-            StateStore.PendingCheckpoint checkpoint = store.beginCheckpoint(folder.resolve("overtaken"));
+        try (StateStore store = open(directory.resolve("busy"))) {
+            StateStore.PendingCheckpoint checkpoint = store.beginCheckpoint(directory.resolve("overtaken"));
             StoreBatch batch = new StoreBatch();
             for (int i = 0; i < 40; i++) {
                 batch.put(Family.HISTORY, ByteString.copyFromUtf8("k" + i), ByteString.copyFrom(new byte[1 << 20]));
             }
             store.write(batch);
             assertThat(checkpoint.finish()).isFalse();
-            assertThat(folder.resolve("overtaken")).doesNotExist();
-            assertThat(store.beginCheckpoint(folder.resolve("overtaken")).finish())
+            assertThat(directory.resolve("overtaken")).doesNotExist();
+            assertThat(store.beginCheckpoint(directory.resolve("overtaken")).finish())
                     .isTrue();
         }
     }
 
     @Test
     void aCheckpointIsGivenUpWhenTheStoreIsClosed() {
-        StateStore store = open(folder.resolve("closed"));
-        StateStore.PendingCheckpoint checkpoint = store.beginCheckpoint(folder.resolve("late"));
+        StateStore store = open(directory.resolve("closed"));
+        StateStore.PendingCheckpoint checkpoint = store.beginCheckpoint(directory.resolve("late"));
         store.close();
         assertThat(checkpoint.finish()).isFalse();
     }
 
     @Test
     void theManifestOfRocksDbStaysSmall() throws IOException {
-        Path checkpoint = folder;
-        try (StateStore store = open(folder.resolve("flushing"))) {
+        Path checkpoint = directory;
+        try (StateStore store = open(directory.resolve("flushing"))) {
             for (int flush = 0; flush < 200; flush++) {
                 StoreBatch batch = new StoreBatch();
                 for (Family family : Family.values()) {
                     batch.put(family, ByteString.copyFromUtf8("k"), ByteString.copyFromUtf8("v" + flush));
                 }
                 store.write(batch);
-                checkpoint = folder.resolve("checkpoint-" + flush);
+                checkpoint = directory.resolve("checkpoint-" + flush);
                 assertThat(store.beginCheckpoint(checkpoint).finish()).isTrue();
-                SnapshotFolder.seal(checkpoint, SnapshotManifest.getDefaultInstance());
+                SnapshotDirectory.seal(checkpoint, SnapshotManifest.getDefaultInstance());
             }
         }
         Path manifest = checkpoint.resolve(

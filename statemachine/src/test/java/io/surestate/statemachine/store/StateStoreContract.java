@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What every store must do. */
 abstract class StateStoreContract {
     @TempDir
-    Path folder;
+    Path directory;
 
     private StateStore store = new InMemoryStateStore();
 
@@ -27,7 +27,7 @@ abstract class StateStoreContract {
 
     @BeforeEach
     void openStore() throws IOException {
-        store = open(Files.createDirectory(folder.resolve("live")));
+        store = open(Files.createDirectory(directory.resolve("live")));
     }
 
     @AfterEach
@@ -108,12 +108,12 @@ abstract class StateStoreContract {
     @Test
     void aSealedCheckpointOpensAsTheSameStore() throws IOException {
         put("a", "1", "b", "2");
-        Path snapshot = folder.resolve("snapshot");
+        Path snapshot = directory.resolve("snapshot");
         assertThat(store.beginCheckpoint(snapshot).finish()).isTrue();
-        SnapshotFolder.seal(snapshot, SnapshotManifest.getDefaultInstance());
+        SnapshotDirectory.seal(snapshot, SnapshotManifest.getDefaultInstance());
         put("a", "3", "c", "4");
-        Path live = folder.resolve("live2");
-        SnapshotFolder.link(snapshot, live);
+        Path live = directory.resolve("live2");
+        SnapshotDirectory.link(snapshot, live);
         try (StateStore restored = open(live)) {
             assertThat(restored.get(Family.LIVE, key("a"))).contains(key("1"));
             assertThat(restored.get(Family.LIVE, key("b"))).contains(key("2"));
@@ -122,14 +122,14 @@ abstract class StateStoreContract {
             batch.put(Family.LIVE, key("d"), key("5"));
             restored.write(batch);
         }
-        assertThat(SnapshotFolder.verify(snapshot)).isPresent();
+        assertThat(SnapshotDirectory.verify(snapshot)).isPresent();
     }
 
     @Test
     void aCheckpointHoldsNothingThatWasWrittenAfterItBegan() {
         for (int round = 1; round <= 20; round++) {
             put("a", "before " + round, "b", "2");
-            Path snapshot = folder.resolve("snapshot-" + round);
+            Path snapshot = directory.resolve("snapshot-" + round);
             StateStore.PendingCheckpoint checkpoint = store.beginCheckpoint(snapshot);
             StoreBatch later = new StoreBatch();
             later.put(Family.LIVE, key("a"), key("after"));
@@ -146,8 +146,8 @@ abstract class StateStoreContract {
     }
 
     @Test
-    void aCheckpointDoesNotReplaceAFolder() throws IOException {
-        Path snapshot = Files.createDirectory(folder.resolve("snapshot"));
+    void aCheckpointDoesNotReplaceADirectory() throws IOException {
+        Path snapshot = Files.createDirectory(directory.resolve("snapshot"));
         assertThatThrownBy(() -> store.beginCheckpoint(snapshot).finish()).isInstanceOf(RuntimeException.class);
     }
 

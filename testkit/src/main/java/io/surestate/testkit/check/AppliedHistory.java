@@ -162,14 +162,14 @@ public final class AppliedHistory {
         if (change instanceof Change.JobFinished finished) {
             return 2L + finished.tasks().size();
         }
-        boolean told = change instanceof Change.JobPut
+        boolean reported = change instanceof Change.JobPut
                 || change instanceof Change.JobEventAppended
                 || change instanceof Change.TaskPut
                 || change instanceof Change.NodePut
                 || change instanceof Change.AllocationPut
                 || change instanceof Change.AllocationRemoved
                 || change instanceof Change.HoldPut;
-        return told ? 1 : 0;
+        return reported ? 1 : 0;
     }
 
     /** The newest revision that any server applied. */

@@ -28,7 +28,7 @@ public final class EntryRules {
                     + applied.outcomes().size() + " outcomes");
         }
         for (int i = 0; i < commands.size(); i++) {
-            Optional<String> problem = askedBefore(commands, i)
+            Optional<String> problem = requestedBefore(commands, i)
                     ? Optional.empty()
                     : check(committed, commands.get(i), applied.outcomes().get(i));
             if (problem.isPresent()) {
@@ -39,7 +39,7 @@ public final class EntryRules {
     }
 
     /** Whether it is the request of an earlier command of the entry, so that its outcome is that one's. */
-    static boolean askedBefore(List<Envelope> commands, int position) {
+    static boolean requestedBefore(List<Envelope> commands, int position) {
         Envelope command = commands.get(position);
         return command.hasRequest()
                 && commands.subList(0, position).stream()

@@ -50,7 +50,7 @@ public final class LedgerRules {
     private final Map<String, Allocation> live = new HashMap<>();
     private final Map<String, Node> nodes = new HashMap<>();
     private final Map<String, Usage> usage = new HashMap<>();
-    private final CountableRules countables = new CountableRules();
+    private final ConsumableRules consumables = new ConsumableRules();
     private final TreeMap<String, Allocation> nominations = new TreeMap<>();
     /** Jobs being stopped; their nominations are for the next attempt. */
     private final Set<String> restarting = new HashSet<>();
@@ -65,7 +65,7 @@ public final class LedgerRules {
         TreeSet<String> made = new TreeSet<>();
         for (Change change : applied.changes()) {
             followJob(change);
-            countables.follow(change);
+            consumables.follow(change);
             Optional<String> problem = follow(change, applied.revision(), kinds, touched, made);
             if (problem.isPresent()) {
                 return at(applied, problem);
@@ -75,7 +75,7 @@ public final class LedgerRules {
                 applied,
                 Stream.concat(
                                 touched.stream().flatMap(this::tooMuch),
-                                Stream.of(countables.tooMuch(), plans(commands, applied, made, kinds), promises())
+                                Stream.of(consumables.tooMuch(), plans(commands, applied, made, kinds), promises())
                                         .flatMap(Optional::stream))
                         .findFirst());
     }
@@ -190,7 +190,7 @@ public final class LedgerRules {
         for (int i = 0; i < commands.size(); i++) {
             Envelope command = commands.get(i);
             Outcome outcome = applied.outcomes().get(i);
-            if (EntryRules.askedBefore(commands, i)
+            if (EntryRules.requestedBefore(commands, i)
                     || !outcome.hasPlan()
                     || outcome.getPlan().getRevision() != applied.revision()) {
                 continue;
@@ -250,7 +250,7 @@ public final class LedgerRules {
             Usage.things(nomination.getClaim()).forEach((thing, amount) -> wanted.merge(thing, amount, Long::sum));
         }
         return gangs.entrySet().stream()
-                .filter(gang -> countables.backs(nominations.values().stream()
+                .filter(gang -> consumables.backs(nominations.values().stream()
                         .filter(nomination -> gang(nomination).equals(gang.getKey()))
                         .toList()))
                 .filter(gang -> gang.getValue().entrySet().stream()

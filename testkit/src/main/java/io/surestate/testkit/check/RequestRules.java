@@ -86,13 +86,13 @@ public final class RequestRules {
         if (!outcome.hasRequest()) {
             return Optional.empty();
         }
-        RequestOutcome told = outcome.getRequest();
+        RequestOutcome reported = outcome.getRequest();
         String id = "request " + key.getRequestId();
-        if (!told.getSealed()) {
+        if (!reported.getSealed()) {
             Outcome first = decided.get(key);
             return wrong(
-                    told.getAcknowledged() || told.getOutcome().equals(first),
-                    id + " was told to have come to " + told.getOutcome() + ", it came to " + first);
+                    reported.getAcknowledged() || reported.getOutcome().equals(first),
+                    id + " was told to have come to " + reported.getOutcome() + ", it came to " + first);
         }
         sealed.add(key);
         boolean forgotten = keptUntil.getOrDefault(key, 0L) <= timeMillis;

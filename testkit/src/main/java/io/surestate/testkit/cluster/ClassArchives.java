@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.server.ServerMain;
 import io.surestate.server.TrainingMain;
-import io.surestate.server.disk.Folders;
+import io.surestate.server.disk.Directories;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -41,8 +41,8 @@ final class ClassArchives {
         if (!inJars("surestate-server") || !inJars("surestate-node-agent")) {
             return List.of("-cp", CLASS_PATH, mainClass);
         }
-        Path folder = archives == null ? make() : archives;
-        Path archive = folder.resolve(mainClass + ".jsa");
+        Path directory = archives == null ? make() : archives;
+        Path archive = directory.resolve(mainClass + ".jsa");
         List<String> arguments = new ArrayList<>(List.of("-cp", String.join(File.pathSeparator, JARS)));
         if (making) {
             arguments.add("-XX:ArchiveClassesAtExit=" + archive);
@@ -62,40 +62,40 @@ final class ClassArchives {
     private static Path make() {
         try {
             String module = System.getProperty("basedir", "");
-            Path folder = module.isEmpty() ? ownFolder() : sharedFolder(Path.of(module));
-            archives = folder;
-            Files.createDirectories(folder);
+            Path directory = module.isEmpty() ? ownDirectory() : sharedDirectory(Path.of(module));
+            archives = directory;
+            Files.createDirectories(directory);
             try (FileChannel lock = FileChannel.open(
-                            folder.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+                            directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
                     FileLock held = lock.lock()) {
-                if (held.isValid() && !Files.exists(folder.resolve("made"))) {
-                    fill(folder);
-                    Files.createFile(folder.resolve("made"));
+                if (held.isValid() && !Files.exists(directory.resolve("made"))) {
+                    fill(directory);
+                    Files.createFile(directory.resolve("made"));
                 }
             }
-            return folder;
+            return directory;
         } catch (IOException cannotWrite) {
             throw new UncheckedIOException(cannotWrite);
         }
     }
 
     /** For one process; gone with it. */
-    private static Path ownFolder() throws IOException {
-        Path folder = Files.createTempDirectory("surestate-archives");
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> deleteQuietly(folder)));
-        return folder;
+    private static Path ownDirectory() throws IOException {
+        Path directory = Files.createTempDirectory("surestate-archives");
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> deleteQuietly(directory)));
+        return directory;
     }
 
-    private static void deleteQuietly(Path folder) {
+    private static void deleteQuietly(Path directory) {
         try {
-            Folders.delete(folder);
+            Directories.delete(directory);
         } catch (IOException left) {
-            // In the system's folder for temporary files.
+            // In the system's directory for temporary files.
         }
     }
 
     /** For all tests of a build, which run in several processes; another when a jar has changed. */
-    private static Path sharedFolder(Path module) throws IOException {
+    private static Path sharedDirectory(Path module) throws IOException {
         long key = 0;
         for (String jar : JARS) {
             key = 31 * key
@@ -105,9 +105,9 @@ final class ClassArchives {
         return module.resolve("target/class-archives").resolve(Long.toHexString(key));
     }
 
-    private static void fill(Path folder) throws IOException {
-        Path first = folder.resolve("first");
-        Folders.delete(first);
+    private static void fill(Path directory) throws IOException {
+        Path first = directory.resolve("first");
+        Directories.delete(first);
         Files.createDirectory(first);
         making = true;
         try {
@@ -115,12 +115,12 @@ final class ClassArchives {
         } finally {
             making = false;
         }
-        Folders.delete(first);
+        Directories.delete(first);
     }
 
     /** Until a job has run; programs that are stopped write their archives. */
-    private static void runCluster(Path folder) {
-        ClusterLayout layout = ClusterLayout.of(folder, 1);
+    private static void runCluster(Path directory) {
+        ClusterLayout layout = ClusterLayout.of(directory, 1);
         try (ProcessCluster cluster = ProcessCluster.start(layout);
                 Api api = Api.of(layout)) {
             cluster.startAgent("n", "0", "64Mi");

@@ -1,7 +1,8 @@
 package io.surestate.testkit.cluster;
 
 import io.surestate.api.HostPort;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.NodeLimits;
+import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.client.Credentials;
 import io.surestate.client.Endpoint;
 import io.surestate.server.ServerConfig;
@@ -19,11 +20,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The directories, ports and settings of a test cluster.
  *
- * @param folder holds a data directory per server
+ * @param directory holds a data directory per server
  * @param timing short, for tests that lose nodes
  */
 public record ClusterLayout(
-        Path folder,
+        Path directory,
         List<ServerAddress> servers,
         List<String> http,
         Timing timing,
@@ -37,13 +38,13 @@ public record ClusterLayout(
 
     /** Without TLS. */
     public ClusterLayout(
-            Path folder,
+            Path directory,
             List<ServerAddress> servers,
             List<String> http,
             Timing timing,
             int snapshotEveryEntries,
             String logSegment) {
-        this(folder, servers, http, timing, snapshotEveryEntries, logSegment, Optional.empty());
+        this(directory, servers, http, timing, snapshotEveryEntries, logSegment, Optional.empty());
     }
 
     /**
@@ -64,18 +65,18 @@ public record ClusterLayout(
         public static Timing ofLease(Duration lease) {
             return new Timing(
                     lease,
-                    Duration.ofMillis(Limits.LEASE_MARGIN_MILLIS_DEFAULT),
-                    Duration.ofMillis(Limits.HEARTBEAT_MILLIS_DEFAULT));
+                    Duration.ofMillis(NodeLimits.LEASE_MARGIN_MILLIS_DEFAULT),
+                    Duration.ofMillis(NodeLimits.HEARTBEAT_MILLIS_DEFAULT));
         }
     }
 
     /** That many servers on free loopback ports. */
-    public static ClusterLayout of(Path folder, int count) {
-        return of(folder, count, "127.0.0.1");
+    public static ClusterLayout of(Path directory, int count) {
+        return of(directory, count, "127.0.0.1");
     }
 
     /** That many servers on free ports of an address of this machine. */
-    public static ClusterLayout of(Path folder, int count, String address) {
+    public static ClusterLayout of(Path directory, int count, String address) {
         List<Integer> ports = FreePorts.take(3 * count);
         List<ServerAddress> servers = new ArrayList<>();
         List<String> http = new ArrayList<>();
@@ -84,31 +85,32 @@ public record ClusterLayout(
                     "s" + (i + 1), address + ":" + ports.get(3 * i), address + ":" + ports.get(3 * i + 1)));
             http.add("127.0.0.1:" + ports.get(3 * i + 2));
         }
-        return new ClusterLayout(folder, servers, http, Timing.SHORT, 100_000, "4Mi");
+        return new ClusterLayout(directory, servers, http, Timing.SHORT, 100_000, "4Mi");
     }
 
     /** Snapshots often and keeps a short log, so that a server that was away must install a snapshot. */
     public ClusterLayout withShortLog(int entries) {
-        return new ClusterLayout(folder, servers, http, timing, entries, "64Ki", security);
+        return new ClusterLayout(directory, servers, http, timing, entries, "64Ki", security);
     }
 
     /** With the times of a configuration that sets none. */
     public ClusterLayout withDefaultTiming() {
-        Timing leases = Timing.ofLease(Duration.ofMillis(Limits.LEASE_MILLIS_DEFAULT));
+        Timing leases = Timing.ofLease(Duration.ofMillis(NodeLimits.LEASE_MILLIS_DEFAULT));
         return with(
                 new Timing(leases.lease(), leases.margin(), leases.heartbeat(), ServerConfig.ELECTION_TIMEOUT_DEFAULT));
     }
 
     /** With other times. */
     public ClusterLayout with(Timing other) {
-        return new ClusterLayout(folder, servers, http, other, snapshotEveryEntries, logSegment, security);
+        return new ClusterLayout(directory, servers, http, other, snapshotEveryEntries, logSegment, security);
     }
 
     /** With TLS from a new authority for servers and agents, and with authentication unless {@code auth} is null. */
     public ClusterLayout secured(@Nullable AuthConfig auth) {
-        TestPki pki = new TestPki(folder.resolve("pki"));
+        TestPki pki = new TestPki(directory.resolve("pki"));
         Security secured = new Security(pki, auth, pki.certificate("CN=admin,O=admin"));
-        return new ClusterLayout(folder, servers, http, timing, snapshotEveryEntries, logSegment, Optional.of(secured));
+        return new ClusterLayout(
+                directory, servers, http, timing, snapshotEveryEntries, logSegment, Optional.of(secured));
     }
 
     /** The authority of a secured cluster. */
@@ -156,15 +158,15 @@ public record ClusterLayout(
                 CLUSTER_ID,
                 servers.get(server).id(),
                 known,
-                folder.resolve("s" + (server + 1)),
+                directory.resolve("s" + (server + 1)),
                 false,
                 http.get(server),
                 timing.election(),
                 timing.lease(),
                 timing.margin(),
                 timing.heartbeat(),
-                Duration.ofMillis(Limits.KEEP_ROOM_AFTER_MILLIS_DEFAULT),
-                Duration.ofMillis(Limits.HOLD_DOWN_MILLIS_DEFAULT),
+                Duration.ofMillis(SchedulingLimits.RESERVE_AFTER_MILLIS_DEFAULT),
+                Duration.ofMillis(NodeLimits.HOLD_DOWN_MILLIS_DEFAULT),
                 snapshotEveryEntries,
                 logSegment,
                 BackupConfig.NONE,

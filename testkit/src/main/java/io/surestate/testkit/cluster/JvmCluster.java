@@ -28,7 +28,7 @@ public final class JvmCluster implements AutoCloseable {
         return cluster;
     }
 
-    /** Of servers that are yet to be restarted on their folders. */
+    /** Of servers that are yet to be restarted on their directories. */
     public static JvmCluster stopped(ClusterLayout layout) {
         JvmCluster cluster = new JvmCluster(layout);
         layout.servers().forEach(server -> cluster.servers.add(null));
@@ -63,7 +63,7 @@ public final class JvmCluster implements AutoCloseable {
         return layout;
     }
 
-    /** Number of the server whose duties run, if one leads. */
+    /** Number of the server whose controllers run, if one leads. */
     public Optional<Integer> leader() {
         for (int i = 0; i < servers.size(); i++) {
             ServerAssembly running = servers.get(i);

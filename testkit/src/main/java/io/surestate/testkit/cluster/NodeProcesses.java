@@ -15,10 +15,10 @@ final class NodeProcesses {
     private NodeProcesses() {}
 
     /** SIGKILL to all of them, as a power cut would; the agent must be dead already. */
-    static void killAll(Path agentFolder) {
+    static void killAll(Path agentDirectory) {
         // The watchdog first: it would only do the same more slowly.
-        number(agentFolder.resolve("keeper/pid")).ifPresent(NodeProcesses::kill);
-        text(agentFolder.resolve("node-id")).ifPresent(nodeId -> {
+        number(agentDirectory.resolve("keeper/pid")).ifPresent(NodeProcesses::kill);
+        text(agentDirectory.resolve("node-id")).ifPresent(nodeId -> {
             for (List<Long> left = members(nodeId); !left.isEmpty(); left = members(nodeId)) {
                 left.forEach(NodeProcesses::kill);
             }

@@ -131,7 +131,7 @@ public final class ProcessCluster implements AutoCloseable {
                         .toList());
     }
 
-    /** The same for an agent, whose data directory must be {@link #agentFolder}. */
+    /** The same for an agent, whose data directory must be {@link #agentDirectory}. */
     void startAgentFrom(Path config, Host host, String name) {
         hosts.put(name, host);
         agentConfigs.put(name, "");
@@ -210,7 +210,7 @@ public final class ProcessCluster implements AutoCloseable {
         extraAgentConfigs.merge(name, line + "\n", String::concat);
     }
 
-    /** An agent that looks for the vendors' tools in a folder of the test's. */
+    /** An agent that looks for the vendors' tools in a directory of the test's. */
     public void startAgentWithTools(String name, Path tools) {
         configureAgent(name, "0", "64Mi", layout.endpoints());
         agentConfigs.computeIfPresent(
@@ -258,8 +258,8 @@ public final class ProcessCluster implements AutoCloseable {
                         ClusterLayout.CLUSTER_ID,
                         name,
                         servers,
-                        agentFolder(name),
-                        layout.folder().resolve("checkpoints"),
+                        agentDirectory(name),
+                        layout.directory().resolve("checkpoints"),
                         cores,
                         memory));
     }
@@ -274,7 +274,7 @@ public final class ProcessCluster implements AutoCloseable {
                 servers: [%s]
                 dataDir: %s
                 fakeNodes: %s
-                """.formatted(ClusterLayout.CLUSTER_ID, servers, agentFolder(name), count));
+                """.formatted(ClusterLayout.CLUSTER_ID, servers, agentDirectory(name), count));
         restartAgent(name);
     }
 
@@ -307,7 +307,7 @@ public final class ProcessCluster implements AutoCloseable {
     /** Everything of a node at once: agent, watchdog and tasks. */
     public void killNode(String name) {
         kill(name);
-        NodeProcesses.killAll(agentFolder(name));
+        NodeProcesses.killAll(agentDirectory(name));
     }
 
     /** Of a server, {@code s1} on, or an agent by its name; it must run. */
@@ -323,18 +323,18 @@ public final class ProcessCluster implements AutoCloseable {
         return process;
     }
 
-    public Path agentFolder(String name) {
-        return layout.folder().resolve("agent-" + name);
+    public Path agentDirectory(String name) {
+        return layout.directory().resolve("agent-" + name);
     }
 
     public Path log(String process) {
-        return layout.folder().resolve(process + ".log");
+        return layout.directory().resolve(process + ".log");
     }
 
     private String write(String name, String yaml) {
-        Path file = layout.folder().resolve(name + ".yaml");
+        Path file = layout.directory().resolve(name + ".yaml");
         try {
-            Files.createDirectories(layout.folder());
+            Files.createDirectories(layout.directory());
             Files.writeString(file, yaml, StandardCharsets.UTF_8);
         } catch (IOException cannotWrite) {
             throw new UncheckedIOException(cannotWrite);
@@ -395,7 +395,7 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** What every process wrote, for a failing test. */
     public String logs() {
-        try (Stream<Path> files = Files.list(layout.folder())) {
+        try (Stream<Path> files = Files.list(layout.directory())) {
             StringBuilder all = new StringBuilder();
             for (Path file : files.filter(path -> path.toString().endsWith(".log"))
                     .sorted()
@@ -413,6 +413,6 @@ public final class ProcessCluster implements AutoCloseable {
         for (String name : List.copyOf(processes.keySet())) {
             kill(name);
         }
-        agentConfigs.keySet().forEach(name -> NodeProcesses.killAll(agentFolder(name)));
+        agentConfigs.keySet().forEach(name -> NodeProcesses.killAll(agentDirectory(name)));
     }
 }

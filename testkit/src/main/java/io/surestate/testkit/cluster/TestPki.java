@@ -21,13 +21,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class TestPki {
     private static final Duration VALID = Duration.ofDays(365);
 
-    private final Path folder;
+    private final Path directory;
     private final CertificateAuthority authority = CertificateAuthority.create(valid());
     private final Map<String, TlsFiles> members = new ConcurrentHashMap<>();
     private final AtomicInteger issued = new AtomicInteger();
 
-    public TestPki(Path folder) {
-        this.folder = folder;
+    public TestPki(Path directory) {
+        this.directory = directory;
         write(ca(), Pem.encode(authority.signer().chain()));
     }
 
@@ -37,14 +37,14 @@ public final class TestPki {
     }
 
     public Path ca() {
-        return folder.resolve("ca.pem");
+        return directory.resolve("ca.pem");
     }
 
     /** A new certificate with any subject, such as {@code CN=alice,OU=vision,O=user}. */
     public TlsFiles issue(String subject, CertificateAuthority.Validity validity, String... hosts) {
         CertifiedKey key = authority.issue(subject, List.of(hosts), validity);
         int number = issued.incrementAndGet();
-        TlsFiles files = new TlsFiles(ca(), folder.resolve(number + ".pem"), folder.resolve(number + ".key"));
+        TlsFiles files = new TlsFiles(ca(), directory.resolve(number + ".pem"), directory.resolve(number + ".key"));
         write(files.cert(), Pem.encode(key.chain()));
         write(files.key(), Pem.encode(key.key()));
         return files;
@@ -76,7 +76,7 @@ public final class TestPki {
 
     private void write(Path file, String text) {
         try {
-            Files.createDirectories(folder);
+            Files.createDirectories(directory);
             Files.writeString(file, text);
         } catch (IOException cannotWrite) {
             throw new UncheckedIOException(cannotWrite);

@@ -100,9 +100,9 @@ public final class LogOracle {
         locked(() -> members.values().stream().filter(Member::running).forEach(Member::broadcast));
     }
 
-    /** Snapshots a member's state into a folder that is not there yet, and purges its log; false = nothing new to write. */
-    public boolean snapshot(String id, Path folder) {
-        return locked(() -> member(id).snapshot(folder, entriesKept));
+    /** Snapshots a member's state into a directory that is not there yet, and purges its log; false = nothing new to write. */
+    public boolean snapshot(String id, Path directory) {
+        return locked(() -> member(id).snapshot(directory, entriesKept));
     }
 
     /** The member that leads the newest term, if it runs and has not given up. */

@@ -45,7 +45,7 @@ final class Member {
     private Leadership leadership = Leadership.UNKNOWN;
 
     /** A snapshot and its last entry. */
-    record Snapshot(Path folder, LogNode node) {}
+    record Snapshot(Path directory, LogNode node) {}
 
     private record Pending(LogNode node, CompletableFuture<AppliedEntry> answer) {}
 
@@ -98,7 +98,7 @@ final class Member {
     void start(LogConsumer newConsumer) {
         life++;
         consumer = newConsumer;
-        delivered = newConsumer.restore(snapshot.map(Snapshot::folder));
+        delivered = newConsumer.restore(snapshot.map(Snapshot::directory));
         commit = tip.at(delivered);
         leading = false;
         ready = false;
@@ -120,17 +120,17 @@ final class Member {
         pending.clear();
     }
 
-    boolean snapshot(Path folder, long entriesKept) {
+    boolean snapshot(Path directory, long entriesKept) {
         LogConsumer open = consumer;
         if (open == null || delivered == snapshot.map(s -> s.node().index()).orElse(0L)) {
             return false;
         }
         int mine = life;
-        LogConsumer.SnapshotPosition position = open.snapshot(folder, snapshot.map(Snapshot::folder));
+        LogConsumer.SnapshotPosition position = open.snapshot(directory, snapshot.map(Snapshot::directory));
         if (life != mine || position.equals(LogConsumer.SnapshotPosition.NONE)) {
             return false;
         }
-        snapshot = Optional.of(new Snapshot(folder, commit.at(position.index())));
+        snapshot = Optional.of(new Snapshot(directory, commit.at(position.index())));
         purged = Math.max(purged, position.index() - entriesKept);
         return true;
     }
@@ -175,8 +175,8 @@ final class Member {
             return CompletableFuture.failedFuture(ProposalFailedException.rejected("the new leader is not ready yet"));
         }
         long committed = commit.index();
-        Peers asked = peers;
-        return LeaderConfirmation.ask(term, oracle.others(id), asked).thenApply(confirmed -> committed);
+        Peers others = peers;
+        return LeaderConfirmation.ask(term, oracle.others(id), others).thenApply(confirmed -> committed);
     }
 
     void becomeLeader(long newTerm) {
@@ -269,7 +269,7 @@ final class Member {
         if (life != mine) {
             return false;
         }
-        long restored = open.restore(Optional.of(from.folder()));
+        long restored = open.restore(Optional.of(from.directory()));
         if (life != mine) {
             return false;
         }

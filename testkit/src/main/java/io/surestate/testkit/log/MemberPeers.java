@@ -31,17 +31,17 @@ final class MemberPeers implements Peers {
     private CompletableFuture<Long> ask(String to, Function<Member, CompletableFuture<Long>> question) {
         CompletableFuture<Long> answer = new CompletableFuture<>();
         int life = asking.life();
-        Member asked = oracle.member(to);
+        Member target = oracle.member(to);
         Runnable lost = () -> fail(answer, "no answer from " + to);
         oracle.send(
                 asking.id(),
                 to,
                 () -> {
-                    if (!asked.running()) {
+                    if (!target.running()) {
                         lost.run();
                         return;
                     }
-                    question.apply(asked)
+                    question.apply(target)
                             .whenComplete((value, failure) -> oracle.locked(() ->
                                     oracle.send(to, asking.id(), () -> inLife(life, answer, value, failure), lost)));
                 },

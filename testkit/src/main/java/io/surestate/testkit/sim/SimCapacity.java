@@ -55,12 +55,12 @@ final class SimCapacity {
             memoryBytes += sign * claim.getMemoryBytes();
         }
 
-        Optional<Claim> find(Resources asked) {
+        Optional<Claim> find(Resources requested) {
             Claim.Builder claim = Claim.newBuilder()
-                    .setMemoryBytes(asked.getMemoryBytes())
-                    .addAllCountables(asked.getCountablesList());
-            int wholes = (int) (asked.getCpuMillicores() / WHOLE_MILLI);
-            int part = (int) (asked.getCpuMillicores() % WHOLE_MILLI);
+                    .setMemoryBytes(requested.getMemoryBytes())
+                    .addAllCountables(requested.getCountablesList());
+            int wholes = (int) (requested.getCpuMillicores() / WHOLE_MILLI);
+            int part = (int) (requested.getCpuMillicores() % WHOLE_MILLI);
             for (var core : cores.entrySet()) {
                 if (part > 0 && core.getValue() >= part) {
                     claim.addCores(share(core.getKey(), part));
@@ -72,7 +72,7 @@ final class SimCapacity {
             }
             int wanted = 0;
             int milli = WHOLE_MILLI;
-            for (DeviceRequest request : asked.getDevicesList()) {
+            for (DeviceRequest request : requested.getDevicesList()) {
                 wanted += request.getCount();
                 milli = request.getShareMilli() == 0 ? WHOLE_MILLI : request.getShareMilli();
             }
@@ -83,7 +83,7 @@ final class SimCapacity {
                     wanted--;
                 }
             }
-            boolean found = wholes == 0 && part == 0 && wanted == 0 && memoryBytes >= asked.getMemoryBytes();
+            boolean found = wholes == 0 && part == 0 && wanted == 0 && memoryBytes >= requested.getMemoryBytes();
             return found ? Optional.of(claim.build()) : Optional.empty();
         }
 
@@ -120,10 +120,10 @@ final class SimCapacity {
     }
 
     /** Takes the first placement that fits. */
-    Optional<Placement.Builder> take(Resources asked) {
+    Optional<Placement.Builder> take(Resources requested) {
         for (String node : nodes) {
             NodeRoom room = open(node);
-            Optional<Claim> claim = room.find(asked);
+            Optional<Claim> claim = room.find(requested);
             if (claim.isPresent()) {
                 room.add(claim.get(), -1);
                 return Optional.of(Placement.newBuilder()

@@ -80,7 +80,7 @@ final class SimHardware {
     }
 
     /** The message with what is true of the hardware now. */
-    AgentMessage told(AgentMessage message) {
+    AgentMessage reported(AgentMessage message) {
         if (message.hasHello()) {
             AgentMessage.Builder hello = message.toBuilder();
             hello.getHelloBuilder().setSpec(spec());

@@ -37,15 +37,15 @@ record SimLogConsumer(LogConsumer consumer, Runnable handed, Consumer<Step> step
     }
 
     @Override
-    public long restore(Optional<Path> snapshotFolder) {
-        long revision = consumer.restore(snapshotFolder);
+    public long restore(Optional<Path> snapshotDirectory) {
+        long revision = consumer.restore(snapshotDirectory);
         steps.accept(Step.RESTORED);
         return revision;
     }
 
     @Override
-    public SnapshotPosition snapshot(Path newFolder, Optional<Path> earlier) {
-        SnapshotPosition position = consumer.snapshot(newFolder, earlier);
+    public SnapshotPosition snapshot(Path newDirectory, Optional<Path> earlier) {
+        SnapshotPosition position = consumer.snapshot(newDirectory, earlier);
         steps.accept(Step.SNAPSHOT_WRITTEN);
         return position;
     }

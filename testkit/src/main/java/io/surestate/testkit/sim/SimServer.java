@@ -38,7 +38,7 @@ final class SimServer {
 
     private final String id;
     private final SimWorld world;
-    private final Path folder;
+    private final Path directory;
     private final SimClock monotonic;
     private Optional<Running> running = Optional.empty();
     private int lives;
@@ -69,13 +69,13 @@ final class SimServer {
         }
     }
 
-    SimServer(String id, SimWorld world, Path folder) {
+    SimServer(String id, SimWorld world, Path directory) {
         this.id = id;
         this.world = world;
-        this.folder = folder;
+        this.directory = directory;
         this.monotonic = world.clock();
         try {
-            Files.createDirectories(folder);
+            Files.createDirectories(directory);
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
@@ -154,7 +154,7 @@ final class SimServer {
 
     private StateEngine open(Optional<Path> snapshot) {
         if (world.settings().onDisk()) {
-            return new StateDirectory(folder.resolve("state")).open(snapshot);
+            return new StateDirectory(directory.resolve("state")).open(snapshot);
         }
         return StateEngine.open(snapshot.map(InMemoryStateStore::open).orElseGet(InMemoryStateStore::new));
     }
@@ -328,7 +328,7 @@ final class SimServer {
 
     void snapshot() {
         if (runs() && !frozen()) {
-            boolean taken = world.oracle().snapshot(id, folder.resolve("snapshot-" + ++snapshots));
+            boolean taken = world.oracle().snapshot(id, directory.resolve("snapshot-" + ++snapshots));
             world.events().note("snapshot " + id + " " + taken);
         }
     }
@@ -345,7 +345,7 @@ final class SimServer {
                 + (frozen() ? " frozen" : "");
     }
 
-    /** After the run: an open RocksDB goes on compacting in a folder that is being deleted. */
+    /** After the run: an open RocksDB goes on compacting in a directory that is being deleted. */
     void closeStore() {
         running.ifPresent(life -> life.core.applyLoop().suspend());
     }

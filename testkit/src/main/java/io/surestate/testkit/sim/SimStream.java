@@ -38,7 +38,7 @@ final class SimStream {
         this.world = world;
         if (!server.runs()) {
             broken = true;
-            toldToAgent(SimAgentLink.unavailable(), 1 + random().nextInt(100));
+            sentToAgent(SimAgentLink.unavailable(), 1 + random().nextInt(100));
         }
     }
 
@@ -97,8 +97,8 @@ final class SimStream {
     void breakOnTheWay() {
         if (!broken) {
             broken = true;
-            toldToAgent(SimAgentLink.unavailable(), random().nextInt(NOTICED_MILLIS_MAX));
-            toldToServer(random().nextInt(NOTICED_MILLIS_MAX));
+            sentToAgent(SimAgentLink.unavailable(), random().nextInt(NOTICED_MILLIS_MAX));
+            sentToServer(random().nextInt(NOTICED_MILLIS_MAX));
         }
     }
 
@@ -106,7 +106,7 @@ final class SimStream {
         if (!broken) {
             broken = true;
             boolean passes = world.network().passes(node.name(), server.id());
-            toldToServer(passes ? 1 + random().nextInt(20) : random().nextInt(NOTICED_MILLIS_MAX));
+            sentToServer(passes ? 1 + random().nextInt(20) : random().nextInt(NOTICED_MILLIS_MAX));
         }
     }
 
@@ -115,16 +115,16 @@ final class SimStream {
             broken = true;
             boolean passes = world.network().passes(server.id(), node.name());
             long soon = Math.max(lastToAgentMillis + 1 - world.events().nowMillis(), 1) + random().nextInt(20);
-            toldToAgent(
+            sentToAgent(
                     passes ? why : SimAgentLink.unavailable(), passes ? soon : random().nextInt(NOTICED_MILLIS_MAX));
         }
     }
 
-    private void toldToAgent(ErrorDetail why, long afterMillis) {
+    private void sentToAgent(ErrorDetail why, long afterMillis) {
         world.events().after(afterMillis, "", () -> agent.run(() -> events.closed(number, why, node.bootMillis())));
     }
 
-    private void toldToServer(long afterMillis) {
+    private void sentToServer(long afterMillis) {
         world.events().after(afterMillis, "", () -> atServer(hub -> hub.closed(serverEnd)));
     }
 

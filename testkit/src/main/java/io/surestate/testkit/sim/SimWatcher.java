@@ -1,6 +1,6 @@
 package io.surestate.testkit.sim;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.ClientLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.WatchFilter;
 import io.surestate.api.v1.WatchRequest;
@@ -138,7 +138,7 @@ final class SimWatcher {
         boolean dead() {
             return server.life() != life
                     || !server.runs()
-                    || world.events().nowMillis() - heardMillis > Limits.WATCH_SILENCE_MILLIS_MAX;
+                    || world.events().nowMillis() - heardMillis > ClientLimits.WATCH_SILENCE_MILLIS_MAX;
         }
 
         void open() {
@@ -204,7 +204,7 @@ final class SimWatcher {
 
         @Override
         public boolean ready() {
-            return ahead < Limits.WATCH_MESSAGES_AHEAD_MAX;
+            return ahead < ClientLimits.WATCH_MESSAGES_AHEAD_MAX;
         }
 
         @Override

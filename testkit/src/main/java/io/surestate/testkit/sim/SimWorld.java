@@ -33,7 +33,7 @@ final class SimWorld {
     private final SimOperator operator;
     private final Faults faults;
 
-    SimWorld(SimSettings settings, Path folder) {
+    SimWorld(SimSettings settings, Path directory) {
         this.settings = settings;
         random = new Random(settings.seed());
         events = new EventQueue(random);
@@ -45,7 +45,7 @@ final class SimWorld {
         oracle = new LogOracle(ids, network, disk, settings.entriesKept());
         invariants = new SimInvariants(this);
         tasks = new SimTasks(this);
-        ids.forEach(id -> servers.add(new SimServer(id, this, folder.resolve(id))));
+        ids.forEach(id -> servers.add(new SimServer(id, this, directory.resolve(id))));
         for (int i = 1; i <= settings.agents(); i++) {
             nodes.add(new SimNode("n" + i, "n" + i, this));
             if (settings.copies()) {

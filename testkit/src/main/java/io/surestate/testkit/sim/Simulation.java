@@ -42,20 +42,20 @@ public final class Simulation {
         }
     }
 
-    private Simulation(SimSettings settings, Path folder) {
+    private Simulation(SimSettings settings, Path directory) {
         this.settings = settings;
-        this.world = new SimWorld(settings, folder);
+        this.world = new SimWorld(settings, directory);
         this.faults = world.faults();
     }
 
     /**
      * Runs it to its end.
      *
-     * @param folder for snapshots, empty
+     * @param directory for snapshots, empty
      * @throws SimulationFailure with the seed, what is wrong, and the last events
      */
-    public static Report run(SimSettings settings, Path folder) {
-        Simulation simulation = new Simulation(settings, folder);
+    public static Report run(SimSettings settings, Path directory) {
+        Simulation simulation = new Simulation(settings, directory);
         try {
             return simulation.run();
         } catch (AssertionError | RuntimeException wrong) {

@@ -44,8 +44,8 @@ class CredentialsTest {
     private static SecuredCluster cluster;
 
     @BeforeAll
-    static void start(@TempDir Path folder) {
-        cluster = new SecuredCluster(folder);
+    static void start(@TempDir Path directory) {
+        cluster = new SecuredCluster(directory);
         cluster.token("ready --role viewer");
     }
 
@@ -88,8 +88,8 @@ class CredentialsTest {
     }
 
     @Test
-    void tokensAndTheRevocationOfTheBootstrapTokenSurviveARestart(@TempDir Path folder) {
-        try (SecuredCluster own = new SecuredCluster(folder)) {
+    void tokensAndTheRevocationOfTheBootstrapTokenSurviveARestart(@TempDir Path directory) {
+        try (SecuredCluster own = new SecuredCluster(directory)) {
             String root = own.token("root --role admin");
             assertThat(own.ssctl(root, "token revoke admin").exitCode()).isZero();
             IntStream.range(0, 3).forEach(own.servers::stop);

@@ -24,8 +24,8 @@ class RolesTest {
             List.of("admin", "operator", "scheduler", "user", "viewer", "agent", "server");
 
     @Test
-    void everyRpcAllowsTheRolesThatTheManualStates(@TempDir Path folder) throws IOException {
-        try (SecuredCluster cluster = new SecuredCluster(folder)) {
+    void everyRpcAllowsTheRolesThatTheManualStates(@TempDir Path directory) throws IOException {
+        try (SecuredCluster cluster = new SecuredCluster(directory)) {
             cluster.token("ready --role viewer");
             int server = cluster.follower();
             Channel anonymous = cluster.channel(server, "");

@@ -52,8 +52,8 @@ public final class SecuredCluster implements AutoCloseable {
 
     public record Result(int exitCode, String out, String err) {}
 
-    public SecuredCluster(Path folder) {
-        layout = ClusterLayout.of(folder, 3)
+    public SecuredCluster(Path directory) {
+        layout = ClusterLayout.of(directory, 3)
                 .secured(new AuthConfig(Tokens.sha256Hex(bootstrapToken), null, null, STREAMS, null, false));
         // As from ssctl cluster init, the certificates also cover localhost.
         layout.servers().forEach(server -> layout.pki().server(String.valueOf(server.id()), "localhost"));
@@ -155,7 +155,7 @@ public final class SecuredCluster implements AutoCloseable {
                 new PrintStream(out, true, UTF_8),
                 new PrintStream(err, true, UTF_8),
                 environment,
-                layout.folder(),
+                layout.directory(),
                 InstantSource.system(),
                 CliContext.Pause.sleeping(),
                 Thread::new,

@@ -37,8 +37,8 @@ class TenantsTest {
     private static String uid;
 
     @BeforeAll
-    static void start(@TempDir Path folder) {
-        cluster = new SecuredCluster(folder);
+    static void start(@TempDir Path directory) {
+        cluster = new SecuredCluster(directory);
         agents = ProcessCluster.of(cluster.layout);
         agents.addAgentConfig(
                 "n1", "drivers: {accounts: {alice: " + System.getProperty("user.name") + "}, isolateJobs: false}");

@@ -15,8 +15,8 @@ import io.surestate.client.FreeResources;
 import io.surestate.statemachine.state.Amounts;
 import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.ConsumableAmounts;
 import io.surestate.statemachine.state.Ids;
-import io.surestate.statemachine.state.NamedAmounts;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.ArrayList;
 import java.util.List;
@@ -108,7 +108,7 @@ class FreeResourcesTest {
 
     private static List<Number> figures(FreeAmounts free) {
         List<Number> all =
-                new ArrayList<>(List.of(free.memoryBytes(), free.nic("x"), free.storage("x"), free.countable("x")));
+                new ArrayList<>(List.of(free.memoryBytes(), free.nic("x"), free.storage("x"), free.consumable("x")));
         for (int id = 0; id < 4; id++) {
             all.add(free.coreMilli(id));
             all.add(free.deviceMilli(id));
@@ -118,7 +118,7 @@ class FreeResourcesTest {
 
     private void assertAgrees(FreeResources free) {
         assertThat(figures(free)).isEqualTo(figures(ledger().free()));
-        assertThat(free.link(1, 0)).isEqualTo(ledger().free().named().of(NamedAmounts.linkName(0, 1)));
+        assertThat(free.link(1, 0)).isEqualTo(ledger().free().named().of(ConsumableAmounts.linkName(0, 1)));
         assertThat(free.schedulable()).isEqualTo(ledger().schedulable());
     }
 

@@ -57,7 +57,7 @@ class AuthenticatedJobsTest {
         String config =
                 "discovery: {plugins: ['%s']}\ndrivers: {accounts: {alice: nobody, trusted: root}, mounts: ['%s', '%s']}"
                         .formatted(
-                                StandInGpus.plugin(layout.folder(), 2),
+                                StandInGpus.plugin(layout.directory(), 2),
                                 root,
                                 System.getenv().getOrDefault("SURESTATE_FRAMEWORKS", root.toString()));
         for (TestHosts.Host host : hosts.get().all()) {
@@ -136,7 +136,7 @@ class AuthenticatedJobsTest {
     private void assertKeysStayWithTheAgents() throws IOException {
         Map<Path, String> contents = new HashMap<>();
         for (File file : com.google.common.io.Files.fileTraverser()
-                .breadthFirst(layout.folder().toFile())) {
+                .breadthFirst(layout.directory().toFile())) {
             if (file.isFile()
                     && !file.getPath().contains("/tasks/")
                     && !file.getPath().contains("/sandboxes/")) {
@@ -156,7 +156,7 @@ class AuthenticatedJobsTest {
     @ParameterizedTest
     @CsvSource({"openmpi,trusted", "mpich,trusted", "debian-openmpi,alice", "debian-mpich,alice"})
     void mpiRunsOnBothHosts(String mpi, String principal) throws Exception {
-        Path programs = DistributedLaunchTest.prepareSolver(layout.folder(), mpi);
+        Path programs = DistributedLaunchTest.prepareSolver(layout.directory(), mpi);
         assertThat(shell.run(programs, as(principal) + Manual.command("solve")).results())
                 .containsExactlyInAnyOrder("6 n1", "6 n1", "6 n2", "6 n2");
     }

@@ -31,7 +31,7 @@ class CertificateRotationTest {
     private static final List<String> SERVERS = List.of("s1", "s2", "s3");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private ProcessCluster cluster;
     private final AtomicLong answered = new AtomicLong();
@@ -40,7 +40,8 @@ class CertificateRotationTest {
 
     @Test
     void replacesTheAuthorityWithoutAFailedRequest() throws Exception {
-        ClusterLayout layout = ClusterLayout.of(folder, 3).with(ClusterLayout.Timing.ofLease(Duration.ofSeconds(20)));
+        ClusterLayout layout =
+                ClusterLayout.of(directory, 3).with(ClusterLayout.Timing.ofLease(Duration.ofSeconds(20)));
         setUp("init --no-agents --host s1=localhost:1000 --host s2=localhost:2000 --host s3=localhost:3000");
         setUp("enrol n1");
         setUp("enrol ops --role admin");
@@ -126,11 +127,11 @@ class CertificateRotationTest {
     }
 
     private Path file(String name) {
-        return folder.resolve("c").resolve(name);
+        return directory.resolve("c").resolve(name);
     }
 
     private Path copy(String name) throws IOException {
-        return Files.copy(file(name), folder.resolve(file(name).getFileName()));
+        return Files.copy(file(name), directory.resolve(file(name).getFileName()));
     }
 
     private void setUp(String words) {
@@ -138,6 +139,6 @@ class CertificateRotationTest {
     }
 
     private void ssctl(String words) {
-        new InProcessSsctl(folder, Map.of()).succeed(words);
+        new InProcessSsctl(directory, Map.of()).succeed(words);
     }
 }

@@ -26,7 +26,7 @@ class ClusterViewContractTest {
     private final ExecutorService threads = Executors.newCachedThreadPool();
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @AfterEach
     void stop() {
@@ -45,7 +45,7 @@ class ClusterViewContractTest {
 
     @Test
     void showsWhatTheServersListThroughALeaderChangeAndTellsEachRevisionOnce() throws Exception {
-        ClusterLayout layout = ClusterLayout.of(folder, 3);
+        ClusterLayout layout = ClusterLayout.of(directory, 3);
         InOrder listener = new InOrder();
         try (JvmCluster cluster = JvmCluster.start(layout);
                 Api api = Api.of(layout);
@@ -76,7 +76,7 @@ class ClusterViewContractTest {
 
     @Test
     void listsAgainWhenTheServerCameBackWithoutWhatItMissed() throws Exception {
-        ClusterLayout layout = ClusterLayout.of(folder, 1).withShortLog(100);
+        ClusterLayout layout = ClusterLayout.of(directory, 1).withShortLog(100);
         try (JvmCluster cluster = JvmCluster.start(layout);
                 Api api = Api.of(layout);
                 Api watcher = Api.of(layout);

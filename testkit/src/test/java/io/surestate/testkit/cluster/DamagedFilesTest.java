@@ -26,7 +26,7 @@ class DamagedFilesTest {
     private static final Duration SOON = Duration.ofMinutes(3);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final List<String> acknowledged = new ArrayList<>();
     private ClusterLayout layout;
@@ -36,7 +36,7 @@ class DamagedFilesTest {
     @BeforeEach
     void start() {
         // No election but those that the test causes.
-        layout = ClusterLayout.of(folder, 3).withDefaultTiming().withShortLog(100);
+        layout = ClusterLayout.of(directory, 3).withDefaultTiming().withShortLog(100);
         cluster = ProcessCluster.start(layout);
         api = new Api(layout.endpoints(), layout.admin(), SOON);
         submitUntil(() -> true);

@@ -16,7 +16,7 @@ class DeviceRaceTest {
     private static final int CLIENTS = 32;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     @Timeout(180)
@@ -31,7 +31,7 @@ class DeviceRaceTest {
     }
 
     private void race(int commitsEach) {
-        ClusterLayout layout = ClusterLayout.of(folder, 3);
+        ClusterLayout layout = ClusterLayout.of(directory, 3);
         try (ProcessCluster cluster = ProcessCluster.start(layout);
                 Api api = Api.of(layout)) {
             cluster.startFakeNodes("fake", "4x8");

@@ -25,7 +25,7 @@ class DeviceSharingTest {
     private static final String RUN = "ssctl job run --follow --count 2 --gpus 1 --memory 16Mi ";
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    private static Path folder;
+    private static Path directory;
 
     private ProcessCluster cluster;
     private Api api;
@@ -33,10 +33,10 @@ class DeviceSharingTest {
 
     @BeforeAll
     void start() throws IOException {
-        ClusterLayout layout = ClusterLayout.of(folder, 1);
+        ClusterLayout layout = ClusterLayout.of(directory, 1);
         shell = new UserShell(layout);
         cluster = ProcessCluster.start(layout);
-        cluster.startAgentWithPlugin("n1", StandInGpus.plugin(folder, 3));
+        cluster.startAgentWithPlugin("n1", StandInGpus.plugin(directory, 3));
         api = Api.of(layout);
         await().atMost(Duration.ofMinutes(2))
                 .ignoreExceptions()

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Real frameworks under {@code ssctl job run}, on two hosts whose node names do not resolve and whose folders contain a space. */
+/** Real frameworks under {@code ssctl job run}, on two hosts whose node names do not resolve and whose directories contain a space. */
 @Tag("frameworks")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DistributedLaunchTest {
@@ -75,7 +75,7 @@ class DistributedLaunchTest {
     private static Path root;
 
     private Optional<TestHosts> hosts = Optional.empty();
-    private Path folder;
+    private Path directory;
     private ProcessCluster cluster;
     private Api api;
     private UserShell shell;
@@ -85,12 +85,12 @@ class DistributedLaunchTest {
         Optional<String> missing = TestHosts.missing();
         assumeTrue(missing.isEmpty(), missing.orElse(""));
         hosts = Optional.of(TestHosts.open(2));
-        folder = root.resolve("with space");
-        ClusterLayout layout =
-                ClusterLayout.of(folder, 1, TestHosts.HERE).with(ClusterLayout.Timing.ofLease(Duration.ofMinutes(1)));
+        directory = root.resolve("with space");
+        ClusterLayout layout = ClusterLayout.of(directory, 1, TestHosts.HERE)
+                .with(ClusterLayout.Timing.ofLease(Duration.ofMinutes(1)));
         shell = new UserShell(layout);
         cluster = ProcessCluster.start(layout);
-        Path gpus = StandInGpus.plugin(folder, 2);
+        Path gpus = StandInGpus.plugin(directory, 2);
         for (TestHosts.Host host : hosts.get().all()) {
             cluster.addAgentConfig("n" + host.number(), "discovery: {plugins: [\"" + gpus + "\"]}");
             cluster.startAgentOn(host, "n" + host.number(), Integer.toString(host.number() - 1), "2Gi");
@@ -120,7 +120,7 @@ class DistributedLaunchTest {
 
     @Test
     void pyTorchExampleOfTheManualRuns() throws Exception {
-        Files.writeString(folder.resolve("train.py"), Manual.file("train.py"));
+        Files.writeString(directory.resolve("train.py"), Manual.file("train.py"));
         assertThat(shell.run(Frameworks.bin("python"), Manual.command("train")).results())
                 .hasSize(4)
                 .containsOnly("6");
@@ -128,9 +128,9 @@ class DistributedLaunchTest {
 
     @Test
     void torchrunJoinsTheTasksOfAShortFormJob() throws Exception {
-        Path script = Files.writeString(folder.resolve("train.py"), Manual.file("train.py"));
+        Path script = Files.writeString(directory.resolve("train.py"), Manual.file("train.py"));
         Files.writeString(
-                folder.resolve("short.yaml"),
+                directory.resolve("short.yaml"),
                 "{name: short, framework: pytorch, count: 2, resources: {gpu: 2}, command: ['%s', '%s']}"
                         .formatted(Frameworks.bin("python").resolve("torchrun"), script));
         assertThat(shell.run("ssctl job submit -f short.yaml --wait && ssctl job logs short")
@@ -153,7 +153,7 @@ class DistributedLaunchTest {
     @ParameterizedTest
     @ValueSource(strings = {"openmpi", "mpich", "debian-openmpi", "debian-mpich"})
     void mpiExampleOfTheManualRunsOnBothHosts(String mpi) throws Exception {
-        assertThat(shell.run(prepareSolver(folder, mpi), Manual.command("solve"))
+        assertThat(shell.run(prepareSolver(directory, mpi), Manual.command("solve"))
                         .results())
                 .containsExactlyInAnyOrder("6 n1", "6 n1", "6 n2", "6 n2");
     }
@@ -161,7 +161,7 @@ class DistributedLaunchTest {
     @ParameterizedTest
     @ValueSource(strings = {"openmpi", "mpich", "debian-openmpi", "debian-mpich"})
     void mpiStartsInOneTaskWithAndWithoutMpirun(String mpi) throws Exception {
-        Path programs = prepareSolver(folder, mpi);
+        Path programs = prepareSolver(directory, mpi);
         String command = Manual.command("solve").replace("--count 4", "--count 1");
         for (String line : List.of(command, command.replace("surestate-mpirun", ""))) {
             assertThat(shell.run(programs, line).results())
@@ -184,20 +184,20 @@ class DistributedLaunchTest {
     }
 
     private List<String> python(int tasks, String program) throws Exception {
-        Files.writeString(folder.resolve("program.py"), program);
+        Files.writeString(directory.resolve("program.py"), program);
         return shell.run(Frameworks.bin("python"), run(tasks, "python3 \"$PWD/program.py\""))
                 .results();
     }
 
-    /** Writes the program {@code solve} for this MPI; returns the folder of its {@code mpirun}. */
-    static Path prepareSolver(Path folder, String mpi) throws IOException {
+    /** Writes the program {@code solve} for this MPI; returns the directory of its {@code mpirun}. */
+    static Path prepareSolver(Path directory, String mpi) throws IOException {
         boolean openMpi = mpi.endsWith("openmpi");
         Path programs;
         Path library;
         if (mpi.startsWith("debian-")) {
             Path mpirun = Path.of("/usr/bin", mpi.replace("debian-", "mpirun."));
             assumeTrue(Files.exists(mpirun), mpirun + " is missing (Debian: openmpi-bin, mpich)");
-            programs = Files.createDirectories(folder.resolve(mpi));
+            programs = Files.createDirectories(directory.resolve(mpi));
             UserShell.script(programs.resolve("mpirun"), "exec " + mpirun.getFileName() + " \"$@\"");
             library = Path.of(openMpi ? "libmpi.so.40" : "libmpich.so.12");
         } else {
@@ -206,9 +206,9 @@ class DistributedLaunchTest {
         }
         Path system = Path.of("/usr/bin/python3");
         Path python = Files.exists(system) ? system : Frameworks.bin("python").resolve("python3");
-        Path sum = Files.writeString(folder.resolve("sum.py"), SUM);
+        Path sum = Files.writeString(directory.resolve("sum.py"), SUM);
         UserShell.script(
-                folder.resolve("solve"),
+                directory.resolve("solve"),
                 IN_OWN_DIRECTORY
                         + "exec '%s' '%s' '%s' %s".formatted(python, sum, library, openMpi ? "symbols" : "numbers"));
         return programs;

@@ -31,12 +31,13 @@ class DrainProcessTest {
     private final Api api = CLUSTER.api();
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     /** Says from which step it goes on and publishes one more when it is asked; runs until the stop file is there. */
-    private Job.Builder asked(String name) {
-        String command = "i=${SURESTATE_CHECKPOINT##*/}; i=${i:-0}; echo $i >> " + folder.resolve("starts")
-                + "; trap 'i=$((i+7)); : > $SURESTATE_CHECKPOINT_DIR/$i' USR1; while [ ! -e " + folder.resolve("stop")
+    private Job.Builder request(String name) {
+        String command = "i=${SURESTATE_CHECKPOINT##*/}; i=${i:-0}; echo $i >> " + directory.resolve("starts")
+                + "; trap 'i=$((i+7)); : > $SURESTATE_CHECKPOINT_DIR/$i' USR1; while [ ! -e "
+                + directory.resolve("stop")
                 + " ]; do sleep 0.1; done";
         Job.Builder job = Api.checkpointedJob(name, 1, command, "UNUSED", "").toBuilder();
         job.getSpecBuilder().getRetryBuilder().setMaxAttempts(1);
@@ -50,12 +51,12 @@ class DrainProcessTest {
     }
 
     private List<String> starts() throws IOException {
-        Path starts = folder.resolve("starts");
+        Path starts = directory.resolve("starts");
         return Files.exists(starts) ? Files.readAllLines(starts) : List.of();
     }
 
     private void finish(String job) throws IOException {
-        Files.createFile(folder.resolve("stop"));
+        Files.createFile(directory.resolve("stop"));
         await().atMost(SOON).until(() -> status(job).getPhase() == JobPhase.JOB_PHASE_SUCCEEDED);
     }
 
@@ -65,7 +66,7 @@ class DrainProcessTest {
 
     @Test
     void aGangIsAskedForACheckpointAndGoesOnFromItOnAnotherNode() throws IOException {
-        api.submit(asked("moves").build());
+        api.submit(request("moves").build());
         await().atMost(SOON).until(() -> starts().size() == 1);
         String node = api.job("moves").getTasks(0).getNode();
 
@@ -82,7 +83,7 @@ class DrainProcessTest {
 
     @Test
     void theOnlyFittingNodeIsDrainedAndTheJobWaitsAndRunsAgainAfterwards() throws IOException {
-        Job.Builder large = asked("waits");
+        Job.Builder large = request("waits");
         large.getSpecBuilder().getGroupsBuilder(0).getResourcesBuilder().setMemoryBytes(700L << 20);
         api.submit(large.build());
         await().atMost(SOON).until(() -> starts().size() == 1);
@@ -99,8 +100,8 @@ class DrainProcessTest {
 
     @Test
     void aDrainedJobWhoseCheckpointIsGoneFailsAndSaysWhy() throws IOException {
-        Path shared = Files.createDirectory(folder.resolve("shared"));
-        Job.Builder job = asked("unmounted");
+        Path shared = Files.createDirectory(directory.resolve("shared"));
+        Job.Builder job = request("unmounted");
         job.getSpecBuilder().getCheckpointBuilder().setWhere(shared.toString());
         job.getSpecBuilder().getGroupsBuilder(0).getResourcesBuilder().setMemoryBytes(700L << 20);
         api.submit(job.build());
@@ -108,7 +109,7 @@ class DrainProcessTest {
         api.drain("large", 3_000);
         await().atMost(SOON).until(() -> status("unmounted").getPhase() == JobPhase.JOB_PHASE_PENDING);
 
-        Files.move(shared, folder.resolve("elsewhere"));
+        Files.move(shared, directory.resolve("elsewhere"));
         api.undrain("large");
 
         await().atMost(SOON).until(() -> status("unmounted").getPhase() == JobPhase.JOB_PHASE_FAILED);

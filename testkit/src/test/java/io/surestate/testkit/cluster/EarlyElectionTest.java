@@ -18,12 +18,12 @@ class EarlyElectionTest {
             Duration.ofMinutes(5), Duration.ofSeconds(1), Duration.ofSeconds(1), Duration.ofSeconds(15));
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void followersReplaceAKilledLeaderWithoutWaitingForTheTimeout(boolean oneIsPaused) {
-        ClusterLayout layout = ClusterLayout.of(folder, 3).with(TIMING);
+        ClusterLayout layout = ClusterLayout.of(directory, 3).with(TIMING);
         try (ProcessCluster cluster = ProcessCluster.start(layout);
                 Api api = new Api(layout.endpoints(), layout.admin(), Duration.ofMinutes(3))) {
             api.submit(Api.shellJob("before", 1, "true"), "before");

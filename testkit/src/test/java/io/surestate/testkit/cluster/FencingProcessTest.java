@@ -43,12 +43,12 @@ class FencingProcessTest {
     private static final long FROZEN_MILLIS = 10_000;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     /** Marks the file with its epoch and the time, ten times a second, until the stop file is there. */
     private String marks() {
-        return "while [ ! -e " + folder.resolve("stop")
-                + " ]; do echo \"$SURESTATE_EPOCH $(cut -d' ' -f1 /proc/uptime)\" >> " + folder.resolve("marks")
+        return "while [ ! -e " + directory.resolve("stop")
+                + " ]; do echo \"$SURESTATE_EPOCH $(cut -d' ' -f1 /proc/uptime)\" >> " + directory.resolve("marks")
                 + "; sleep 0.1; done";
     }
 
@@ -68,7 +68,7 @@ class FencingProcessTest {
 
     private List<String> lines() throws IOException {
         try {
-            return Files.readAllLines(folder.resolve("marks"));
+            return Files.readAllLines(directory.resolve("marks"));
         } catch (NoSuchFileException none) {
             return List.of();
         }
@@ -102,7 +102,7 @@ class FencingProcessTest {
 
     @Test
     void anAgentFrozenPastItsLeaseFindsItsTasksDeadAndReplaced() throws IOException {
-        ClusterLayout layout = ClusterLayout.of(folder, 1);
+        ClusterLayout layout = ClusterLayout.of(directory, 1);
         try (ProcessCluster cluster = ProcessCluster.start(layout);
                 Api api = Api.of(layout)) {
             cluster.startAgent("n1", "0", "1Gi");
@@ -116,7 +116,7 @@ class FencingProcessTest {
             await().atMost(SOON).until(() -> runs().size() == 2);
             cluster.thawAgent("n1");
             awaitNode(api, "n1", NodeState.NODE_STATE_READY);
-            Files.createFile(folder.resolve("stop"));
+            Files.createFile(directory.resolve("stop"));
             await().atMost(SOON)
                     .until(() -> api.job("marked").getJob().getStatus().getPhase() == JobPhase.JOB_PHASE_SUCCEEDED);
 
@@ -132,7 +132,7 @@ class FencingProcessTest {
 
     @Test
     void aLeaderFrozenForTenSecondsLosesNoNodeAndEndsNoHoldEarly() throws IOException {
-        ClusterLayout layout = ClusterLayout.of(folder, 3);
+        ClusterLayout layout = ClusterLayout.of(directory, 3);
         try (ProcessCluster cluster = ProcessCluster.start(layout);
                 Api api = Api.of(layout)) {
             cluster.startAgent("n1", "0-1", "1Gi");
@@ -152,7 +152,7 @@ class FencingProcessTest {
             Hold over = holds(api).get(0);
             assertThat(stood).isGreaterThanOrEqualTo(HOLD_MILLIS);
             assertThat(over.getEndedMillis()).isEqualTo(over.getCreatedMillis() + HOLD_MILLIS);
-            Files.createFile(folder.resolve("stop"));
+            Files.createFile(directory.resolve("stop"));
             await().atMost(SOON)
                     .until(() -> api.job("marked").getJob().getStatus().getPhase() == JobPhase.JOB_PHASE_SUCCEEDED);
             assertThat(api.job("marked").getJob().getStatus().getNodeLosses()).isZero();
@@ -188,7 +188,7 @@ class FencingProcessTest {
 
     @Test
     void whatAPartitionedAgentHoldsIsNotGivenAwayWhenItsJobIsRemovedByForce() throws IOException {
-        ClusterLayout layout = ClusterLayout.of(folder, 1);
+        ClusterLayout layout = ClusterLayout.of(directory, 1);
         try (ProcessCluster cluster = ProcessCluster.start(layout);
                 CuttableRelay relay = new CuttableRelay(layout.endpoint(0));
                 Api api = Api.of(layout)) {
@@ -220,7 +220,7 @@ class FencingProcessTest {
 
             relay.join();
             await().atMost(SOON).until(() -> runs().size() == 2);
-            Files.createFile(folder.resolve("stop"));
+            Files.createFile(directory.resolve("stop"));
             await().atMost(SOON)
                     .until(() -> api.job("next").getJob().getStatus().getPhase() == JobPhase.JOB_PHASE_SUCCEEDED);
             assertThat(runs().get(0).last())

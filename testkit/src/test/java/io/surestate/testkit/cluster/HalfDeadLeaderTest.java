@@ -36,7 +36,7 @@ class HalfDeadLeaderTest {
     private static final String AGENT = "n1";
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static TestHosts hosts;
     private static ProcessCluster cluster;
@@ -50,16 +50,16 @@ class HalfDeadLeaderTest {
                 TestHosts.missing().isEmpty(),
                 () -> "skipped: " + TestHosts.missing().orElseThrow());
         assumeTrue(run("sh", "-c", "command -v nft && command -v cc") == 0, "skipped: needs nftables and gcc");
-        Path library = folder.resolve("hung_disk.so");
+        Path library = directory.resolve("hung_disk.so");
         assertThat(run("cc", "-shared", "-fPIC", "-o", library.toString(), "src/test/c/hung_disk.c", "-ldl"))
                 .isZero();
         hosts = TestHosts.open(3);
         List<ServerAddress> servers = hosts.all().stream()
                 .map(host -> new ServerAddress("s" + host.number(), host.address() + ":7301", host.address() + ":7300"))
                 .toList();
-        ClusterLayout ports = ClusterLayout.of(folder, 3);
+        ClusterLayout ports = ClusterLayout.of(directory, 3);
         ClusterLayout layout =
-                new ClusterLayout(folder, servers, ports.http(), ports.timing(), 100_000, "4Mi").withDefaultTiming();
+                new ClusterLayout(directory, servers, ports.http(), ports.timing(), 100_000, "4Mi").withDefaultTiming();
         cluster = ProcessCluster.of(layout);
         for (int server = 0; server < 3; server++) {
             String id = "s" + (server + 1);
@@ -144,7 +144,7 @@ class HalfDeadLeaderTest {
     }
 
     private static void awaitLeaseRenewal() throws IOException {
-        Path deadline = cluster.agentFolder(AGENT).resolve("keeper/deadline");
+        Path deadline = cluster.agentDirectory(AGENT).resolve("keeper/deadline");
         String before = Files.readString(deadline);
         await().atMost(SOON).until(() -> !Files.readString(deadline).equals(before));
     }
@@ -154,7 +154,7 @@ class HalfDeadLeaderTest {
     }
 
     private static Path hungFlag(int server) {
-        return folder.resolve("hung-" + server);
+        return directory.resolve("hung-" + server);
     }
 
     private static int run(String... command) throws Exception {

@@ -51,7 +51,7 @@ class HostileInputTest {
     private static final Duration SOON = Duration.ofSeconds(30);
 
     @TempDir
-    private static Path folder;
+    private static Path directory;
 
     private static ClusterLayout layout;
     private static JvmCluster cluster;
@@ -61,7 +61,7 @@ class HostileInputTest {
 
     @BeforeAll
     static void start() {
-        layout = ClusterLayout.of(folder, 1);
+        layout = ClusterLayout.of(directory, 1);
         cluster = JvmCluster.start(layout);
         api = Api.of(layout);
         api.submit(Api.shellJob("present", 1, "true"));
@@ -282,8 +282,8 @@ class HostileInputTest {
                         refused -> assertThat(refused.detail().getMessage()).contains("page.token"));
     }
 
-    private static void assertCordonRefused(CordonNodeRequest.Builder asked, String words) {
-        assertThatThrownBy(() -> api.client().call(NodesGrpc.getCordonNodeMethod(), asked.build(), SOON))
+    private static void assertCordonRefused(CordonNodeRequest.Builder requested, String words) {
+        assertThatThrownBy(() -> api.client().call(NodesGrpc.getCordonNodeMethod(), requested.build(), SOON))
                 .isInstanceOfSatisfying(SurestateException.class, refused -> {
                     assertThat(refused.detail().getCode()).isEqualTo(ErrorCode.ERROR_CODE_INVALID_ARGUMENT);
                     assertThat(refused.detail().getMessage()).contains(words).contains("(expected: ");

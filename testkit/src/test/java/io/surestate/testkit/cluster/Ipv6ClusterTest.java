@@ -25,7 +25,7 @@ class Ipv6ClusterTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    private Path folder;
+    private Path directory;
 
     @Test
     void runsJobsSubmittedToEachServerAfterItsRestart() throws IOException {
@@ -49,12 +49,12 @@ class Ipv6ClusterTest {
     }
 
     private ClusterLayout layout() {
-        ClusterLayout base = ClusterLayout.of(folder, 3, "[::1]");
+        ClusterLayout base = ClusterLayout.of(directory, 3, "[::1]");
         List<String> http = base.http().stream()
                 .map(address -> address.replace("127.0.0.1", "[::1]"))
                 .toList();
         return new ClusterLayout(
-                folder, base.servers(), http, base.timing(), base.snapshotEveryEntries(), base.logSegment());
+                directory, base.servers(), http, base.timing(), base.snapshotEveryEntries(), base.logSegment());
     }
 
     private static void runJob(ClusterLayout layout, int server) {

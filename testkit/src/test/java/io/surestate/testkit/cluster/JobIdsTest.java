@@ -35,8 +35,8 @@ class JobIdsTest {
     private static Api api;
 
     @BeforeAll
-    static void start(@TempDir Path folder) {
-        cluster = JvmCluster.start(ClusterLayout.of(folder, 1));
+    static void start(@TempDir Path directory) {
+        cluster = JvmCluster.start(ClusterLayout.of(directory, 1));
         api = Api.of(cluster.layout());
         await().atMost(SOON).until(() -> cluster.leader().isPresent());
     }

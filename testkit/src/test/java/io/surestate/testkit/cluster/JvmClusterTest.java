@@ -35,7 +35,7 @@ class JvmClusterTest {
     private static final Duration SOON = Duration.ofMinutes(2);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     /** Digests of all servers at the newest revision that all of them have. */
     private static Set<String> digests(ClusterLayout layout) {
@@ -68,7 +68,7 @@ class JvmClusterTest {
 
     @Test
     void everyServerTakesEveryRequestAndAllAgree() {
-        ClusterLayout layout = ClusterLayout.of(folder, 3);
+        ClusterLayout layout = ClusterLayout.of(directory, 3);
         try (JvmCluster cluster = JvmCluster.start(layout)) {
             for (int server = 0; server < 3; server++) {
                 try (Api api = new Api(java.util.List.of(layout.endpoint(server)))) {
@@ -97,7 +97,7 @@ class JvmClusterTest {
     }
 
     private void stopUnderLoad(int stops) throws Exception {
-        ClusterLayout layout = ClusterLayout.of(folder, 1);
+        ClusterLayout layout = ClusterLayout.of(directory, 1);
         try (JvmCluster cluster = JvmCluster.start(layout);
                 SubmitLoad load = new SubmitLoad(layout, 3)) {
             for (int stop = 0; stop < stops; stop++) {
@@ -112,7 +112,7 @@ class JvmClusterTest {
 
     @Test
     void aRetriedRequestGetsItsFirstAnswerThroughALeaderChange() {
-        ClusterLayout layout = ClusterLayout.of(folder, 3);
+        ClusterLayout layout = ClusterLayout.of(directory, 3);
         try (JvmCluster cluster = JvmCluster.start(layout);
                 Api api = Api.of(layout)) {
             Job job = Api.shellJob("once", 1, "true");
@@ -130,7 +130,7 @@ class JvmClusterTest {
 
     @Test
     void replicasAgreeAfterARestartFromASnapshotAndAfterAnInstall() throws IOException {
-        ClusterLayout layout = ClusterLayout.of(folder, 3).withShortLog(100);
+        ClusterLayout layout = ClusterLayout.of(directory, 3).withShortLog(100);
         try (JvmCluster cluster = JvmCluster.start(layout);
                 Api api = Api.of(layout)) {
             api.submit(Api.shellJob("first", 1, "true"));
@@ -156,7 +156,7 @@ class JvmClusterTest {
 
     @Test
     void aLeaderWhoseApplyStallsLetsAnotherLead() throws Exception {
-        ClusterLayout layout = ClusterLayout.of(folder, 3);
+        ClusterLayout layout = ClusterLayout.of(directory, 3);
         CountDownLatch diskAnswers = new CountDownLatch(1);
         try (JvmCluster cluster = JvmCluster.start(layout);
                 Api api = Api.of(layout)) {
@@ -203,7 +203,7 @@ class JvmClusterTest {
 
     @Test
     void withoutAQuorumRequestsAreRefusedInTimeAndServedAgainLater() {
-        ClusterLayout layout = ClusterLayout.of(folder, 3);
+        ClusterLayout layout = ClusterLayout.of(directory, 3);
         try (JvmCluster cluster = JvmCluster.start(layout);
                 Api api = Api.of(layout)) {
             api.submit(Api.shellJob("before", 1, "true"));
@@ -238,7 +238,7 @@ class JvmClusterTest {
 
     @Test
     void aClientThatStartsAtAFollowerMovesToTheLeader() {
-        ClusterLayout layout = ClusterLayout.of(folder, 3);
+        ClusterLayout layout = ClusterLayout.of(directory, 3);
         try (JvmCluster cluster = JvmCluster.start(layout);
                 Api api = Api.of(layout)) {
             api.submit(Api.shellJob("first", 1, "true"));

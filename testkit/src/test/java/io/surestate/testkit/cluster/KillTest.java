@@ -16,7 +16,7 @@ class KillTest {
     private static final Duration SOON = Duration.ofMinutes(2);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private static void awaitMore(SubmitLoad load) {
         int before = load.acknowledged().size();
@@ -25,7 +25,7 @@ class KillTest {
 
     @Test
     void tenLeadersAreKilledUnderLoad() {
-        ClusterLayout layout = ClusterLayout.of(folder, 3).withShortLog(500);
+        ClusterLayout layout = ClusterLayout.of(directory, 3).withShortLog(500);
         try (ProcessCluster cluster = ProcessCluster.start(layout);
                 Api api = Api.of(layout)) {
             SubmitLoad load = new SubmitLoad(layout, 3);
@@ -46,7 +46,7 @@ class KillTest {
 
     @Test
     void allServersAreKilledAtOnceUnderLoad() {
-        ClusterLayout layout = ClusterLayout.of(folder, 3).withShortLog(500);
+        ClusterLayout layout = ClusterLayout.of(directory, 3).withShortLog(500);
         try (ProcessCluster cluster = ProcessCluster.start(layout);
                 Api api = Api.of(layout)) {
             SubmitLoad load = new SubmitLoad(layout, 3);

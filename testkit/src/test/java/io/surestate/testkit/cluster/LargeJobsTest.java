@@ -31,7 +31,7 @@ class LargeJobsTest {
     private static final String ENVIRONMENT = "x".repeat(200_000);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final AtomicInteger submitted = new AtomicInteger();
     /** Uids by name. */
@@ -39,7 +39,7 @@ class LargeJobsTest {
 
     @Test
     void jobsBeyondTheMemoryAreRefusedAndTheOthersSurviveARestart() throws Exception {
-        ClusterLayout layout = ClusterLayout.of(folder, SERVERS.size());
+        ClusterLayout layout = ClusterLayout.of(directory, SERVERS.size());
         try (ProcessCluster cluster = ProcessCluster.start(layout);
                 Api api = new Api(layout.endpoints(), layout.admin(), SOON)) {
             assertThat(submitUntilRefused(api))

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
-import io.surestate.api.Limits;
+import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.EnvVar;
 import io.surestate.api.v1.ExecEnd;
 import io.surestate.api.v1.ExecResponse;
@@ -43,7 +43,7 @@ class LaunchWireTest {
     private static final String UNTIL_STOPPED = "while :; do sleep 1; done";
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    private static Path folder;
+    private static Path directory;
 
     private ProcessCluster cluster;
     private List<Api> servers;
@@ -51,7 +51,7 @@ class LaunchWireTest {
 
     @BeforeAll
     void start() {
-        ClusterLayout layout = ClusterLayout.of(folder, 3);
+        ClusterLayout layout = ClusterLayout.of(directory, 3);
         cluster = ProcessCluster.start(layout);
         cluster.startAgent("n1", "0", "1Gi");
         cluster.startAgent("n2", "1", "1Gi");
@@ -210,7 +210,7 @@ class LaunchWireTest {
         submit("busy", 1, Map.of(), UNTIL_STOPPED);
         awaitRunning("busy");
         List<ExecCall> calls = new ArrayList<>();
-        for (int number = 0; number < Limits.EXECS_PER_NODE_MAX; number++) {
+        for (int number = 0; number < AgentLimits.EXECS_PER_NODE_MAX; number++) {
             calls.add(api.client().exec(shell("busy", "exec sleep 98764").build(), PATIENCE));
         }
         assertThatThrownBy(() -> run(api, shell("busy", "true"), "")).hasMessageContaining("expected: fewer");

@@ -58,7 +58,7 @@ class LedgerWireTest {
     private static final long HOUR_MILLIS = 3_600_000;
 
     @TempDir
-    private static Path folder;
+    private static Path directory;
 
     private ProcessCluster cluster;
     private Api api;
@@ -66,7 +66,7 @@ class LedgerWireTest {
 
     @BeforeAll
     void start() {
-        ClusterLayout layout = ClusterLayout.of(folder, 1);
+        ClusterLayout layout = ClusterLayout.of(directory, 1);
         cluster = ProcessCluster.start(layout);
         api = Api.of(layout);
         cluster.startFakeNodes("fake", "1x8");
@@ -210,10 +210,10 @@ class LedgerWireTest {
                 .build();
         refused(LedgerGrpc.getCommitPlanMethod(), late, ErrorCode.ERROR_CODE_REQUEST_SEALED, "sealed");
         CommitPlanResponse done = commit("asked", "a", 0);
-        GetOutcomeResponse told = outcome("asked", true);
-        assertThat(told.getState()).isEqualTo(RequestState.REQUEST_STATE_DONE);
-        assertThat(told.getRevision()).isEqualTo(done.getRevision());
-        assertThat(told.getPlan().getCommittedCount()).isEqualTo(1);
+        GetOutcomeResponse reported = outcome("asked", true);
+        assertThat(reported.getState()).isEqualTo(RequestState.REQUEST_STATE_DONE);
+        assertThat(reported.getRevision()).isEqualTo(done.getRevision());
+        assertThat(reported.getPlan().getCommittedCount()).isEqualTo(1);
         call(
                 RequestsGrpc.getAcknowledgeOutcomesMethod(),
                 AcknowledgeOutcomesRequest.newBuilder().addRequestIds("asked").build());
@@ -234,27 +234,27 @@ class LedgerWireTest {
         release("a");
         commit("second", "b", 3);
         commit("third", "c", 4);
-        List<Allocation> told = new ArrayList<>();
+        List<Allocation> reported = new ArrayList<>();
         ListHistoryRequest.Builder request = ListHistoryRequest.newBuilder()
                 .setDevice(DeviceRef.newBuilder().setNode(node.getName()).setOrdinal(3))
                 .setPage(PageRequest.newBuilder().setSize(1));
         boolean more = true;
         while (more) {
             var page = call(LedgerGrpc.getListHistoryMethod(), request.build());
-            told.addAll(page.getChangesList());
+            reported.addAll(page.getChangesList());
             more = !page.getPage().getNextPageToken().isEmpty();
             request.getPageBuilder().setToken(page.getPage().getNextPageToken());
         }
-        assertThat(told).extracting(Allocation::getName).containsExactly("a", "a", "b");
-        assertThat(told)
+        assertThat(reported).extracting(Allocation::getName).containsExactly("a", "a", "b");
+        assertThat(reported)
                 .extracting(Allocation::getState)
                 .containsExactly(
                         AllocationState.ALLOCATION_STATE_BOUND,
                         AllocationState.ALLOCATION_STATE_RELEASED,
                         AllocationState.ALLOCATION_STATE_BOUND);
-        assertThat(told.get(0).getRevision()).isEqualTo(first.getRevision());
-        assertThat(told.get(1).getEpoch()).isEqualTo(first.getRevision());
-        assertThat(told.get(0).getScheduler()).isEqualTo("mine");
+        assertThat(reported.get(0).getRevision()).isEqualTo(first.getRevision());
+        assertThat(reported.get(1).getEpoch()).isEqualTo(first.getRevision());
+        assertThat(reported.get(0).getScheduler()).isEqualTo("mine");
 
         List<Allocation> withoutJob = new ArrayList<>();
         request.setWithoutJob(true);
@@ -263,7 +263,10 @@ class LedgerWireTest {
             withoutJob.addAll(page.getChangesList());
             request.getPageBuilder().setToken(page.getPage().getNextPageToken());
         } while (!request.getPage().getToken().isEmpty());
-        assertThat(withoutJob).containsSubsequence(told).doesNotHaveDuplicates().noneMatch(Allocation::hasTask);
+        assertThat(withoutJob)
+                .containsSubsequence(reported)
+                .doesNotHaveDuplicates()
+                .noneMatch(Allocation::hasTask);
     }
 
     private void release(String name) {

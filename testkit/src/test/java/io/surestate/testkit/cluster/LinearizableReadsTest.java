@@ -22,11 +22,11 @@ class LinearizableReadsTest {
     private static final int READS = 100;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void readsThatArriveTogetherAtAFollowerAreAllAnswered() throws Exception {
-        ClusterLayout layout = ClusterLayout.of(folder, 3);
+        ClusterLayout layout = ClusterLayout.of(directory, 3);
         ExecutorService threads = Executors.newFixedThreadPool(CALLERS);
         try (JvmCluster cluster = JvmCluster.start(layout);
                 Api api = Api.of(layout)) {

@@ -20,11 +20,11 @@ class MasterPortWireTest {
     private static final int GANGS = 64;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    Path folder;
+    Path directory;
 
     @Test
     void portsStayDistinctOverLeaderChangesAndAnAgentRestart() throws IOException {
-        ClusterLayout layout = ClusterLayout.of(folder, 3);
+        ClusterLayout layout = ClusterLayout.of(directory, 3);
         try (ProcessCluster cluster = ProcessCluster.start(layout);
                 Api api = Api.of(layout)) {
             cluster.addAgentConfig("n1", "masterPorts: 21000-21063");
@@ -40,14 +40,14 @@ class MasterPortWireTest {
             cluster.restartAgent("n1");
             await().atMost(PATIENCE).ignoreExceptions().until(() -> api.readyNodes() == 1);
             start(api, GANGS / 2, GANGS);
-            assertThat(Files.readAllLines(folder.resolve("ports")))
+            assertThat(Files.readAllLines(directory.resolve("ports")))
                     .hasSize(GANGS)
                     .doesNotHaveDuplicates();
         }
     }
 
     private void start(Api api, int from, int to) {
-        Path ports = folder.resolve("ports");
+        Path ports = directory.resolve("ports");
         for (int number = from; number < to; number++) {
             Job.Builder job =
                     Api.shellJob("p" + number, 1, "echo $MASTER_PORT >>'" + ports + "'; exec sleep infinity")

@@ -54,14 +54,14 @@ class MemoryPressureTest {
     private static final int LARGE_ENV = 240_000;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private ProcessCluster cluster;
     private Api api;
 
     @BeforeEach
     void start() {
-        ClusterLayout layout = ClusterLayout.of(folder, 1).with(ClusterLayout.Timing.ofLease(Duration.ofMinutes(1)));
+        ClusterLayout layout = ClusterLayout.of(directory, 1).with(ClusterLayout.Timing.ofLease(Duration.ofMinutes(1)));
         cluster = ProcessCluster.start(layout);
         api = new Api(layout.endpoints(), layout.admin(), SOON);
     }

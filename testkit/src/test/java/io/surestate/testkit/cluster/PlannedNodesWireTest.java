@@ -31,14 +31,14 @@ class PlannedNodesWireTest {
             NodeSpec.newBuilder().setMemoryBytes(1 << 20).build();
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private ProcessCluster cluster;
     private Api api;
 
     @BeforeEach
     void start() {
-        ClusterLayout layout = ClusterLayout.of(folder, 1);
+        ClusterLayout layout = ClusterLayout.of(directory, 1);
         cluster = ProcessCluster.start(layout);
         api = Api.of(layout);
     }

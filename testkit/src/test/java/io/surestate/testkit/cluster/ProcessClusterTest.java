@@ -28,7 +28,7 @@ class ProcessClusterTest {
             + "mv \"$SURESTATE_CHECKPOINT_DIR/tmp\" \"$SURESTATE_CHECKPOINT_DIR/$i\"; echo step $i; sleep 0.2; done";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private static void awaitReady(Api api, int nodes) {
         await().atMost(SOON).ignoreExceptions().until(() -> api.readyNodes() == nodes);
@@ -46,7 +46,7 @@ class ProcessClusterTest {
 
     @Test
     void aGangSurvivesTheLeaderAndItsNode() {
-        ClusterLayout layout = ClusterLayout.of(folder, 3);
+        ClusterLayout layout = ClusterLayout.of(directory, 3);
         try (ProcessCluster cluster = ProcessCluster.start(layout);
                 Api api = Api.of(layout)) {
             cluster.startAgent("n1", "0", "1Gi");
@@ -87,12 +87,13 @@ class ProcessClusterTest {
 
     @Test
     void anAgentThatIsKilledAndStartedAgainFindsItsTasksRunning() {
-        ClusterLayout layout = ClusterLayout.of(folder, 1);
+        ClusterLayout layout = ClusterLayout.of(directory, 1);
         try (ProcessCluster cluster = ProcessCluster.start(layout);
                 Api api = Api.of(layout)) {
             cluster.startAgent("n1", "0", "1Gi");
             awaitReady(api, 1);
-            api.submit(Api.shellJob("keeps", 2, "while [ ! -e " + folder.resolve("stop") + " ]; do sleep 0.2; done"));
+            api.submit(
+                    Api.shellJob("keeps", 2, "while [ ! -e " + directory.resolve("stop") + " ]; do sleep 0.2; done"));
             await().atMost(SOON)
                     .until(() -> api.job("keeps").getTasksList().stream()
                             .allMatch(task -> task.getState() == TaskState.TASK_STATE_RUNNING));
@@ -108,7 +109,7 @@ class ProcessClusterTest {
             assertThat(api.job("keeps").getTasksList()).extracting(Task::getPid).isEqualTo(pids);
             assertThat(pids).allMatch(pid -> ProcessHandle.of(pid).isPresent());
 
-            org.assertj.core.util.Files.newFile(folder.resolve("stop").toString());
+            org.assertj.core.util.Files.newFile(directory.resolve("stop").toString());
             GetJobResponse done = awaitPhase(api, "keeps", JobPhase.JOB_PHASE_SUCCEEDED);
             assertThat(done.getJob().getStatus().getAttempt()).isEqualTo(1);
             assertThat(cluster.stopAgent("n1")).isZero();
@@ -118,12 +119,13 @@ class ProcessClusterTest {
 
     @Test
     void aFrozenLeaderIsReplacedAndDoesNoHarmWhenItWakes() {
-        ClusterLayout layout = ClusterLayout.of(folder, 3);
+        ClusterLayout layout = ClusterLayout.of(directory, 3);
         try (ProcessCluster cluster = ProcessCluster.start(layout);
                 Api api = Api.of(layout)) {
             cluster.startAgent("n1", "0", "1Gi");
             awaitReady(api, 1);
-            api.submit(Api.shellJob("steady", 2, "while [ ! -e " + folder.resolve("stop") + " ]; do sleep 0.2; done"));
+            api.submit(
+                    Api.shellJob("steady", 2, "while [ ! -e " + directory.resolve("stop") + " ]; do sleep 0.2; done"));
             await().atMost(SOON)
                     .until(() -> api.job("steady").getTasksList().stream()
                             .allMatch(task -> task.getState() == TaskState.TASK_STATE_RUNNING));
@@ -143,7 +145,7 @@ class ProcessClusterTest {
                             .isEqualTo(JobPhase.JOB_PHASE_SUCCEEDED);
                 }
             }
-            org.assertj.core.util.Files.newFile(folder.resolve("stop").toString());
+            org.assertj.core.util.Files.newFile(directory.resolve("stop").toString());
             GetJobResponse done = awaitPhase(api, "steady", JobPhase.JOB_PHASE_SUCCEEDED);
             assertThat(done.getJob().getStatus().getAttempt()).isEqualTo(1);
         }

@@ -19,7 +19,7 @@ class QueueCommandsTest {
     private static final Duration SOON = Duration.ofMinutes(2);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private ClusterLayout layout;
 
@@ -45,7 +45,7 @@ class QueueCommandsTest {
 
     @Test
     void aTenantReclaimsItsGuaranteeAndANewLeaderKeepsWhatWasLearned() {
-        layout = ClusterLayout.of(folder, 3);
+        layout = ClusterLayout.of(directory, 3);
         try (ProcessCluster cluster = ProcessCluster.start(layout);
                 Api api = Api.of(layout)) {
             cluster.startFakeNodes("fake", "2x8");

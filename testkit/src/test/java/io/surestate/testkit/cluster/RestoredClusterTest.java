@@ -25,7 +25,7 @@ import io.surestate.server.FirstStart;
 import io.surestate.server.RestoreAssembly;
 import io.surestate.server.ServerAssembly;
 import io.surestate.server.ServerConfig;
-import io.surestate.server.disk.Folders;
+import io.surestate.server.disk.Directories;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -41,12 +41,12 @@ class RestoredClusterTest {
     private static final Duration SOON = Duration.ofMinutes(1);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void nothingOfTheOldClusterPassesForTheNew() throws IOException {
-        ClusterLayout layout = ClusterLayout.of(folder, 1);
-        Path backup = folder.resolve("backup");
+        ClusterLayout layout = ClusterLayout.of(directory, 1);
+        Path backup = directory.resolve("backup");
         List<Throwable> faults = new CopyOnWriteArrayList<>();
         try (Api api = Api.of(layout)) {
             SubmitJobResponse kept;
@@ -60,7 +60,7 @@ class RestoredClusterTest {
                 token = watch(api, WatchRequest.newBuilder()).getResumeToken();
             }
             ServerConfig config = renamed(layout.config(0));
-            Folders.delete(config.dataDir());
+            Directories.delete(config.dataDir());
             new RestoreAssembly(config).restore(backup);
 
             try (ServerAssembly restored = new ServerAssembly(config, FirstStart.REFUSED, faults::add)) {
@@ -114,7 +114,7 @@ class RestoredClusterTest {
 
     private ServerConfig renamed(ServerConfig old) throws IOException {
         String yaml = ConfigFile.write(old).replaceFirst("clusterId: .*", "clusterId: restored");
-        return ConfigFile.read(Files.writeString(folder.resolve("restored.yaml"), yaml), ServerConfig.class);
+        return ConfigFile.read(Files.writeString(directory.resolve("restored.yaml"), yaml), ServerConfig.class);
     }
 
     private static void save(Api api, Path file) throws IOException {

@@ -3,7 +3,7 @@ package io.surestate.testkit.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.surestate.api.Limits;
+import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.FetchFilesRequest;
 import io.surestate.api.v1.JobsGrpc;
 import io.surestate.cli.SsctlMain;
@@ -106,7 +106,7 @@ class ResultsAndLogsTest {
         ssctl().succeed("job wait large");
         FetchFilesRequest request =
                 FetchFilesRequest.newBuilder().setJob("large").setGroup("main").build();
-        for (int i = 0; i <= Limits.FETCHES_PER_NODE_MAX; i++) {
+        for (int i = 0; i <= AgentLimits.FETCHES_PER_NODE_MAX; i++) {
             try (var answers = CLUSTER.api().client().stream(JobsGrpc.getFetchFilesMethod(), request, PATIENCE)) {
                 assertThat(answers.hasNext()).isTrue();
             }

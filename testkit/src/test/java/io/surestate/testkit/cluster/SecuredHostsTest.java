@@ -40,7 +40,7 @@ class SecuredHostsTest {
     private static final String RUN = "job run --timeout 1m --cpu 100m --memory 32Mi ";
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private Optional<TestHosts> hosts = Optional.empty();
     private ProcessCluster cluster;
@@ -52,13 +52,13 @@ class SecuredHostsTest {
     void start() throws Exception {
         assumeTrue(TestHosts.missing().isEmpty(), () -> TestHosts.missing().orElseThrow());
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/cc")), "no C compiler here");
-        exec("cc", "-shared", "-fPIC", "-o", folder + "/clock.so", "src/test/c/wall_clock.c", "-ldl");
-        exec("chmod", "755", folder.toString());
-        cluster = ProcessCluster.of(ClusterLayout.of(folder, 3));
+        exec("cc", "-shared", "-fPIC", "-o", directory + "/clock.so", "src/test/c/wall_clock.c", "-ldl");
+        exec("chmod", "755", directory.toString());
+        cluster = ProcessCluster.of(ClusterLayout.of(directory, 3));
         hosts = Optional.of(TestHosts.open(NAMES.size()));
-        admin = new InProcessSsctl(folder, Map.of("SSCTL_CONFIG", folder + "/c/ssctl.yaml"));
+        admin = new InProcessSsctl(directory, Map.of("SSCTL_CONFIG", directory + "/c/ssctl.yaml"));
         // One year, so that the wrong clock takes every certificate for expired.
-        String options = " --valid-for 365d --dir " + folder + "/c";
+        String options = " --valid-for 365d --dir " + directory + "/c";
         admin.succeed(
                 "cluster init --no-agents --host %s --host %s --host %s".formatted(spec("s1"), spec("s2"), spec("s3"))
                         + options);
@@ -70,8 +70,10 @@ class SecuredHostsTest {
         }
         awaitHealthy();
         String token = admin.succeed("token create alice --tenant vision");
-        byToken = new InProcessSsctl(folder, Map.of("SSCTL_CONFIG", folder + "/c/ssctl.yaml", "SSCTL_TOKEN", token));
-        byCertificate = new InProcessSsctl(folder, Map.of("SSCTL_CONFIG", folder + "/c/clients/alice/ssctl.yaml"));
+        byToken = new InProcessSsctl(
+                directory, Map.of("SSCTL_CONFIG", directory + "/c/ssctl.yaml", "SSCTL_TOKEN", token));
+        byCertificate =
+                new InProcessSsctl(directory, Map.of("SSCTL_CONFIG", directory + "/c/clients/alice/ssctl.yaml"));
     }
 
     @AfterAll
@@ -85,8 +87,8 @@ class SecuredHostsTest {
 
     @Test
     void anAnonymousClientCanDoNothingOnAnyPort() throws Exception {
-        InProcessSsctl stranger = new InProcessSsctl(folder, Map.of());
-        Path ca = folder.resolve("c/ca.pem");
+        InProcessSsctl stranger = new InProcessSsctl(directory, Map.of());
+        Path ca = directory.resolve("c/ca.pem");
         HttpClient http = HttpClient.newBuilder()
                 .sslContext(TlsContexts.trustingServers(TlsStore.trusting(ca), failure -> {}))
                 .build();
@@ -170,7 +172,7 @@ class SecuredHostsTest {
         Path config = config(name);
         exec(
                 "sh",
-                folder + "/c/hosts/" + name + "/install.sh",
+                directory + "/c/hosts/" + name + "/install.sh",
                 "all",
                 config.getParent().toString(),
                 "root");
@@ -179,14 +181,14 @@ class SecuredHostsTest {
                 Files.readString(config)
                         .replace(
                                 "/var/lib/surestate-agent",
-                                cluster.agentFolder(name).toString())
-                        .replace("/var/lib/surestate", folder.resolve(name).toString())
+                                cluster.agentDirectory(name).toString())
+                        .replace("/var/lib/surestate", directory.resolve(name).toString())
                         .replace("admin: nobody", "alice: nobody"));
         cluster.useEnvironment(
                 name,
                 Map.of(
                         "LD_PRELOAD",
-                        folder + "/clock.so",
+                        directory + "/clock.so",
                         "WALL_CLOCK_DAYS",
                         setClock(name, 0).toString()));
         if (SERVERS.contains(name)) {
@@ -199,14 +201,15 @@ class SecuredHostsTest {
     /** Writes in place: the process has the file mapped. */
     private static Path setClock(String name, int daysAhead) throws IOException {
         return Files.write(
-                folder.resolve(name + ".clock"),
+                directory.resolve(name + ".clock"),
                 ByteBuffer.allocate(2).putShort((short) daysAhead).array(),
                 StandardOpenOption.CREATE,
                 StandardOpenOption.WRITE);
     }
 
     private static Path config(String name) {
-        return folder.resolve("etc-" + name)
+        return directory
+                .resolve("etc-" + name)
                 .resolve(SERVERS.contains(name) ? "surestated.yaml" : "surestate-agent.yaml");
     }
 

@@ -18,14 +18,14 @@ class SecuringClusterTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     @Test
-    void tasksKeepRunning(@TempDir Path folder) {
-        ClusterLayout plain = ClusterLayout.of(folder, 1);
+    void tasksKeepRunning(@TempDir Path directory) {
+        ClusterLayout plain = ClusterLayout.of(directory, 1);
         String token = Tokens.generate();
         ClusterLayout secured = plain.secured(AuthConfig.withBootstrapToken(token));
         String server = plain.endpoint(0).toString();
-        InProcessSsctl before = new InProcessSsctl(folder, Map.of("SSCTL_SERVER", server));
+        InProcessSsctl before = new InProcessSsctl(directory, Map.of("SSCTL_SERVER", server));
         InProcessSsctl after = new InProcessSsctl(
-                folder,
+                directory,
                 Map.of("SSCTL_SERVER", server, "SSCTL_CA", secured.pki().ca().toString(), "SSCTL_TOKEN", token));
         try (ProcessCluster cluster = ProcessCluster.start(plain);
                 Api api = Api.of(plain)) {

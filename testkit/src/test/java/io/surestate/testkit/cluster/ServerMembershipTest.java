@@ -36,7 +36,7 @@ class ServerMembershipTest {
     private static final int ENTRIES_BETWEEN_SNAPSHOTS = 100;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private static String ssctl(List<Integer> servers, ClusterLayout layout, String... arguments) {
         ByteArrayOutputStream said = new ByteArrayOutputStream();
@@ -49,7 +49,7 @@ class ServerMembershipTest {
                 out,
                 out,
                 Map.of("SSCTL_SERVER", addresses),
-                layout.folder(),
+                layout.directory(),
                 InstantSource.system(),
                 CliContext.Pause.sleeping(),
                 Thread::new,
@@ -108,7 +108,7 @@ class ServerMembershipTest {
     @Test
     @Tag("safety")
     void aServerThatLostItsDiskIsReplaced() throws IOException {
-        ClusterLayout layout = ClusterLayout.of(folder, 3).withShortLog(ENTRIES_BETWEEN_SNAPSHOTS);
+        ClusterLayout layout = ClusterLayout.of(directory, 3).withShortLog(ENTRIES_BETWEEN_SNAPSHOTS);
         try (ProcessCluster cluster = ProcessCluster.start(layout);
                 Api api = Api.of(layout)) {
             awaitLeader(api);
@@ -164,7 +164,7 @@ class ServerMembershipTest {
     @Test
     @Tag("replication")
     void aClusterGrowsFromOneServerAndShrinksAgain() throws IOException {
-        ClusterLayout layout = ClusterLayout.of(folder, 3);
+        ClusterLayout layout = ClusterLayout.of(directory, 3);
         try (ProcessCluster cluster = ProcessCluster.startFirst(layout);
                 Api api = Api.of(layout)) {
             awaitLeader(api);

@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.client.SurestateException;
-import io.surestate.server.disk.Folders;
-import io.surestate.testkit.folder.MemoryFolders;
+import io.surestate.server.disk.Directories;
+import io.surestate.testkit.directory.MemoryDirectories;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,7 +24,7 @@ public final class SharedCluster implements BeforeAllCallback, AfterEachCallback
 
     private final int nodes;
     private final Consumer<ProcessCluster> startNodes;
-    private @Nullable Path folder;
+    private @Nullable Path directory;
     private @Nullable ProcessCluster cluster;
     private @Nullable Api api;
 
@@ -44,8 +44,8 @@ public final class SharedCluster implements BeforeAllCallback, AfterEachCallback
 
     @Override
     public void beforeAll(ExtensionContext context) throws IOException {
-        Path made = MemoryFolders.create("surestate");
-        folder = made;
+        Path made = MemoryDirectories.create("surestate");
+        directory = made;
         ClusterLayout layout = ClusterLayout.of(made, 1);
         ProcessCluster started = ProcessCluster.start(layout);
         cluster = started;
@@ -77,8 +77,8 @@ public final class SharedCluster implements BeforeAllCallback, AfterEachCallback
         if (cluster != null) {
             cluster.close();
         }
-        if (folder != null) {
-            Folders.delete(folder);
+        if (directory != null) {
+            Directories.delete(directory);
         }
     }
 }

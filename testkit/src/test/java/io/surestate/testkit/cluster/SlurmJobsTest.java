@@ -55,7 +55,7 @@ class SlurmJobsTest {
         String config =
                 "discovery: {plugins: ['%s']}\ndrivers: {accounts: {alice: nobody, trusted: root}, mounts: ['%s', '%s']}"
                         .formatted(
-                                StandInGpus.plugin(layout.folder(), 2),
+                                StandInGpus.plugin(layout.directory(), 2),
                                 root,
                                 System.getenv().getOrDefault("SURESTATE_FRAMEWORKS", root.toString()));
         for (TestHosts.Host host : hosts.get().all()) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.surestate.server.disk.Folders;
+import io.surestate.server.disk.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,13 +32,13 @@ class SnapshotCrashTest {
     private static final int VICTIM = 2;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private ClusterLayout layout;
 
     @BeforeEach
     void layOut() {
-        layout = ClusterLayout.of(folder, 3).withShortLog(100);
+        layout = ClusterLayout.of(directory, 3).withShortLog(100);
     }
 
     @Test
@@ -73,7 +73,7 @@ class SnapshotCrashTest {
                 .hasSizeGreaterThan(60)
                 .as("one between Ratis' two renames")
                 .anyMatch(image -> !Files.exists(image.resolve("raft/snapshots")));
-        Path peer = Files.move(data(0), folder.resolve("peer"));
+        Path peer = Files.move(data(0), directory.resolve("peer"));
 
         List<Long> revisions = new ArrayList<>();
         Set<List<String>> rejoined = new HashSet<>();
@@ -105,10 +105,10 @@ class SnapshotCrashTest {
 
     /** A server falls behind the log, installs a snapshot, and writes its own until it deletes that. */
     private List<Path> recordInstallAndSnapshots() throws Exception {
-        Path library = folder.resolve("crash_images.so");
+        Path library = directory.resolve("crash_images.so");
         assertThat(run("cc", "-shared", "-fPIC", "-o", library.toString(), "src/test/c/crash_images.c", "-ldl"))
                 .isZero();
-        Path images = Files.createDirectory(folder.resolve("images"));
+        Path images = Files.createDirectory(directory.resolve("images"));
         try (JvmCluster cluster = JvmCluster.start(layout);
                 ProcessCluster victim = ProcessCluster.of(layout);
                 Api api = new Api(layout.endpoints().subList(0, VICTIM))) {
@@ -191,7 +191,7 @@ class SnapshotCrashTest {
     }
 
     private static void replace(Path data, Path by) throws Exception {
-        Folders.delete(data);
+        Directories.delete(data);
         assertThat(run("cp", "-a", by.toString(), data.toString())).isZero();
     }
 

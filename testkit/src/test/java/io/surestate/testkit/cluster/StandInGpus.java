@@ -13,11 +13,11 @@ final class StandInGpus {
     private StandInGpus() {}
 
     /** Writes a discovery plug-in that lists the first {@code count} of them, GPU-0 on. */
-    static Path plugin(Path folder, int count) throws IOException {
+    static Path plugin(Path directory, int count) throws IOException {
         String devices = IntStream.range(0, count)
                 .mapToObj(n -> "{ordinal: %d, kind: GPU, vendor: NVIDIA, model: T, hardwareId: GPU-%d, files: [%s]}"
                         .formatted(n, n, FILES.get(n)))
                 .collect(Collectors.joining(", "));
-        return UserShell.script(folder.resolve("gpus"), "echo 'devices: [" + devices + "]'");
+        return UserShell.script(directory.resolve("gpus"), "echo 'devices: [" + devices + "]'");
     }
 }

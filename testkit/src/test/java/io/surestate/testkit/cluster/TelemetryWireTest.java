@@ -28,11 +28,11 @@ class TelemetryWireTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void everyServerTellsHowNodesAreDoing() throws IOException, InterruptedException {
-        ClusterLayout layout = ClusterLayout.of(folder, 3);
+        ClusterLayout layout = ClusterLayout.of(directory, 3);
         try (ProcessCluster cluster = ProcessCluster.start(layout)) {
             cluster.startFakeNodes("fake", "5x8");
             for (int server = 0; server < layout.size(); server++) {

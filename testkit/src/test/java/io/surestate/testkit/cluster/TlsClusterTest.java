@@ -37,14 +37,14 @@ class TlsClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static ClusterLayout layout;
     private static JvmCluster cluster;
 
     @BeforeAll
     static void start() {
-        layout = ClusterLayout.of(folder, 3).secured(null);
+        layout = ClusterLayout.of(directory, 3).secured(null);
         cluster = JvmCluster.start(layout);
     }
 
@@ -83,7 +83,7 @@ class TlsClusterTest {
 
     @Test
     void tlsToAPlainServerSaysSo() {
-        try (JvmCluster plain = JvmCluster.start(ClusterLayout.of(folder.resolve("plain"), 1))) {
+        try (JvmCluster plain = JvmCluster.start(ClusterLayout.of(directory.resolve("plain"), 1))) {
             assertRefused(plain.layout().endpoint(0), layout.admin(), "does not use TLS");
         }
     }
@@ -104,7 +104,7 @@ class TlsClusterTest {
 
     @Test
     void namesForeignCertificates() {
-        TestPki other = new TestPki(folder.resolve("other"));
+        TestPki other = new TestPki(directory.resolve("other"));
         assertRefused(layout.endpoint(0), other.anonymous(), "CN=s1,O=server", "unknown authority");
         assertRefused(layout.endpoint(0), presenting(other.agent("n1")), "CN=n1,O=agent", "unknown authority");
     }

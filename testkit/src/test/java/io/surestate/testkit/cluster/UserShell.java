@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
-/** Runs command lines as a user does, in a cluster's folder and with {@code ssctl} from the test's class path. */
+/** Runs command lines as a user does, in a cluster's directory and with {@code ssctl} from the test's class path. */
 final class UserShell {
     private static final long MINUTES_MAX = 5;
     private final ClusterLayout layout;
@@ -35,7 +35,7 @@ final class UserShell {
 
     UserShell(ClusterLayout layout, String classPath) throws IOException {
         this.layout = layout;
-        this.bin = Files.createDirectories(layout.folder().resolve("bin"));
+        this.bin = Files.createDirectories(layout.directory().resolve("bin"));
         script(
                 bin.resolve("ssctl"),
                 "exec '%s' -Xmx64m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp '%s' io.surestate.cli.SsctlMain \"$@\""
@@ -47,11 +47,11 @@ final class UserShell {
         return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
-    /** @param programs folder that comes first in PATH */
+    /** @param programs directory that comes first in PATH */
     Result run(Path programs, String command) throws IOException, InterruptedException {
-        Path output = Files.createTempFile(layout.folder(), "shell", ".out");
+        Path output = Files.createTempFile(layout.directory(), "shell", ".out");
         ProcessBuilder builder = new ProcessBuilder("sh", "-c", command)
-                .directory(layout.folder().toFile())
+                .directory(layout.directory().toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile());
         builder.environment().put("PATH", bin + ":" + programs + ":/usr/bin:/bin");

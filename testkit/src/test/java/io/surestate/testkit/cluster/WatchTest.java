@@ -29,7 +29,7 @@ class WatchTest {
     private static final Duration OPEN_MAX = Duration.ofSeconds(30);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private static AnswerStream<WatchResponse> open(Api api, WatchRequest request) {
         return api.client().stream(WatchGrpc.getWatchChangesMethod(), request, OPEN_MAX);
@@ -46,7 +46,7 @@ class WatchTest {
 
     @Test
     void everyChangeAfterARevisionComesOnceAndInOrder() {
-        ClusterLayout layout = ClusterLayout.of(folder, 1);
+        ClusterLayout layout = ClusterLayout.of(directory, 1);
         try (JvmCluster cluster = JvmCluster.start(layout);
                 Api api = Api.of(layout)) {
             long before = api.submit(Api.shellJob("before", 1, "true")).getRevision();
@@ -81,7 +81,7 @@ class WatchTest {
 
     @Test
     void whatIsNoWatchIsRefusedByName() {
-        ClusterLayout layout = ClusterLayout.of(folder, 1);
+        ClusterLayout layout = ClusterLayout.of(directory, 1);
         try (JvmCluster cluster = JvmCluster.start(layout);
                 Api api = Api.of(layout)) {
             long revision = api.submit(Api.shellJob("present", 1, "true")).getRevision();
@@ -102,7 +102,7 @@ class WatchTest {
 
     @Test
     void theListAndTheChangesAfterItMakeTheFinalList() throws Exception {
-        ClusterLayout layout = ClusterLayout.of(folder, 1);
+        ClusterLayout layout = ClusterLayout.of(directory, 1);
         try (JvmCluster cluster = JvmCluster.start(layout);
                 Api api = Api.of(layout);
                 Api writer = Api.of(layout)) {
@@ -144,7 +144,7 @@ class WatchTest {
 
     @Test
     void whatIsNoLongerKeptIsRefusedOnceWithTheOldestRevision() {
-        ClusterLayout layout = ClusterLayout.of(folder, 1).withShortLog(100);
+        ClusterLayout layout = ClusterLayout.of(directory, 1).withShortLog(100);
         try (JvmCluster cluster = JvmCluster.start(layout);
                 Api api = Api.of(layout)) {
             for (int i = 0; i < 150; i++) {
@@ -165,7 +165,7 @@ class WatchTest {
 
     @Test
     void aWatchGoesOnAtAnotherServerWithoutGapOrRepetition() throws Exception {
-        ClusterLayout layout = ClusterLayout.of(folder, 3);
+        ClusterLayout layout = ClusterLayout.of(directory, 3);
         try (JvmCluster cluster = JvmCluster.start(layout);
                 Api api = Api.of(layout);
                 Api writer = Api.of(layout)) {

@@ -98,15 +98,15 @@ final class JsonOffer {
     }
 
     /** Adds every command, as it shows the answers of a server that leaves no field out. */
-    static void add(Path folder, Offer offer) {
-        FILES.forEach((name, text) -> write(folder.resolve(name), text));
+    static void add(Path directory, Offer offer) {
+        FILES.forEach((name, text) -> write(directory.resolve(name), text));
         try (SampleServer server = new SampleServer(SampleServer.servicesBeside(Job.class))) {
             CALLS.forEach((command, ways) -> ways.forEach(way -> {
                 String arguments = FILES.keySet().stream()
                         .reduce(
                                 way,
-                                (given, file) ->
-                                        given.replace(file, folder.resolve(file).toString()));
+                                (given, file) -> given.replace(
+                                        file, directory.resolve(file).toString()));
                 add(command, server.address(), arguments, offer);
             }));
         }

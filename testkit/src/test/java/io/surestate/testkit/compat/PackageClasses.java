@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Finds the classes of a package, in a jar or a folder. */
+/** Finds the classes of a package, in a jar or a directory. */
 final class PackageClasses {
     private static final String ENDING = ".class";
 
@@ -18,15 +18,15 @@ final class PackageClasses {
 
     /** All that lie in the package of {@code member} and come from the same place, nested ones included, ordered by name. */
     static List<Class<?>> beside(Class<?> member) {
-        String folder = member.getPackageName().replace('.', '/');
+        String directory = member.getPackageName().replace('.', '/');
         try {
             Path root = Path.of(
                     member.getProtectionDomain().getCodeSource().getLocation().toURI());
             if (Files.isDirectory(root)) {
-                return classes(root.resolve(folder), member);
+                return classes(root.resolve(directory), member);
             }
             try (FileSystem jar = FileSystems.newFileSystem(root)) {
-                return classes(jar.getPath(folder), member);
+                return classes(jar.getPath(directory), member);
             }
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);
@@ -35,8 +35,8 @@ final class PackageClasses {
         }
     }
 
-    private static List<Class<?>> classes(Path folder, Class<?> member) throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
+    private static List<Class<?>> classes(Path directory, Class<?> member) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.map(file -> String.valueOf(file.getFileName()))
                     .filter(name -> name.endsWith(ENDING) && !name.equals("package-info.class"))
                     .sorted()

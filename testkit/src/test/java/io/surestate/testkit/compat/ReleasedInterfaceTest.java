@@ -47,11 +47,11 @@ class ReleasedInterfaceTest {
     static final SharedCluster CLUSTER = new SharedCluster(1, ReleasedInterfaceTest::startNode);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     /** With devices of every maker whose libraries read variables. */
     private static void startNode(ProcessCluster cluster) {
-        Path plugin = cluster.layout().folder().resolve("devices");
+        Path plugin = cluster.layout().directory().resolve("devices");
         try {
             Files.writeString(plugin, """
                     #!/bin/sh
@@ -157,7 +157,7 @@ class ReleasedInterfaceTest {
 
     @Test
     void keepsWaysToNameServers() {
-        keeps("server-settings", ServerSettingOffer.all(folder));
+        keeps("server-settings", ServerSettingOffer.all(directory));
     }
 
     @Test
@@ -208,7 +208,7 @@ class ReleasedInterfaceTest {
     @Test
     void keepsFieldsOfJson() {
         Offer offer = new Offer();
-        JsonOffer.add(folder, offer);
+        JsonOffer.add(directory, offer);
         keeps("json", offer);
     }
 
@@ -226,11 +226,11 @@ class ReleasedInterfaceTest {
 
     @Test
     void keepsVariablesOfTasksAndFieldsOfQuestionsAboutThem() throws IOException {
-        Path file = Files.writeString(folder.resolve("job.yaml"), """
+        Path file = Files.writeString(directory.resolve("job.yaml"), """
                 name: new
                 groups: [{name: g, count: 1, resources: {cpu: 100m, memory: 16Mi}, command: ["true"]}]
                 """);
-        keeps("task-variables", TaskOffer.of(CLUSTER.api(), folder));
+        keeps("task-variables", TaskOffer.of(CLUSTER.api(), directory));
         Offer offer = new Offer();
         String server = CLUSTER.layout().endpoint(0).toString();
         JsonOffer.add("simulate --live", server, "--job " + file, offer);

@@ -13,9 +13,9 @@ import java.util.TreeSet;
 /**
  * The lists of what was released, one file each.
  *
- * @param folder of the files
+ * @param directory of the files
  */
-record ReleasedLists(Path folder) {
+record ReleasedLists(Path directory) {
     private static final String CORRECTIONS = "corrections.txt";
     private static final String ENDING = ".txt";
 
@@ -42,7 +42,7 @@ record ReleasedLists(Path folder) {
 
     /** Names of all lists that there are. */
     NavigableSet<String> names() {
-        try (var files = Files.list(folder)) {
+        try (var files = Files.list(directory)) {
             NavigableSet<String> names = new TreeSet<>();
             files.map(file -> String.valueOf(file.getFileName()))
                     .filter(name -> name.endsWith(ENDING) && !name.equals(CORRECTIONS))
@@ -54,11 +54,11 @@ record ReleasedLists(Path folder) {
     }
 
     List<Correction> corrections() {
-        return Correction.parseAll(lines(folder.resolve(CORRECTIONS)));
+        return Correction.parseAll(lines(directory.resolve(CORRECTIONS)));
     }
 
     private Path file(String list) {
-        return folder.resolve(list + ENDING);
+        return directory.resolve(list + ENDING);
     }
 
     private static List<String> lines(Path file) {

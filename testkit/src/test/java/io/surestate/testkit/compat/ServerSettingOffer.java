@@ -11,7 +11,7 @@ import java.util.Map;
 final class ServerSettingOffer {
     private ServerSettingOffer() {}
 
-    /** @param home a folder for a user's files */
+    /** @param home a directory for a user's files */
     static Offer all(Path home) {
         Offer offer = new Offer();
         try (SampleServer server = new SampleServer(SampleServer.servicesBeside(Job.class))) {

@@ -21,8 +21,8 @@ final class TaskOffer {
     private TaskOffer() {}
 
     /** Leaves the task running. */
-    static Offer of(Api api, Path folder) {
-        Path names = folder.resolve("variables");
+    static Offer of(Api api, Path directory) {
+        Path names = directory.resolve("variables");
         Job.Builder telling = Api.shellJob("telling", 1, TELL.formatted(names)).toBuilder();
         telling.getSpecBuilder().setCheckpoint(CheckpointPolicy.newBuilder().setIntervalMillis(60_000));
         api.submit(telling.build());

@@ -42,9 +42,9 @@ class LinksTest {
     }
 
     @Test
-    void findsMissingFilesAndAnchors(@TempDir Path folder) throws IOException {
+    void findsMissingFilesAndAnchors(@TempDir Path directory) throws IOException {
         Path page = Files.writeString(
-                folder.resolve("a.md"), "# A `b`, c\n[x](#a-b-c) [x](b.md) [x](a.md#d)\n```\n# d\n[x](code)\n```\n");
+                directory.resolve("a.md"), "# A `b`, c\n[x](#a-b-c) [x](b.md) [x](a.md#d)\n```\n# d\n[x](code)\n```\n");
         assertThat(brokenLinks(page)).containsExactly("a.md: ](b.md)", "a.md: ](a.md#d)");
     }
 

@@ -73,8 +73,8 @@ class ReferencePagesTest {
     }
 
     @Test
-    void documentedDefaultsAreTheRealOnes(@TempDir Path folder) throws IOException {
-        Path file = folder.resolve("config.yaml");
+    void documentedDefaultsAreTheRealOnes(@TempDir Path directory) throws IOException {
+        Path file = directory.resolve("config.yaml");
         checkDefaults(
                 file, "server", ServerConfig.class, "serverId: s\nservers: [{id: s, peer: 'h:1', client: 'h:2'}]");
         checkDefaults(file, "node-agent", AgentConfig.class, "servers: ['h:2']");

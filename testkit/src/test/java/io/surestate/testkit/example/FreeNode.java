@@ -31,9 +31,11 @@ final class FreeNode {
     }
 
     /** Takes what one task asks for; empty = it does not fit. */
-    Optional<Placement.Builder> take(Resources asked) {
-        Claim.Builder claim = Claim.newBuilder().setMemoryBytes(asked.getMemoryBytes());
-        if (asked.getMemoryBytes() > free.memoryBytes() || !addCores(claim, asked) || !addDevices(claim, asked)) {
+    Optional<Placement.Builder> take(Resources requested) {
+        Claim.Builder claim = Claim.newBuilder().setMemoryBytes(requested.getMemoryBytes());
+        if (requested.getMemoryBytes() > free.memoryBytes()
+                || !addCores(claim, requested)
+                || !addDevices(claim, requested)) {
             return Optional.empty();
         }
         free = free.minus(claim.build());
@@ -43,10 +45,10 @@ final class FreeNode {
                 .setClaim(claim));
     }
 
-    private boolean addCores(Claim.Builder claim, Resources asked) {
+    private boolean addCores(Claim.Builder claim, Resources requested) {
         List<Integer> unused = new ArrayList<>();
         free.node().getSpec().getNumaList().forEach(numa -> unused.addAll(numa.getCoreIdsList()));
-        for (long left = asked.getCpuMillicores(); left > 0; left -= WHOLE) {
+        for (long left = requested.getCpuMillicores(); left > 0; left -= WHOLE) {
             int milli = (int) Math.min(left, WHOLE);
             Optional<Integer> core =
                     unused.stream().filter(id -> free.coreMilli(id) >= milli).findFirst();
@@ -59,9 +61,9 @@ final class FreeNode {
         return true;
     }
 
-    private boolean addDevices(Claim.Builder claim, Resources asked) {
+    private boolean addDevices(Claim.Builder claim, Resources requested) {
         List<Device> unused = new ArrayList<>(free.node().getSpec().getDevicesList());
-        for (DeviceRequest request : asked.getDevicesList()) {
+        for (DeviceRequest request : requested.getDevicesList()) {
             int milli = request.getShareMilli() == 0 ? WHOLE : request.getShareMilli();
             List<Device> chosen = unused.stream()
                     .filter(device -> matches(device, request) && free.deviceMilli(device.getOrdinal()) >= milli)

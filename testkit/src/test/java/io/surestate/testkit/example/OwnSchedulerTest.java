@@ -53,7 +53,7 @@ class OwnSchedulerTest {
     private final ExecutorService threads = Executors.newCachedThreadPool();
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @AfterEach
     void stop() {
@@ -104,7 +104,7 @@ class OwnSchedulerTest {
     @Test
     @Tag("scheduling")
     void placesItsJobsBesideTheDefaultScheduler() throws Exception {
-        ClusterLayout layout = ClusterLayout.of(folder, 1);
+        ClusterLayout layout = ClusterLayout.of(directory, 1);
         NothingTwice checker = new NothingTwice();
         try (ProcessCluster cluster = ProcessCluster.start(layout);
                 Api api = Api.of(layout);
@@ -182,7 +182,7 @@ class OwnSchedulerTest {
     @Test
     @Tag("scheduling")
     void holdsDevicesUnderANameThenConfirmsThem() throws Exception {
-        ClusterLayout layout = ClusterLayout.of(folder, 1);
+        ClusterLayout layout = ClusterLayout.of(directory, 1);
         try (ProcessCluster cluster = ProcessCluster.start(layout);
                 Api api = Api.of(layout);
                 ClusterView view = ClusterView.open(api.client(), WatchFilter.getDefaultInstance(), threads)) {

@@ -30,12 +30,12 @@ class PythonExampleTest {
     private static final long RUN_SECONDS_MAX = 90;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private record Ran(int exit, String output) {}
 
     private Ran run(Map<String, String> environment, List<String> command) throws IOException, InterruptedException {
-        Path output = folder.resolve("output");
+        Path output = directory.resolve("output");
         ProcessBuilder builder =
                 new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
         builder.environment().putAll(environment);
@@ -57,7 +57,7 @@ class PythonExampleTest {
 
     private Path generateStubs() throws IOException, InterruptedException {
         Path protos = Repository.file("proto/src/main/protobuf");
-        Path stubs = Files.createDirectory(folder.resolve("stubs"));
+        Path stubs = Files.createDirectory(directory.resolve("stubs"));
         List<String> command = new ArrayList<>(
                 List.of("protoc", "-I", protos.toString(), "--python_out=" + stubs, "--grpc_python_out=" + stubs));
         command.add("--plugin=protoc-gen-grpc_python=/usr/bin/grpc_python_plugin");
@@ -78,7 +78,7 @@ class PythonExampleTest {
         assumeTrue(
                 Files.isExecutable(Path.of("/usr/bin/grpc_python_plugin")), "protobuf-compiler-grpc is not installed");
         Path stubs = generateStubs();
-        ClusterLayout layout = ClusterLayout.of(folder.resolve("cluster"), 1);
+        ClusterLayout layout = ClusterLayout.of(directory.resolve("cluster"), 1);
         try (ProcessCluster cluster = ProcessCluster.start(layout);
                 Api api = Api.of(layout)) {
             cluster.startFakeNodes("fakes", "2x8");

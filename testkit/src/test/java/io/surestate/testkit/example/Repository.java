@@ -8,14 +8,14 @@ public final class Repository {
     private Repository() {}
 
     public static Path file(String path) {
-        Path folder = Path.of("").toAbsolutePath();
-        while (folder != null && !Files.exists(folder.resolve("proto/pom.xml"))) {
-            folder = folder.getParent();
+        Path directory = Path.of("").toAbsolutePath();
+        while (directory != null && !Files.exists(directory.resolve("proto/pom.xml"))) {
+            directory = directory.getParent();
         }
-        if (folder == null) {
+        if (directory == null) {
             throw new IllegalStateException(
-                    "folder: " + Path.of("").toAbsolutePath() + " (expected: in the repository)");
+                    "directory: " + Path.of("").toAbsolutePath() + " (expected: in the repository)");
         }
-        return folder.resolve(path);
+        return directory.resolve(path);
     }
 }

@@ -49,11 +49,11 @@ class ConsoleSignInTest {
     private static String console;
 
     @BeforeAll
-    static void start(@TempDir Path folder) throws Exception {
+    static void start(@TempDir Path directory) throws Exception {
         assumeTrue(Browser.installed(), Browser.MISSING);
-        provider = new SigningServer(folder);
+        provider = new SigningServer(directory);
         provider.route("/authorize", form -> Map.of("page", "of the provider"));
-        ClusterLayout layout = ClusterLayout.of(folder, 1)
+        ClusterLayout layout = ClusterLayout.of(directory, 1)
                 .with(ClusterLayout.Timing.ofLease(Duration.ofMinutes(2)))
                 .secured(new AuthConfig(
                         Tokens.sha256Hex(ADMIN_TOKEN), List.of(provider.config()), null, null, null, false));
@@ -61,7 +61,7 @@ class ConsoleSignInTest {
         agents = ProcessCluster.of(layout);
         agents.addAgentConfig("gpus", layout.agentTls("fake-00000"));
         agents.startFakeNodes("gpus", "1x8");
-        browser = new Browser(folder);
+        browser = new Browser(directory);
         admin = new Http(layout, 0, ADMIN_TOKEN);
         console = admin.url + "/ui/";
         await().atMost(Http.PATIENCE)
@@ -121,8 +121,8 @@ class ConsoleSignInTest {
     }
 
     @Test
-    void signsOutAtRevocationAndShowsTheServersWithoutAQuorum(@TempDir Path folder) {
-        try (SecuredCluster cluster = new SecuredCluster(folder)) {
+    void signsOutAtRevocationAndShowsTheServersWithoutAQuorum(@TempDir Path directory) {
+        try (SecuredCluster cluster = new SecuredCluster(directory)) {
             String token = cluster.token("alice --tenant vision");
             String address = new Http(cluster.layout, 0, "").url + "/ui";
             browser.open(address);

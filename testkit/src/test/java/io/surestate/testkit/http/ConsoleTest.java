@@ -39,17 +39,17 @@ class ConsoleTest {
     private static Path gate;
 
     @BeforeAll
-    static void start(@TempDir Path folder) throws IOException {
+    static void start(@TempDir Path directory) throws IOException {
         assumeTrue(Browser.installed(), Browser.MISSING);
-        ClusterLayout layout = ClusterLayout.of(folder, 3).with(ClusterLayout.Timing.ofLease(Duration.ofMinutes(2)));
+        ClusterLayout layout = ClusterLayout.of(directory, 3).with(ClusterLayout.Timing.ofLease(Duration.ofMinutes(2)));
         servers = JvmCluster.start(layout);
         agents = ProcessCluster.of(layout);
         agents.startAgent("n1", "0", "1Gi");
-        browser = new Browser(folder);
+        browser = new Browser(directory);
         api = new Http(layout, 0, "");
         console = new Http(layout, 2, "").url + "/ui";
-        gate = folder.resolve("gate");
-        Path script = Files.writeString(folder.resolve("talk.sh"), """
+        gate = directory.resolve("gate");
+        Path script = Files.writeString(directory.resolve("talk.sh"), """
                 printf '%s \\033[31mred\\033(B\\033[0m \\033]0;title\\007\\377 end\\n'
                 seq 200000 >&2
                 until [ -e %s ]; do sleep 0.1; done

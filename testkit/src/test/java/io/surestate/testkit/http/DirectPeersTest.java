@@ -21,16 +21,16 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("http")
 class DirectPeersTest {
     @Test
-    void neitherRaftNorForwardedCallsAskForAProxy(@TempDir Path folder) {
-        ClusterLayout layout = ClusterLayout.of(folder, 3);
-        List<String> asked = new CopyOnWriteArrayList<>();
+    void neitherRaftNorForwardedCallsAskForAProxy(@TempDir Path directory) {
+        ClusterLayout layout = ClusterLayout.of(directory, 3);
+        List<String> requested = new CopyOnWriteArrayList<>();
         ProxySelector before = ProxySelector.getDefault();
         ProxySelector.setDefault(new ProxySelector() {
             @Override
             public List<Proxy> select(URI target) {
                 // gRPC asks for https; the socket of a direct connection asks for SOCKS.
                 if (target.getScheme().equals("https")) {
-                    asked.add(target.getAuthority());
+                    requested.add(target.getAuthority());
                 }
                 return List.of(Proxy.NO_PROXY);
             }
@@ -55,6 +55,6 @@ class DirectPeersTest {
         } finally {
             ProxySelector.setDefault(before);
         }
-        layout.servers().forEach(server -> assertThat(asked).doesNotContain(server.peer(), server.client()));
+        layout.servers().forEach(server -> assertThat(requested).doesNotContain(server.peer(), server.client()));
     }
 }

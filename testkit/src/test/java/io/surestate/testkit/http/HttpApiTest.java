@@ -43,8 +43,8 @@ class HttpApiTest {
     private static Http admin;
 
     @BeforeAll
-    static void start(@TempDir Path folder) {
-        cluster = new SecuredCluster(folder);
+    static void start(@TempDir Path directory) {
+        cluster = new SecuredCluster(directory);
         agents = ProcessCluster.of(cluster.layout);
         agents.addAgentConfig(
                 "n1", "drivers: {accounts: {alice: " + System.getProperty("user.name") + "}, isolateJobs: false}");
@@ -120,8 +120,8 @@ class HttpApiTest {
 
     /** The task prints one line and never ends, so a proxy that buffers would pass nothing on. */
     @Test
-    void streamsPassTheProxyOfTheManualAtOnce(@TempDir Path folder) throws Exception {
-        try (Nginx nginx = new Nginx(cluster.layout, folder)) {
+    void streamsPassTheProxyOfTheManualAtOnce(@TempDir Path directory) throws Exception {
+        try (Nginx nginx = new Nginx(cluster.layout, directory)) {
             Http proxied = new Http(cluster.layout, nginx.address, token);
             await().atMost(Http.PATIENCE)
                     .ignoreExceptions()

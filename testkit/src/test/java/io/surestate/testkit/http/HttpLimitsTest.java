@@ -35,8 +35,8 @@ class HttpLimitsTest {
     private static Http http;
 
     @BeforeAll
-    static void start(@TempDir Path folder) {
-        cluster = ProcessCluster.start(ClusterLayout.of(folder, 1));
+    static void start(@TempDir Path directory) {
+        cluster = ProcessCluster.start(ClusterLayout.of(directory, 1));
         http = new Http(cluster.layout(), 0, "");
         await().atMost(Http.PATIENCE)
                 .ignoreExceptions()

@@ -18,7 +18,7 @@ final class Nginx implements AutoCloseable {
     final String address = "127.0.0.1:" + FreePorts.take(1).get(0);
     private final Process process;
 
-    Nginx(ClusterLayout layout, Path folder) throws IOException {
+    Nginx(ClusterLayout layout, Path directory) throws IOException {
         assumeTrue(Files.isExecutable(PROGRAM), "skipped: nginx is not installed (expected: .ci/packages)");
         TlsFiles site = layout.pki().issue("CN=proxy", TestPki.valid(), "127.0.0.1");
         String manual = Files.readString(Repository.file("docs/http.md"));
@@ -31,7 +31,7 @@ final class Nginx implements AutoCloseable {
                 .replace("/etc/nginx/site.pem", site.cert().toString())
                 .replace("/etc/nginx/site.key", site.key().toString())
                 .replace("/etc/surestate/ca.pem", layout.pki().ca().toString());
-        Path config = Files.writeString(folder.resolve("nginx.conf"), """
+        Path config = Files.writeString(directory.resolve("nginx.conf"), """
                 daemon off;
                 master_process off;
                 pid nginx.pid;
@@ -45,7 +45,7 @@ final class Nginx implements AutoCloseable {
                 scgi_temp_path scgi;
                 """ + section + "}");
         process = new ProcessBuilder(
-                        PROGRAM.toString(), "-p", folder.toString(), "-e", "stderr", "-c", config.toString())
+                        PROGRAM.toString(), "-p", directory.toString(), "-e", "stderr", "-c", config.toString())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
     }

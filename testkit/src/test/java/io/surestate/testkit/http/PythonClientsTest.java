@@ -35,7 +35,7 @@ class PythonClientsTest {
     private static final Path TOOLS = PythonLintTest.TOOLS;
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static ProcessCluster cluster;
 
@@ -44,7 +44,7 @@ class PythonClientsTest {
         assumeTrue(
                 Files.isDirectory(TOOLS),
                 "skipped: no Python tools (expected: .ci/frameworks, and SURESTATE_FRAMEWORKS)");
-        cluster = ProcessCluster.start(ClusterLayout.of(folder, 3).secured(AuthConfig.withBootstrapToken(TOKEN)));
+        cluster = ProcessCluster.start(ClusterLayout.of(directory, 3).secured(AuthConfig.withBootstrapToken(TOKEN)));
         cluster.startAgent("n1", "0", "1Gi");
         for (int server = 0; server < 3; server++) {
             Http http = new Http(cluster.layout(), server, TOKEN);
@@ -62,7 +62,7 @@ class PythonClientsTest {
     }
 
     private static void run(Object... command) throws IOException, InterruptedException {
-        Path output = folder.resolve("output");
+        Path output = directory.resolve("output");
         ProcessBuilder builder = new ProcessBuilder(
                         Stream.of(command).map(String::valueOf).toList())
                 .redirectErrorStream(true)
@@ -79,7 +79,7 @@ class PythonClientsTest {
                         "SSCTL_CA",
                         cluster.layout().pki().ca().toString(),
                         "PYTHONPATH",
-                        PACKAGE + ":" + folder.resolve("generated"),
+                        PACKAGE + ":" + directory.resolve("generated"),
                         "PYTHONDONTWRITEBYTECODE",
                         "1",
                         "no_proxy",
@@ -99,7 +99,7 @@ class PythonClientsTest {
         Path generator = Path.of("target/tools/openapi-generator-cli.jar");
         assumeTrue(Files.exists(generator), "skipped: no OpenAPI generator (expected: -Phttp)");
         Path document = Files.writeString(
-                folder.resolve("openapi.json"),
+                directory.resolve("openapi.json"),
                 new Http(cluster.layout(), 1, "").get("/v1/openapi.json").body());
         run(
                 Path.of(System.getProperty("java.home"), "bin/java"),
@@ -112,7 +112,7 @@ class PythonClientsTest {
                 "-i",
                 document,
                 "-o",
-                folder.resolve("generated"),
+                directory.resolve("generated"),
                 "-p",
                 "disallowAdditionalPropertiesIfNotPresent=true");
         run(TOOLS.resolve("python"), "src/test/python/generated_client.py");
@@ -126,6 +126,6 @@ class PythonClientsTest {
                 "-S",
                 "src/test/python/failover.py",
                 cluster.process("s1").pid(),
-                folder.resolve("gate"));
+                directory.resolve("gate"));
     }
 }

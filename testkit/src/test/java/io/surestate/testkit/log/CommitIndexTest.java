@@ -20,8 +20,8 @@ class CommitIndexTest {
     /** Heartbeats come every 2.5 s, so waiting for one each time takes over four minutes. */
     @Test
     @Timeout(value = 2, unit = TimeUnit.MINUTES)
-    void followersApplyTheLastEntryWithoutWaitingForAHeartbeat(@TempDir Path folder) throws Exception {
-        try (LogGroup group = new RatisGroup(folder, Duration.ofSeconds(5))) {
+    void followersApplyTheLastEntryWithoutWaitingForAHeartbeat(@TempDir Path directory) throws Exception {
+        try (LogGroup group = new RatisGroup(directory, Duration.ofSeconds(5))) {
             ReplicatedLog leader = await().atMost(PATIENCE)
                     .until(() -> leader(group), Optional::isPresent)
                     .orElseThrow();

@@ -10,20 +10,20 @@ class LogOracleContractTest extends ReplicatedLogContract {
     private static final int SNAPSHOT_EVERY_ENTRIES = 20;
 
     @Override
-    LogGroup open(Path folder) {
-        return new OracleGroup(folder);
+    LogGroup open(Path directory) {
+        return new OracleGroup(directory);
     }
 
     /** Elects whoever can be elected as soon as nobody leads, and snapshots before a member stops. */
     private static final class OracleGroup implements LogGroup {
-        private final Path folder;
+        private final Path directory;
         private final LogOracle oracle = LogOracle.immediate(IDS);
         private final Map<String, RecordingConsumer> states = new HashMap<>();
         private final Map<String, OracleLog> logs = new HashMap<>();
         private int snapshots;
 
-        OracleGroup(Path folder) {
-            this.folder = folder;
+        OracleGroup(Path directory) {
+            this.directory = directory;
             IDS.forEach(this::open);
             elect();
         }
@@ -55,7 +55,7 @@ class LogOracleContractTest extends ReplicatedLogContract {
 
         @Override
         public void stop(String id) {
-            oracle.snapshot(id, folder.resolve("snapshot-" + ++snapshots));
+            oracle.snapshot(id, directory.resolve("snapshot-" + ++snapshots));
             log(id).close();
             elect();
         }

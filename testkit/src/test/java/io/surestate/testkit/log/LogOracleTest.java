@@ -26,7 +26,7 @@ class LogOracleTest {
     private final Map<String, OracleLog> logs = new HashMap<>();
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     /** Delivers at once, or not at all. */
     private static final class Cuts implements Network {
@@ -128,7 +128,7 @@ class LogOracleTest {
         for (long content = 1; content <= 10; content++) {
             propose("s1", content);
         }
-        assertThat(oracle.snapshot("s1", folder.resolve("snapshot"))).isTrue();
+        assertThat(oracle.snapshot("s1", directory.resolve("snapshot"))).isTrue();
         propose("s1", 11);
         network.isolated.clear();
         oracle.heartbeat();

@@ -23,15 +23,15 @@ final class RatisGroup implements LogGroup {
     private static final int SNAPSHOT_EVERY_ENTRIES = 20;
 
     private final Duration electionTimeout;
-    private final Path folder;
+    private final Path directory;
     private final List<Voter> voters;
     private final Map<String, RecordingConsumer> states = new ConcurrentHashMap<>();
     private final Map<String, RatisLog> logs = new ConcurrentHashMap<>();
     private final Map<String, Boolean> running = new ConcurrentHashMap<>();
 
-    RatisGroup(Path folder, Duration electionTimeout) {
+    RatisGroup(Path directory, Duration electionTimeout) {
         this.electionTimeout = electionTimeout;
-        this.folder = folder;
+        this.directory = directory;
         List<Integer> ports = FreePorts.take(IDS.size());
         voters = IntStream.range(0, IDS.size())
                 .mapToObj(i -> new Voter(IDS.get(i), "127.0.0.1:" + ports.get(i), ""))
@@ -48,7 +48,7 @@ final class RatisGroup implements LogGroup {
                         "contract",
                         voters,
                         false,
-                        folder.resolve(id),
+                        directory.resolve(id),
                         electionTimeout,
                         SNAPSHOT_EVERY_ENTRIES,
                         1 << 20),

@@ -5,7 +5,7 @@ import java.time.Duration;
 
 class RatisLogContractTest extends ReplicatedLogContract {
     @Override
-    LogGroup open(Path folder) {
-        return new RatisGroup(folder, Duration.ofMillis(400));
+    LogGroup open(Path directory) {
+        return new RatisGroup(directory, Duration.ofMillis(400));
     }
 }

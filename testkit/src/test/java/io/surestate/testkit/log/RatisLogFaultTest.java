@@ -30,7 +30,7 @@ class RatisLogFaultTest {
     private static final int SNAPSHOT_EVERY_ENTRIES = 5;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private static final class Breaking implements LogConsumer {
         private final BlockingQueue<Throwable> faults = new LinkedBlockingQueue<>();
@@ -58,12 +58,12 @@ class RatisLogFaultTest {
         }
 
         @Override
-        public long restore(Optional<Path> snapshotFolder) {
+        public long restore(Optional<Path> snapshotDirectory) {
             return 0;
         }
 
         @Override
-        public SnapshotPosition snapshot(Path newFolder, Optional<Path> earlier) {
+        public SnapshotPosition snapshot(Path newDirectory, Optional<Path> earlier) {
             reach("snapshot");
             return SnapshotPosition.NONE;
         }
@@ -87,7 +87,7 @@ class RatisLogFaultTest {
                 "fault",
                 List.of(new Voter("s1", address, "")),
                 false,
-                folder,
+                directory,
                 Duration.ofMillis(400),
                 SNAPSHOT_EVERY_ENTRIES,
                 1 << 20);

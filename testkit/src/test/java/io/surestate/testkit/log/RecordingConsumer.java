@@ -5,7 +5,7 @@ import io.surestate.server.log.Leadership;
 import io.surestate.server.log.LogConsumer;
 import io.surestate.statemachine.AppliedEntry;
 import io.surestate.statemachine.CommittedEntry;
-import io.surestate.statemachine.store.SnapshotFolder;
+import io.surestate.statemachine.store.SnapshotDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -54,20 +54,20 @@ final class RecordingConsumer implements LogConsumer {
     }
 
     @Override
-    public synchronized long restore(Optional<Path> snapshotFolder) {
+    public synchronized long restore(Optional<Path> snapshotDirectory) {
         contents.clear();
         handedSinceRestore.clear();
         index = 0;
         term = 0;
-        snapshotFolder.ifPresent(this::read);
+        snapshotDirectory.ifPresent(this::read);
         restoredAt = index;
         open = true;
         return index;
     }
 
-    private void read(Path folder) {
+    private void read(Path directory) {
         try {
-            List<String> lines = Files.readAllLines(folder.resolve(FILE));
+            List<String> lines = Files.readAllLines(directory.resolve(FILE));
             term = Long.parseLong(lines.get(0));
             index = Long.parseLong(lines.get(1));
             lines.subList(2, lines.size()).forEach(line -> contents.add(Long.parseLong(line)));
@@ -77,17 +77,17 @@ final class RecordingConsumer implements LogConsumer {
     }
 
     @Override
-    public synchronized SnapshotPosition snapshot(Path newFolder, Optional<Path> earlier) {
+    public synchronized SnapshotPosition snapshot(Path newDirectory, Optional<Path> earlier) {
         List<String> lines = new ArrayList<>(List.of(Long.toString(term), Long.toString(index)));
         contents.forEach(content -> lines.add(Long.toString(content)));
         try {
-            Files.createDirectories(newFolder);
-            Files.write(newFolder.resolve(FILE), lines);
+            Files.createDirectories(newDirectory);
+            Files.write(newDirectory.resolve(FILE), lines);
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
-        SnapshotFolder.seal(
-                newFolder,
+        SnapshotDirectory.seal(
+                newDirectory,
                 SnapshotManifest.newBuilder().setTerm(term).setIndex(index).build());
         return new SnapshotPosition(term, index);
     }

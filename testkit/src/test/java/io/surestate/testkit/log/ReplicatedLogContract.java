@@ -29,16 +29,16 @@ abstract class ReplicatedLogContract {
     private static final Duration PATIENCE = Duration.ofSeconds(40);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final Set<String> stopped = new TreeSet<>();
     private LogGroup group;
 
-    abstract LogGroup open(Path folder);
+    abstract LogGroup open(Path directory);
 
     @BeforeEach
     void openGroup() {
-        group = open(folder);
+        group = open(directory);
         awaitLeader();
     }
 

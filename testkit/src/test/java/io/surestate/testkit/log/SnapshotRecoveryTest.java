@@ -20,14 +20,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server alone, on its folder, that restarts from its snapshots and its log. */
+/** A server alone, on its directory, that restarts from its snapshots and its log. */
 @Tag("replication")
 class SnapshotRecoveryTest {
     private static final Duration SOON = Duration.ofMinutes(1);
     private static final int SNAPSHOT_EVERY_ENTRIES = 20;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final String address = "127.0.0.1:" + FreePorts.take(1).get(0);
 
@@ -38,7 +38,7 @@ class SnapshotRecoveryTest {
                         "recovery",
                         List.of(new Voter("s1", address, "")),
                         false,
-                        folder,
+                        directory,
                         Duration.ofMillis(400),
                         SNAPSHOT_EVERY_ENTRIES,
                         // Small files, so that the log is purged where it may be.
@@ -55,7 +55,7 @@ class SnapshotRecoveryTest {
     }
 
     private List<Path> snapshots() throws IOException {
-        try (Stream<Path> children = Files.list(folder.resolve("snapshots"))) {
+        try (Stream<Path> children = Files.list(directory.resolve("snapshots"))) {
             return children.sorted(Comparator.comparingLong(SnapshotRecoveryTest::index))
                     .toList();
         }
@@ -102,7 +102,7 @@ class SnapshotRecoveryTest {
         }
 
         // Each start begins a new file.
-        try (Stream<Path> files = Files.walk(folder)) {
+        try (Stream<Path> files = Files.walk(directory)) {
             assertThat(files.filter(file -> file.getFileName().toString().startsWith("log_")))
                     .hasSizeLessThan(starts - 2);
         }

@@ -26,16 +26,17 @@ import javax.tools.ToolProvider;
 final class MutantCompiler {
     private final Path root = root();
 
-    /** The folder of the whole project, from wherever the tests run. */
+    /** The directory of the whole project, from wherever the tests run. */
     private static Path root() {
-        Path folder = Path.of("").toAbsolutePath();
-        while (!Files.isDirectory(folder.resolve("statemachine").resolve("src"))) {
-            folder = folder.getParent();
-            if (folder == null) {
-                throw new AssertionError("folder: " + Path.of("").toAbsolutePath() + " (expected: inside the project)");
+        Path directory = Path.of("").toAbsolutePath();
+        while (!Files.isDirectory(directory.resolve("statemachine").resolve("src"))) {
+            directory = directory.getParent();
+            if (directory == null) {
+                throw new AssertionError(
+                        "directory: " + Path.of("").toAbsolutePath() + " (expected: inside the project)");
             }
         }
-        return folder;
+        return directory;
     }
 
     /** Class files by full class name. */

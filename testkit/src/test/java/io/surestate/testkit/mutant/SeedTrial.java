@@ -1,6 +1,6 @@
 package io.surestate.testkit.mutant;
 
-import io.surestate.testkit.folder.MemoryFolders;
+import io.surestate.testkit.directory.MemoryDirectories;
 import io.surestate.testkit.sim.SimSettings;
 import io.surestate.testkit.sim.Simulation;
 import io.surestate.testkit.sim.SimulationFailure;
@@ -19,14 +19,14 @@ public final class SeedTrial implements Trial {
     @Override
     public String run(long seed) {
         try {
-            Path folder = MemoryFolders.create("trial");
+            Path directory = MemoryDirectories.create("trial");
             try {
-                Simulation.run(SimSettings.of(seed), folder);
+                Simulation.run(SimSettings.of(seed), directory);
                 return "";
             } catch (SimulationFailure found) {
                 return String.valueOf(found.getMessage()).lines().findFirst().orElse("failed");
             } finally {
-                delete(folder);
+                delete(directory);
             }
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
@@ -34,15 +34,15 @@ public final class SeedTrial implements Trial {
     }
 
     /** A store that a simulated crash left open may still remove files of its own; each look is taken anew, a few times. */
-    private static void delete(Path folder) {
+    private static void delete(Path directory) {
         boolean gone = false;
         for (int looks = 0; !gone && looks < LOOKS_MAX; looks++) {
-            gone = deleted(folder);
+            gone = deleted(directory);
         }
     }
 
-    private static boolean deleted(Path folder) {
-        try (Stream<Path> found = Files.walk(folder)) {
+    private static boolean deleted(Path directory) {
+        try (Stream<Path> found = Files.walk(directory)) {
             List<Path> all = found.sorted(Comparator.reverseOrder()).toList();
             for (Path path : all) {
                 Files.deleteIfExists(path);

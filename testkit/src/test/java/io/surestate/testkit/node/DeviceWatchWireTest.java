@@ -37,13 +37,13 @@ class DeviceWatchWireTest {
             """;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void whatBecomesOfDevicesReachesTheLedger() throws IOException {
-        Path tools = Files.createDirectory(folder.resolve("tools"));
+        Path tools = Files.createDirectory(directory.resolve("tools"));
         lists(tools, gpu(0, 0), gpu(1, 0));
-        ClusterLayout layout = ClusterLayout.of(folder, 1);
+        ClusterLayout layout = ClusterLayout.of(directory, 1);
         try (ProcessCluster cluster = ProcessCluster.start(layout);
                 Api api = Api.of(layout)) {
             cluster.startAgentWithTools("n", tools);

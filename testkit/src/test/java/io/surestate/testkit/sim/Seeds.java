@@ -28,7 +28,7 @@ final class Seeds {
     private Seeds() {}
 
     /** What the command line asks for, else a few. */
-    static LongStream asked() {
+    static LongStream requested() {
         String one = System.getProperty("seed", "");
         return one.isEmpty()
                 ? parse(System.getProperty("seeds", Long.toString(FEW)))
@@ -63,14 +63,14 @@ final class Seeds {
         }
     }
 
-    /** Runs one in a folder of its own, and leaves a trace if it fails. */
-    static Simulation.Report run(long seed, Path folder) {
-        return run(SimSettings.of(seed), folder);
+    /** Runs one in a directory of its own, and leaves a trace if it fails. */
+    static Simulation.Report run(long seed, Path directory) {
+        return run(SimSettings.of(seed), directory);
     }
 
-    static Simulation.Report run(SimSettings settings, Path folder) {
+    static Simulation.Report run(SimSettings settings, Path directory) {
         try {
-            return Simulation.run(settings, Files.createTempDirectory(folder, "seed"));
+            return Simulation.run(settings, Files.createTempDirectory(directory, "seed"));
         } catch (SimulationFailure failed) {
             write(
                     settings.seed(),

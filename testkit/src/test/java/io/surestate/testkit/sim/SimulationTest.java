@@ -23,14 +23,14 @@ class SimulationTest {
     private static final Map<Long, Simulation.Report> REPORTS = new ConcurrentHashMap<>();
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private Simulation.Report report(long seed) {
-        return REPORTS.computeIfAbsent(seed, once -> Seeds.run(once, folder));
+        return REPORTS.computeIfAbsent(seed, once -> Seeds.run(once, directory));
     }
 
     static LongStream seeds() {
-        return Seeds.asked();
+        return Seeds.requested();
     }
 
     static LongStream otherSeeds() {
@@ -66,7 +66,7 @@ class SimulationTest {
     @Test
     void aSeedReplaysEventByEvent() {
         Simulation.Report first = report(3);
-        assertThat(Seeds.run(3, folder)).isEqualTo(first);
+        assertThat(Seeds.run(3, directory)).isEqualTo(first);
         assertThat(report(4).traceHash()).isNotEqualTo(first.traceHash());
     }
 
@@ -143,7 +143,7 @@ class SimulationTest {
         LongStream.rangeClosed(1, seeds)
                 .mapToObj(seed -> SimSettings.of(seed).withElasticGangs())
                 .forEach(settings ->
-                        seen.addAll(Seeds.run(settings, folder).counted().keySet()));
+                        seen.addAll(Seeds.run(settings, directory).counted().keySet()));
         assertThat(seen).contains("resize", "gang-grew", "task-left", "task-swapped", "licenses");
     }
 
@@ -163,7 +163,7 @@ class SimulationTest {
         Map<String, Integer> seen = new TreeMap<>();
         LongStream.rangeClosed(1, seeds)
                 .mapToObj(seed -> SimSettings.of(seed).withElectionsOnly(700))
-                .forEach(settings -> Seeds.run(settings, folder)
+                .forEach(settings -> Seeds.run(settings, directory)
                         .counted()
                         .forEach((what, times) -> seen.merge(what, times, Integer::sum)));
         assertThat(seen).containsKeys("hold-expired");

@@ -26,12 +26,12 @@ class MixedGangTest {
     private static final Duration SOON = Duration.ofMinutes(2);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void releasedAgentUsesThePortReservedOnTheNodeOfRankZero() throws Exception {
         String released = Release.V0_1_0.classPath();
-        ClusterLayout layout = ClusterLayout.of(folder, 1);
+        ClusterLayout layout = ClusterLayout.of(directory, 1);
         try (ProcessCluster cluster = ProcessCluster.start(layout)) {
             cluster.addAgentConfig("current", "masterPorts: 77-77");
             assertThat(ports(cluster, released)).containsExactly("77", "77");
@@ -41,7 +41,7 @@ class MixedGangTest {
     @Test
     void agentsAndServersAgreeBeforeTheLevelIsRaised() throws Exception {
         String released = Release.V0_1_0.classPath();
-        ClusterLayout layout = ClusterLayout.of(folder, 3);
+        ClusterLayout layout = ClusterLayout.of(directory, 3);
         try (ProcessCluster cluster = ProcessCluster.start(layout, released)) {
             Digests.awaitEqual(layout);
             cluster.stopServer(2);
@@ -57,7 +57,7 @@ class MixedGangTest {
         cluster.useClassPath("released", released);
         cluster.startAgent("current", "0", "1Gi");
         cluster.startAgent("released", "1", "512Mi");
-        Path ports = folder.resolve("ports");
+        Path ports = directory.resolve("ports");
         Job.Builder job = Api.shellJob("gang", 1, "echo $MASTER_PORT >>'" + ports + "'").toBuilder();
         job.getSpecBuilder()
                 .addGroups(job.getSpec().getGroups(0).toBuilder()

@@ -4,7 +4,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.surestate.server.disk.Folders;
+import io.surestate.server.disk.Directories;
 import io.surestate.testkit.example.Repository;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -42,32 +42,32 @@ enum Release {
 
     /** Class path of its programs. Built once and kept; the test is skipped where the commit is not at hand. */
     synchronized String classPath() throws IOException, InterruptedException {
-        Path folder = Files.createDirectories(BUILDS).resolve(commit);
+        Path directory = Files.createDirectories(BUILDS).resolve(commit);
         // Test classes run in several processes, of which one builds. Closing the channel releases the lock.
         try (FileChannel lock = FileChannel.open(BUILDS.resolve(commit + ".lock"), CREATE, WRITE)) {
             lock.lock();
-            if (!Files.exists(folder.resolve("built"))) {
-                build(folder);
-                Files.createFile(folder.resolve("built"));
+            if (!Files.exists(directory.resolve("built"))) {
+                build(directory);
+                Files.createFile(directory.resolve("built"));
             }
         }
-        return folder.resolve("dist/target/surestate/lib") + "/*";
+        return directory.resolve("dist/target/surestate/lib") + "/*";
     }
 
-    private void build(Path folder) throws IOException, InterruptedException {
+    private void build(Path directory) throws IOException, InterruptedException {
         Path repository = Repository.file("");
         assumeTrue(
                 run(repository, "git", "cat-file", "-e", commit + "^{commit}") == 0,
                 "skipped: the repository has no commit " + commit + " (expected: a full clone with git)");
-        Folders.delete(folder);
-        Files.createDirectories(folder);
-        Path archive = folder.resolve("source.tar");
+        Directories.delete(directory);
+        Files.createDirectories(directory);
+        Path archive = directory.resolve("source.tar");
         require(run(repository, "git", "archive", "--output=" + archive, commit));
-        require(run(folder, "tar", "xf", archive.toString()));
+        require(run(directory, "tar", "xf", archive.toString()));
         // Error Prone takes most of the build's time, and changes no class file.
-        require(run(folder, "sed", "-i", "s/>-Xplugin:ErrorProne[^<]*</>-proc:none</", "pom.xml"));
+        require(run(directory, "sed", "-i", "s/>-Xplugin:ErrorProne[^<]*</>-proc:none</", "pom.xml"));
         require(run(
-                folder,
+                directory,
                 "mvn",
                 "-q",
                 "-B",
@@ -87,10 +87,10 @@ enum Release {
         }
     }
 
-    private static int run(Path folder, String... command) throws IOException, InterruptedException {
+    private static int run(Path directory, String... command) throws IOException, InterruptedException {
         try {
             return new ProcessBuilder(List.of(command))
-                    .directory(folder.toFile())
+                    .directory(directory.toFile())
                     .inheritIO()
                     .start()
                     .waitFor();

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The contents of a release's data archive, in a directory: a server, an agent, and what {@code ssctl} printed about them. */
-record ReleasedData(Release release, Path folder) {
+record ReleasedData(Release release, Path directory) {
     static final String AGENT = "n1";
 
     /** The log knows where its server is, so it must be there again: on a loopback address that nothing else uses. */
@@ -21,7 +21,7 @@ record ReleasedData(Release release, Path folder) {
 
     ClusterLayout layout() {
         return new ClusterLayout(
-                folder,
+                directory,
                 List.of(new ServerAddress("s1", ADDRESS + ":7301", ADDRESS + ":7300")),
                 List.of(ADDRESS + ":7302"),
                 Timing.ofLease(Duration.ofHours(1)),
@@ -47,16 +47,16 @@ record ReleasedData(Release release, Path folder) {
     }
 
     Path expected(String command) {
-        return folder.resolve("expected").resolve(command.replace(' ', '-') + ".json");
+        return directory.resolve("expected").resolve(command.replace(' ', '-') + ".json");
     }
 
     /** Holds a revision and the digest at it. */
     Path digest() {
-        return folder.resolve("expected/digest");
+        return directory.resolve("expected/digest");
     }
 
     Path backup() {
-        return folder.resolve("expected/backup");
+        return directory.resolve("expected/backup");
     }
 
     void unpack() throws IOException, InterruptedException {
@@ -72,7 +72,7 @@ record ReleasedData(Release release, Path folder) {
         List<String> command = new ArrayList<>(List.of("tar"));
         command.addAll(List.of(arguments));
         assertThat(new ProcessBuilder(command)
-                        .directory(folder.toFile())
+                        .directory(directory.toFile())
                         .inheritIO()
                         .start()
                         .waitFor())

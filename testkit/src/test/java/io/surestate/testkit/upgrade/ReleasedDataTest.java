@@ -13,7 +13,7 @@ import io.surestate.server.FirstStart;
 import io.surestate.server.RestoreAssembly;
 import io.surestate.server.ServerAssembly;
 import io.surestate.server.ServerConfig;
-import io.surestate.server.disk.Folders;
+import io.surestate.server.disk.Directories;
 import io.surestate.testkit.cluster.Api;
 import io.surestate.testkit.cluster.ClusterLayout;
 import io.surestate.testkit.cluster.Digests;
@@ -38,13 +38,13 @@ class ReleasedDataTest {
     private static final String AGENT = ReleasedData.AGENT;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private ReleasedData data;
     private ClusterLayout layout;
 
     private void unpack(Release release) throws IOException, InterruptedException {
-        data = new ReleasedData(release, folder);
+        data = new ReleasedData(release, directory);
         layout = data.layout();
         data.unpack();
     }
@@ -67,8 +67,9 @@ class ReleasedDataTest {
     void backupOfTheReleaseIsRestored() throws Exception {
         unpack(Release.V0_2_0);
         String yaml = ConfigFile.write(layout.config(0)).replaceFirst("clusterId: .*", "clusterId: restored");
-        ServerConfig config = ConfigFile.read(Files.writeString(folder.resolve("new.yaml"), yaml), ServerConfig.class);
-        Folders.delete(config.dataDir());
+        ServerConfig config =
+                ConfigFile.read(Files.writeString(directory.resolve("new.yaml"), yaml), ServerConfig.class);
+        Directories.delete(config.dataDir());
         new RestoreAssembly(config).restore(data.backup());
         List<Throwable> faults = new CopyOnWriteArrayList<>();
         try (ServerAssembly restored = new ServerAssembly(config, FirstStart.REFUSED, faults::add);
@@ -97,8 +98,8 @@ class ReleasedDataTest {
                 assertPrintsAsBefore(command);
             }
 
-            // An agent goes on only where its folder was made.
-            Path agent = cluster.agentFolder(AGENT);
+            // An agent goes on only where its directory was made.
+            Path agent = cluster.agentDirectory(AGENT);
             Files.writeString(agent.resolve("made-at"), agent.toString());
             fenceIfRebooted(api);
             cluster.startAgent(AGENT, "0", "1Gi");

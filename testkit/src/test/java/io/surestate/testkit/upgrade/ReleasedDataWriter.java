@@ -32,7 +32,7 @@ class ReleasedDataWriter {
     private static final String AGENT = ReleasedData.AGENT;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private ClusterLayout layout;
     private String released;
@@ -41,10 +41,10 @@ class ReleasedDataWriter {
     @EnabledIfSystemProperty(named = "released.data", matches = ".*")
     void writesTheData() throws Exception {
         Release release = Release.valueOf(System.getProperty("released.data"));
-        ReleasedData data = new ReleasedData(release, folder);
+        ReleasedData data = new ReleasedData(release, directory);
         layout = data.layout();
         released = release.classPath();
-        Files.createDirectories(folder.resolve("expected"));
+        Files.createDirectories(directory.resolve("expected"));
         try (ProcessCluster cluster = ProcessCluster.start(layout, released);
                 Api api = Api.of(layout)) {
             cluster.useClassPath(AGENT, released);
@@ -78,7 +78,7 @@ class ReleasedDataWriter {
     }
 
     private boolean hasSnapshot() throws IOException {
-        try (Stream<Path> snapshots = Files.list(folder.resolve("s1/raft/snapshots"))) {
+        try (Stream<Path> snapshots = Files.list(directory.resolve("s1/raft/snapshots"))) {
             return snapshots.findAny().isPresent();
         }
     }
@@ -116,7 +116,7 @@ class ReleasedDataWriter {
         String claim = "{node: %s, nodeEpoch: %d, claim: {memory: 4Gi}}"
                 .formatted(node.getName(), node.getStatus().getEpoch());
         String gang = "{name: %s, placements: [%s]}".formatted(name, claim);
-        return Files.writeString(folder.resolve(name + ".yaml"), "scheduler: mine\ngangs: [" + gang + "]\n")
+        return Files.writeString(directory.resolve(name + ".yaml"), "scheduler: mine\ngangs: [" + gang + "]\n")
                 .toString();
     }
 
@@ -129,7 +129,7 @@ class ReleasedDataWriter {
         ssctl("reservation", "create", "firmware", "--nodes", node, "--start", "2090-01-31T06:00", "--duration", "2h");
         run("sweep", 1, "FAKE_RUN_MILLIS=0", "--array", "1-3", "--hold");
         Path script =
-                Files.writeString(folder.resolve("script.sh"), "#!/bin/sh\n#SBATCH -J script -t 5 --hold\ntrue\n");
+                Files.writeString(directory.resolve("script.sh"), "#!/bin/sh\n#SBATCH -J script -t 5 --hold\ntrue\n");
         ssctl("slurm", "sbatch", "--export=NONE", "--chdir=/", script.toString());
     }
 
@@ -141,8 +141,9 @@ class ReleasedDataWriter {
                 released,
                 "io.surestate.cli.SsctlMain"));
         command.addAll(List.of(arguments));
-        ProcessBuilder builder =
-                new ProcessBuilder(command).directory(folder.toFile()).redirectError(ProcessBuilder.Redirect.INHERIT);
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .directory(directory.toFile())
+                .redirectError(ProcessBuilder.Redirect.INHERIT);
         builder.environment().clear();
         builder.environment().put("SSCTL_SERVER", layout.endpoint(0).toString());
         Process process = builder.start();

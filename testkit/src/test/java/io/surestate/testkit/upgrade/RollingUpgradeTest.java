@@ -32,19 +32,19 @@ class RollingUpgradeTest {
     private static final String AGENT = "n1";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @ParameterizedTest
     @EnumSource
     void serversAndAgentsAreReplacedUnderLoad(Release release) throws Exception {
         String released = release.classPath();
-        ClusterLayout layout = ClusterLayout.of(folder, 3).withShortLog(500);
+        ClusterLayout layout = ClusterLayout.of(directory, 3).withShortLog(500);
         try (ProcessCluster cluster = ProcessCluster.start(layout, released);
                 Api api = Api.of(layout)) {
             cluster.useClassPath(AGENT, released);
             cluster.startAgent(AGENT, "0-1", "1Gi");
             await().atMost(SOON).ignoreExceptions().until(() -> api.readyNodes() == 1);
-            Path end = folder.resolve("end");
+            Path end = directory.resolve("end");
             api.submit(Api.shellJob("service", 1, "while [ ! -e " + end + " ]; do sleep 0.1; done"));
             awaitPhase(api, "service", JobPhase.JOB_PHASE_RUNNING);
 

@@ -1,0 +1,153 @@
+package io.surestate.agent.launch;
+
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * One allocation's directory and what its files mean. The launcher and the watchdog (both Perl) read and write here too.
+ *
+ * @param path absolute
+ */
+public record TaskDirectory(Path path) {
+    private static final Pattern ID = Pattern.compile("[A-Za-z0-9][A-Za-z0-9-]{0,63}");
+
+    /** Whether an allocation id may name a directory. */
+    public static boolean isId(String allocationId) {
+        return ID.matcher(allocationId).matches();
+    }
+
+    /** Those that are there. Whatever else lies beside them, such as the {@code lost+found} of a disk of its own, is nobody's task. */
+    public static List<TaskDirectory> all(Path tasksDir) throws IOException {
+        try (Stream<Path> entries = Files.list(tasksDir)) {
+            return entries.map(TaskDirectory::new)
+                    .filter(directory -> isId(directory.id()) && Files.isDirectory(directory.path()))
+                    .toList();
+        }
+    }
+
+    /** Makes it with its working directory. Tasks of other accounts pass through what is above theirs, and see nothing of each other. */
+    void make() throws IOException {
+        letPass(path);
+        Files.createDirectories(
+                work(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    }
+
+    /** Makes a directory that other accounts can pass through, without seeing what is in it. */
+    public static void letPass(Path directory) throws IOException {
+        Files.createDirectories(directory);
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx--x--x"));
+    }
+
+    public String id() {
+        return path.getFileName().toString();
+    }
+
+    /** What was started and how. */
+    public Path journal() {
+        return path.resolve("task.journal");
+    }
+
+    /** The task's own working directory. */
+    public Path work() {
+        return path.resolve("work");
+    }
+
+    /** Directory of the parts of both outputs; not there until something is written. */
+    public Path output() {
+        return path.resolve("out");
+    }
+
+    /** Lists the {@code cgroup.procs} files of its cgroup, one per line; absent if it has none. */
+    Path procsFiles() {
+        return path.resolve("cgroup");
+    }
+
+    /** What an OCI runtime is given. */
+    Path bundle() {
+        return path.resolve("bundle");
+    }
+
+    /** Where the image's files appear to the task, in a mount namespace of its own. */
+    Path rootfs() {
+        return bundle().resolve("rootfs");
+    }
+
+    /** What the task changes of the image's files. */
+    Path upper() {
+        return path.resolve("upper");
+    }
+
+    /** The overlay's own. */
+    Path overlayWork() {
+        return path.resolve("overlay");
+    }
+
+    /** Names the image that the task runs from; not there = none. */
+    Path image() {
+        return path.resolve("image");
+    }
+
+    /** Made by whoever decides about the start: a file, its {@link LaunchRecord}, by the launcher, a directory by an agent that gave up. */
+    public Path claim(String incarnation) {
+        return path.resolve("claim-" + incarnation);
+    }
+
+    /** Gives the start up, if the launcher has not gone on yet. True proves that it has not run and never will. */
+    public boolean winClaim(String incarnation) throws IOException {
+        Path claim = claim(incarnation);
+        try {
+            Files.createDirectories(path);
+            Files.createDirectory(claim);
+            return true;
+        } catch (FileAlreadyExistsException e) {
+            return Files.isDirectory(claim);
+        }
+    }
+
+    /** A stop was asked for; kept on disk so that a later agent knows why the task ended. */
+    public Path stopMark() {
+        return path.resolve("stop");
+    }
+
+    /** The watchdog or the agent killed it at the end of the lease. */
+    public Path fenceMark() {
+        return path.resolve("fenced");
+    }
+
+    /** The signal that warns of the time limit was sent. */
+    public Path warnedMark() {
+        return path.resolve("warned");
+    }
+
+    /** Holds a container's {@code emptyDirs}. */
+    Path emptyDirs() {
+        return path.resolve("empty");
+    }
+
+    /** Its launcher died in the middle of the start, which must not go on. */
+    public Path voidMark() {
+        return path.resolve("void");
+    }
+
+    /** Its launcher was, or is about to be, killed and must not take another task. */
+    public Path abandonedMark() {
+        return path.resolve("abandoned");
+    }
+
+    /** What the journal becomes when the task is forgotten; then empty, or the size of the working directory that it left. */
+    public Path endedMark() {
+        return path.resolve("ended");
+    }
+
+    public void mark(Path mark) throws IOException {
+        if (!Files.exists(mark)) {
+            Files.createFile(mark);
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package io.surestate.api.limits;
+
+/** Limits of an agent: its stream, its tasks and their output. */
+public interface AgentLimits {
+    int REPORTS_PER_MESSAGE_MAX = 10_000;
+
+    int OUTPUT_CHUNK_BYTES_MAX = 64 << 10;
+
+    /** One rotated part of one output of one attempt; two parts are kept. */
+    long OUTPUT_FILE_BYTES_MAX = 16L << 20;
+
+    /** Agent: from the hello to the welcome, before another server is tried. */
+    long HELLO_MILLIS_MAX = 10_000;
+
+    /** Agent: heartbeats in a row that may stay unanswered before the stream is given up. */
+    int HEARTBEATS_UNANSWERED_MAX = 5;
+
+    long AGENT_RECONNECT_MILLIS_MIN = 100;
+
+    long AGENT_RECONNECT_MILLIS_MAX = 3_000;
+
+    /** Leader: before an agent is sent again what its node should run, while the ledger does not show it; doubles each time. */
+    long DESIRED_RESEND_MILLIS_MIN = 5_000;
+
+    long DESIRED_RESEND_MILLIS_MAX = 60_000;
+
+    /** Agent: before a report that was not acknowledged is sent again. */
+    long REPORT_RESEND_MILLIS = 5_000;
+
+    /** Streams of task output that one agent serves at one time. */
+    int OUTPUT_STREAMS_MAX = 64;
+
+    /** Commands that one agent runs within tasks at one time. */
+    int EXECS_PER_NODE_MAX = 16;
+
+    /** Bytes of input or output of such a command in one message. */
+    int EXEC_CHUNK_BYTES_MAX = 64 << 10;
+
+    int TERMINAL_SIDE_MAX = 10_000;
+
+    /** Ended attempts whose logs and files an agent keeps, however small; bounds its memory. */
+    int ENDED_TASKS_KEPT = 20_000;
+
+    /** Archives that an agent sends at one time. */
+    int FETCHES_PER_NODE_MAX = 8;
+
+    /** Entries of one checkpoint directory that an agent looks at. */
+    int CHECKPOINT_ENTRIES_MAX = 10_000;
+
+    /** Tasks that one node knows at one time, ended ones that the ledger still lists included. */
+    int TASKS_PER_NODE_MAX = 10_000;
+
+    /** Commands, environments and gangs in one desired state; further tasks get theirs once these have started. */
+    int LAUNCH_BYTES_MAX = 2 << 20;
+
+    /** Tasks in one desired state or hello: {@link #TASKS_PER_NODE_MAX} each that run, are to start and are to stop. */
+    int LISTED_TASKS_MAX = 3 * TASKS_PER_NODE_MAX;
+
+    /** Nodes that one agent process simulates. */
+    int FAKE_NODES_MAX = NodeLimits.NODES_MAX;
+
+    /** Plug-ins of one agent. */
+    int PLUGINS_MAX = 16;
+
+    /** Agent: interval between device polls. */
+    long DEVICE_LOOK_MILLIS = 5_000;
+
+    /** Agent: delay before it registers again after a hardware change; doubles while changes continue. */
+    long HELLO_AGAIN_MILLIS_MIN = 5_000;
+
+    long HELLO_AGAIN_MILLIS_MAX = 300_000;
+}

@@ -1,0 +1,45 @@
+package io.surestate.api.limits;
+
+/** Limits of requests: messages, names, request ids and pages. */
+public interface ApiLimits {
+    /** One gRPC message between clients, agents and servers, and one Raft message between servers. */
+    int MESSAGE_BYTES_MAX = 16 << 20;
+
+    /** One client command, encoded. */
+    int COMMAND_BYTES_MAX = 8 << 20;
+
+    int NAME_CHARS_MAX = 253;
+
+    int LABEL_CHARS_MAX = 63;
+
+    int REQUEST_ID_CHARS_MAX = 64;
+
+    int REASON_CHARS_MAX = 1_024;
+
+    long REQUEST_TTL_MILLIS_DEFAULT = 600_000;
+
+    long REQUEST_TTL_MILLIS_MAX = 7L * 24 * 3_600_000;
+
+    /** Outcomes kept for one tenant and principal. */
+    int REQUESTS_PER_PRINCIPAL_MAX = 100_000;
+
+    /** Ids of acknowledged and sealed requests that are remembered for one tenant and principal. */
+    int USED_IDS_PER_PRINCIPAL_MAX = 1_000_000;
+
+    /** Request ids that one message acknowledges. */
+    int ACKNOWLEDGED_PER_MESSAGE_MAX = 1_000;
+
+    int OUTCOME_BYTES_MAX = 64 << 10;
+
+    int PAGE_SIZE_DEFAULT = 500;
+
+    int PAGE_SIZE_MAX = 5_000;
+
+    /** Bytes after which a page takes no further item: with the last one it stays below the 4 MiB that gRPC clients take by default. */
+    int PAGE_BYTES_MAX = 2 << 20;
+
+    /** Views that lists may be pinned to. */
+    int PINNED_VIEWS_MAX = 64;
+
+    long PINNED_VIEW_MILLIS_MAX = 60_000;
+}

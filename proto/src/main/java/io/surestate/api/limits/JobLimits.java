@@ -1,0 +1,96 @@
+package io.surestate.api.limits;
+
+/** Limits of jobs and their tasks. */
+public interface JobLimits {
+    int LABELS_PER_JOB_MAX = 64;
+
+    int GROUPS_PER_JOB_MAX = 1_000;
+
+    int TASKS_PER_GROUP_MAX = 10_000;
+
+    /** Spares of a group, of each slice where it is cut. */
+    int SPARES_PER_GROUP_MAX = 1_000;
+
+    int TASKS_PER_JOB_MAX = 10_000;
+
+    int COMMAND_ARGUMENTS_MAX = 1_024;
+
+    int COMMAND_CHARS_MAX = 128 << 10;
+
+    int ENV_PER_GROUP_MAX = 1_024;
+
+    int ENV_CHARS_MAX = 256 << 10;
+
+    int MOUNTS_PER_GROUP_MAX = 64;
+
+    int PRIORITY_ABSOLUTE_MAX = 1_000;
+
+    int ATTEMPTS_MAX = 1_000;
+
+    long BACKOFF_MILLIS_MAX = 600_000;
+
+    long CHECKPOINT_INTERVAL_MILLIS_MIN = 100;
+
+    long CHECKPOINT_INTERVAL_MILLIS_MAX = 7L * 24 * 3_600_000;
+
+    long CHECKPOINT_GRACE_MILLIS_MIN = 1_000;
+
+    long CHECKPOINT_GRACE_MILLIS_MAX = 600_000;
+
+    long CHECKPOINT_GRACE_MILLIS_DEFAULT = 30_000;
+
+    long CPU_MILLICORES_MAX = 1_024_000;
+
+    long MEMORY_BYTES_MAX = 1L << 50;
+
+    int DEVICES_PER_TASK_MAX = 1_024;
+
+    /** Attempts that node losses may cost one job before it fails. */
+    int NODE_LOSSES_MAX = 1_000;
+
+    /** Nodes on which a job failed that are remembered. */
+    int FAILED_NODES_MAX = 16;
+
+    /** How long after its backoff a retry waits for nodes other than those that seem to be at fault. */
+    long OTHER_NODES_WAIT_MILLIS_MAX = 15 * 60_000;
+
+    /** Attempts that failures with ignored exit codes may cost one job before it fails. */
+    int IGNORED_FAILURES_MAX = 1_000;
+
+    /** Events of one job; checkpoint events are dropped first. */
+    int JOB_EVENTS_MAX = 10_000;
+
+    int LIVE_JOBS_MAX = 200_000;
+
+    int ARRAY_ELEMENTS_MAX = 100_000;
+
+    int ARRAY_INDEX_MAX = 4_000_000;
+
+    /** Elements of one array that are live jobs; one command may cancel them all. */
+    int ARRAY_ACTIVE_MAX = 10_000;
+
+    /** Of a set of indices as submitted. */
+    int ARRAY_INDICES_CHARS_MAX = 16_384;
+
+    int DEPENDENCIES_MAX = 256;
+
+    int ANNOTATION_CHARS_MAX = 16_384;
+
+    int SELECTOR_CONDITIONS_MAX = 32;
+
+    int SELECTOR_CHARS_MAX = 16_384;
+
+    long TIME_LIMIT_MILLIS_MAX = 3_650 * 86_400_000L;
+
+    int LIVE_TASKS_MAX = 1_000_000;
+
+    /** Between the stop signal and the kill. */
+    long STOP_GRACE_MILLIS = 5_000;
+
+    /** The same for jobs of sbatch: the default of Slurm's KillWait. */
+    long STOP_GRACE_MILLIS_SBATCH = 30_000;
+
+    long STOP_GRACE_MILLIS_MIN = 1_000;
+
+    long STOP_GRACE_MILLIS_MAX = 3_600_000;
+}

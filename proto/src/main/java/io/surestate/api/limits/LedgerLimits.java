@@ -1,0 +1,28 @@
+package io.surestate.api.limits;
+
+/** Limits of the ledger: allocations, plans, holds and consumables. */
+public interface LedgerLimits {
+    /** Cluster-wide consumable resources, such as licences. */
+    int CLUSTER_CONSUMABLES_MAX = 256;
+
+    /** Live allocations, of tasks and named. */
+    int LIVE_ALLOCATIONS_MAX = 1_000_000;
+
+    int PLACEMENTS_PER_PLAN_MAX = 10_000;
+
+    long HOLD_TTL_MILLIS_MIN = 1_000;
+
+    long HOLD_TTL_MILLIS_MAX = 7L * 24 * 3_600_000;
+
+    /** How long an ended hold can still be asked about, in cluster time. */
+    long HOLD_REMEMBERED_MILLIS = 3_600_000;
+
+    /** Holds of one tenant. */
+    int HOLDS_PER_TENANT_MAX = 10_000;
+
+    /** Bandwidth of a link, bytes of a storage, a consumable resource, or a share of them: exact also where numbers are doubles. */
+    long CONSUMABLE_AMOUNT_MAX = 1L << 53;
+
+    /** Names of consumable resources that a task may ask for, and models that a device request may list. */
+    int ALTERNATIVES_MAX = 64;
+}

@@ -1,0 +1,73 @@
+package io.surestate.api.limits;
+
+/** Limits of nodes: their hardware, leases, health and drains. */
+public interface NodeLimits {
+    long HOLD_DOWN_MILLIS_DEFAULT = 3_600_000;
+
+    long HOLD_DOWN_MILLIS_MIN = 1_000;
+
+    long HOLD_DOWN_MILLIS_MAX = 24L * 3_600_000;
+
+    /** How long a device must stay healthy before its earlier faults are forgotten. */
+    long DEVICE_FALLS_REMEMBERED_MILLIS = 24L * 3_600_000;
+
+    /** Different jobs or users that must fail at start on a node, in a row, for it to get a condition. */
+    int START_FAILURES_MIN = 3;
+
+    /** A task that ends this soon after its start has not started well. */
+    long START_MILLIS = 10_000;
+
+    /** How long a node's failures at start count after the last. */
+    long START_FAILURES_REMEMBERED_MILLIS = 60 * 60_000;
+
+    int NODES_MAX = 20_000;
+
+    int CORES_PER_NODE_MAX = 4_096;
+
+    int DEVICES_PER_NODE_MAX = 1_024;
+
+    long DRAIN_DEADLINE_MILLIS_MIN = 1_000;
+
+    long DRAIN_DEADLINE_MILLIS_MAX = 30L * 24 * 3_600_000;
+
+    /** Owners listed as blocking a drain. */
+    int DRAIN_WAITS_SHOWN = 100;
+
+    /** Gangs and names that one Tick stops on drained nodes. */
+    int DRAINED_PER_TICK_MAX = 100;
+
+    long FREEZE_MILLIS_MIN = 1_000;
+
+    long FREEZE_MILLIS_MAX = 24L * 3_600_000;
+
+    long LEASE_MILLIS_MIN = 2_000;
+
+    long LEASE_MILLIS_MAX = 3_600_000;
+
+    long LEASE_MILLIS_DEFAULT = 20_000;
+
+    long LEASE_MARGIN_MILLIS_DEFAULT = 2_000;
+
+    long HEARTBEAT_MILLIS_DEFAULT = 1_000;
+
+    /** Heartbeats that may be missing before a node is suspected. */
+    int HEARTBEATS_MISSED_MAX = 3;
+
+    /** Leader: how long a refused agent stays listed after its last attempt. */
+    long REFUSED_AGENT_MILLIS_MAX = 60_000;
+
+    /** Leader: refused agents listed at one time. */
+    int REFUSED_AGENTS_MAX = 1_000;
+
+    /** Kinds of caches of a node's processors. */
+    int CACHES_PER_NODE_MAX = 32;
+
+    /** Conditions that an agent reports at one time. */
+    int CONDITIONS_PER_NODE_MAX = 32;
+
+    /** What a condition says. */
+    int CONDITION_REASON_CHARS_MAX = 256;
+
+    /** What the leader's means and greatest values of readings cover. */
+    long TELEMETRY_WINDOW_MILLIS = 60_000;
+}

@@ -1,0 +1,54 @@
+package io.surestate.api.limits;
+
+/** Limits of the queue, tenants, reservations and placement rules. */
+public interface SchedulingLimits {
+    long RESERVE_AFTER_MILLIS_DEFAULT = 300_000;
+
+    long RESERVE_AFTER_MILLIS_MIN = 1_000;
+
+    long RESERVE_AFTER_MILLIS_MAX = 30L * 24 * 3_600_000;
+
+    int ACCELERATOR_MODELS_MAX = 64;
+
+    int PRECISIONS_PER_MODEL_MAX = 16;
+
+    int CLASSES_PER_MODEL_MAX = 16;
+
+    long UNITS_PER_DEVICE_MAX = 1L << 40;
+
+    /** Of one rule of placement. */
+    int RULE_WEIGHT_MAX = 100;
+
+    /** Rules of one type of job that the cluster's record keeps. */
+    int RULES_PER_TYPE_MAX = 32;
+
+    /** Tenants that are created. */
+    int TENANTS_MAX = 1_000;
+
+    /** Levels of the tenant tree. */
+    int TENANT_DEPTH_MAX = 8;
+
+    /** Kinds and classes of devices in one quota. */
+    int QUOTA_DEVICES_MAX = 16;
+
+    /** Tenants whose past usage the leader remembers. */
+    int RECENT_TENANTS_MAX = 10_000;
+
+    /** Advance reservations. */
+    int RESERVATIONS_MAX = 256;
+
+    /** All advance reservations together, as encoded. */
+    int RESERVATIONS_BYTES_MAX = 2 << 20;
+
+    /** Tenants of one advance reservation. */
+    int RESERVATION_TENANTS_MAX = 64;
+
+    /** Queued jobs that a forecast simulates and that {@code ssctl queue} lists. */
+    int FORECAST_JOBS_MAX = 500;
+
+    /** Finished jobs from which a new leader learns run times and past usage. */
+    int LEARNED_JOBS_MAX = 20_000;
+
+    /** Kinds of jobs whose run times a scheduling queue remembers. */
+    int RUN_KINDS_MAX = 100_000;
+}

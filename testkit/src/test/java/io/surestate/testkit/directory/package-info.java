@@ -1,0 +1,5 @@
+/** Where tests keep their files. */
+@NullMarked
+package io.surestate.testkit.directory;
+
+import org.jspecify.annotations.NullMarked;
