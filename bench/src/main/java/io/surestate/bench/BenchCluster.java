@@ -1,7 +1,7 @@
 package io.surestate.bench;
 
 import io.surestate.client.SurestateException;
-import io.surestate.server.disk.Directories;
+import io.surestate.server.replication.disk.Directories;
 import io.surestate.testkit.cluster.Api;
 import io.surestate.testkit.cluster.ClusterLayout;
 import io.surestate.testkit.cluster.ProcessCluster;

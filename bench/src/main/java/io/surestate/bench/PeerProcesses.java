@@ -1,6 +1,6 @@
 package io.surestate.bench;
 
-import io.surestate.server.disk.Directories;
+import io.surestate.server.replication.disk.Directories;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

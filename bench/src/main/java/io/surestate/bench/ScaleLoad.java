@@ -3,7 +3,7 @@ package io.surestate.bench;
 import com.google.errorprone.annotations.FormatMethod;
 import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.Job;
-import io.surestate.server.ServerConfig;
+import io.surestate.server.config.ServerConfig;
 import io.surestate.testkit.cluster.Api;
 import io.surestate.testkit.cluster.ClusterLayout.Timing;
 import io.surestate.testkit.cluster.ProcessCluster;

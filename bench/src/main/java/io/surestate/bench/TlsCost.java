@@ -1,7 +1,7 @@
 package io.surestate.bench;
 
 import io.surestate.api.Tokens;
-import io.surestate.server.auth.AuthConfig;
+import io.surestate.server.access.auth.AuthConfig;
 import io.surestate.testkit.cluster.Api;
 import java.io.IOException;
 import java.time.Duration;

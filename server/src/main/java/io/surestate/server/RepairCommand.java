@@ -1,6 +1,8 @@
 package io.surestate.server;
 
 import io.surestate.manifest.config.ConfigException;
+import io.surestate.server.config.ServerConfig;
+import io.surestate.server.datadir.RepairAssembly;
 import io.surestate.tls.TlsException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;

@@ -2,6 +2,8 @@ package io.surestate.server;
 
 import io.surestate.api.v1.BackupInfo;
 import io.surestate.manifest.config.ConfigException;
+import io.surestate.server.config.ServerConfig;
+import io.surestate.server.datadir.RestoreAssembly;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Locale;

@@ -2,30 +2,30 @@ package io.surestate.server;
 
 import io.surestate.log.v1.InitCluster;
 import io.surestate.scheduler.PoolScheduler;
-import io.surestate.server.api.Refused;
-import io.surestate.server.apply.ApplyListeners;
-import io.surestate.server.apply.ApplyLoop;
-import io.surestate.server.apply.ChangedJobs;
-import io.surestate.server.apply.Views;
-import io.surestate.server.batch.JobController;
-import io.surestate.server.commit.ClusterClock;
-import io.surestate.server.commit.GroupCommit;
-import io.surestate.server.leader.ClusterInit;
-import io.surestate.server.leader.ControllerContext;
-import io.surestate.server.leader.ControllerManager;
-import io.surestate.server.leader.Deadlines;
-import io.surestate.server.leader.HistoryRetention;
-import io.surestate.server.leader.Proposals;
-import io.surestate.server.log.LogConsumer;
-import io.surestate.server.log.ReadIndexRounds;
-import io.surestate.server.log.ReplicatedLog;
-import io.surestate.server.scheduling.Feasibility;
-import io.surestate.server.scheduling.MigrationLoop;
-import io.surestate.server.scheduling.SchedulingLoop;
-import io.surestate.server.session.AgentHub;
-import io.surestate.server.session.ChangedNodes;
-import io.surestate.server.session.FailureDetector;
-import io.surestate.server.watch.WatchFeed;
+import io.surestate.server.config.MemoryLimits;
+import io.surestate.server.controller.ClusterInit;
+import io.surestate.server.controller.ControllerContext;
+import io.surestate.server.controller.ControllerManager;
+import io.surestate.server.controller.Deadlines;
+import io.surestate.server.controller.Proposals;
+import io.surestate.server.error.Refused;
+import io.surestate.server.replication.apply.ApplyListeners;
+import io.surestate.server.replication.apply.ApplyLoop;
+import io.surestate.server.replication.apply.ChangedJobs;
+import io.surestate.server.replication.apply.Views;
+import io.surestate.server.replication.commit.ClusterClock;
+import io.surestate.server.replication.commit.GroupCommit;
+import io.surestate.server.replication.log.LogConsumer;
+import io.surestate.server.replication.log.ReadIndexRounds;
+import io.surestate.server.replication.log.ReplicatedLog;
+import io.surestate.server.subsystem.history.HistoryRetention;
+import io.surestate.server.subsystem.job.batch.JobController;
+import io.surestate.server.subsystem.node.session.AgentHub;
+import io.surestate.server.subsystem.node.session.ChangedNodes;
+import io.surestate.server.subsystem.node.session.FailureDetector;
+import io.surestate.server.subsystem.scheduling.MigrationLoop;
+import io.surestate.server.subsystem.scheduling.SchedulingLoop;
+import io.surestate.server.subsystem.watch.WatchFeed;
 import io.surestate.statemachine.StateEngine;
 import java.nio.file.Path;
 import java.util.List;
@@ -74,6 +74,7 @@ public final class ServerCore {
     private final ReplicatedLog log;
     private final ReadIndexRounds readIndex;
     private final GroupCommit commit;
+    private final ControllerContext leading;
     private final AgentHub agents;
     private final SchedulingLoop scheduling;
     private final MigrationLoop migration;
@@ -97,7 +98,7 @@ public final class ServerCore {
         Views views = applyLoop.views();
         commit = new GroupCommit(
                 log, clock, () -> views.newest().state().meta(), at.memory().pendingCommands());
-        ControllerContext leading = new ControllerContext(
+        leading = new ControllerContext(
                 views, clock, new Proposals(commit, at.leaderLoop()), readIndex, at.leaderLoop(), at.monotonicNanos());
         agents = new AgentHub(
                 leading,
@@ -128,9 +129,13 @@ public final class ServerCore {
         applyLoop.onLeadership(controllers::leadershipChanged);
     }
 
-    /** Checks whether a job could ever run on this cluster. */
-    static Feasibility feasibility() {
-        return new Feasibility(PoolScheduler.probing());
+    /** Subsystems add theirs before the server starts. */
+    public ControllerManager controllers() {
+        return controllers;
+    }
+
+    public ControllerContext controllerContext() {
+        return leading;
     }
 
     /** Lets the controllers see that time passed or something was applied. On the leader loop. */

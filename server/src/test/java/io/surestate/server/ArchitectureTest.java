@@ -13,7 +13,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule ONLY_THE_RAFT_PACKAGE_KNOWS_RATIS = noClasses()
             .that()
-            .resideOutsideOfPackage("io.surestate.server.raft..")
+            .resideOutsideOfPackage("io.surestate.server.replication.raft..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("org.apache.ratis..");
@@ -23,28 +23,22 @@ class ArchitectureTest {
             .that()
             .haveSimpleNameNotEndingWith("Assembly")
             .and()
-            .resideOutsideOfPackage("io.surestate.server.raft..")
+            .resideOutsideOfPackage("io.surestate.server.replication.raft..")
             .should()
             .dependOnClassesThat()
-            .resideInAPackage("io.surestate.server.raft..");
+            .resideInAPackage("io.surestate.server.replication.raft..");
 
     @ArchTest
     static final ArchRule NOBODY_KNOWS_ROCKSDB =
             noClasses().should().dependOnClassesThat().resideInAPackage("org.rocksdb..");
 
     @ArchTest
-    static final ArchRule LEADER_WORK_HAS_NO_THREADS_OF_ITS_OWN = noClasses()
+    static final ArchRule SUBSYSTEMS_AND_CONTROLLERS_CREATE_NO_THREADS = noClasses()
             .that()
-            .resideInAnyPackage(
-                    "..server.leader..",
-                    "..server.batch..",
-                    "..server.node..",
-                    "..server.job..",
-                    "..server.session..",
-                    "..server.relay..",
-                    "..server.telemetry..",
-                    "..server.scheduling..",
-                    "..server.commit..")
+            .resideInAnyPackage("..server.controller..", "..server.subsystem..", "..server.replication.commit..")
+            .and()
+            // It restores the interrupt of a pool's thread.
+            .doNotHaveSimpleName("BackupStream")
             .should()
             .dependOnClassesThat()
             .haveFullyQualifiedName("java.util.concurrent.Executors")
@@ -54,5 +48,9 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule PACKAGES_HAVE_NO_CYCLES =
+            slices().matching("io.surestate.server.(**)").should().beFreeOfCycles();
+
+    @ArchTest
+    static final ArchRule GROUPS_HAVE_NO_CYCLES =
             slices().matching("io.surestate.server.(*)..").should().beFreeOfCycles();
 }

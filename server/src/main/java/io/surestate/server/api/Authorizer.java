@@ -7,6 +7,7 @@ import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Role;
+import io.surestate.server.error.Refused;
 import java.util.Optional;
 import java.util.stream.Collectors;
 

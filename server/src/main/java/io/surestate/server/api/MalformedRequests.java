@@ -12,6 +12,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.surestate.api.v1.ErrorCode;
+import io.surestate.server.error.Refused;
 
 /**
  * Answers bytes that are no message of the method with INVALID_ARGUMENT. Left to itself, gRPC answers "unknown application error" and

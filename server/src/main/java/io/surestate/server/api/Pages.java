@@ -5,6 +5,7 @@ import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.PageRequest;
 import io.surestate.api.v1.ReadOptions;
+import io.surestate.server.error.Refused;
 import io.surestate.statemachine.StateView;
 import java.lang.ref.SoftReference;
 import java.nio.charset.StandardCharsets;

@@ -3,6 +3,7 @@ package io.surestate.server.api;
 import io.surestate.api.Names;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.ErrorCode;
+import io.surestate.server.error.Refused;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.decision.Outcomes;
 import java.util.Optional;

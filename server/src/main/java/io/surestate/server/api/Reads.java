@@ -2,8 +2,9 @@ package io.surestate.server.api;
 
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ReadOptions;
-import io.surestate.server.apply.Views;
-import io.surestate.server.log.ReadIndexRounds;
+import io.surestate.server.error.Refused;
+import io.surestate.server.replication.apply.Views;
+import io.surestate.server.replication.log.ReadIndexRounds;
 import io.surestate.statemachine.StateView;
 import java.util.concurrent.CompletableFuture;
 

@@ -8,7 +8,8 @@ import io.grpc.ServerInterceptor;
 import io.surestate.api.Headers;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.ErrorCode;
-import io.surestate.server.apply.Views;
+import io.surestate.server.error.Refused;
+import io.surestate.server.replication.apply.Views;
 import io.surestate.statemachine.StateView;
 
 /** In a restored cluster, refuses requests that build on the old one: by {@link Headers#HISTORY_ID}, or by one of its revisions. */

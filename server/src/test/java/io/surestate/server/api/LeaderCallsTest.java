@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
 import io.surestate.api.v1.ErrorCode;
+import io.surestate.server.error.Refused;
 import org.junit.jupiter.api.Test;
 
 class LeaderCallsTest {

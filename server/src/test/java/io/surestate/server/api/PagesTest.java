@@ -7,6 +7,7 @@ import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.PageRequest;
 import io.surestate.api.v1.ReadOptions;
+import io.surestate.server.error.Refused;
 import io.surestate.server.fixture.LoneServer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;

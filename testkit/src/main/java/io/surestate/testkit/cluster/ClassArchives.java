@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.server.ServerMain;
 import io.surestate.server.TrainingMain;
-import io.surestate.server.disk.Directories;
+import io.surestate.server.replication.disk.Directories;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

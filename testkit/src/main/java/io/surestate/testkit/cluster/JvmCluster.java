@@ -1,8 +1,8 @@
 package io.surestate.testkit.cluster;
 
 import io.surestate.daemon.ServiceManager;
-import io.surestate.server.FirstStart;
 import io.surestate.server.ServerAssembly;
+import io.surestate.server.datadir.FirstStart;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

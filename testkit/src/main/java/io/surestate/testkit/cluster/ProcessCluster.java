@@ -2,8 +2,8 @@ package io.surestate.testkit.cluster;
 
 import io.surestate.client.Endpoint;
 import io.surestate.manifest.config.ConfigFile;
-import io.surestate.server.ServerConfig;
-import io.surestate.server.backup.BackupConfig;
+import io.surestate.server.config.ServerConfig;
+import io.surestate.server.subsystem.backup.BackupConfig;
 import io.surestate.testkit.cluster.TestHosts.Host;
 import java.io.IOException;
 import java.io.UncheckedIOException;

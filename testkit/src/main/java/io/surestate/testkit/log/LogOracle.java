@@ -1,6 +1,6 @@
 package io.surestate.testkit.log;
 
-import io.surestate.server.log.LogConsumer;
+import io.surestate.server.replication.log.LogConsumer;
 import io.surestate.statemachine.CommittedEntry;
 import java.nio.file.Path;
 import java.util.List;

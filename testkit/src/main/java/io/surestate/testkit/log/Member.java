@@ -1,11 +1,11 @@
 package io.surestate.testkit.log;
 
 import io.surestate.log.v1.LogEntry;
-import io.surestate.server.log.LeaderConfirmation;
-import io.surestate.server.log.Leadership;
-import io.surestate.server.log.LogConsumer;
-import io.surestate.server.log.Peers;
-import io.surestate.server.log.ProposalFailedException;
+import io.surestate.server.replication.log.LeaderConfirmation;
+import io.surestate.server.replication.log.Leadership;
+import io.surestate.server.replication.log.LogConsumer;
+import io.surestate.server.replication.log.Peers;
+import io.surestate.server.replication.log.ProposalFailedException;
 import io.surestate.statemachine.AppliedEntry;
 import java.nio.file.Path;
 import java.util.ArrayList;

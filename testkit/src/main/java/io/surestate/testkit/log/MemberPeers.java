@@ -1,7 +1,7 @@
 package io.surestate.testkit.log;
 
-import io.surestate.server.log.Peers;
-import io.surestate.server.log.ProposalFailedException;
+import io.surestate.server.replication.log.Peers;
+import io.surestate.server.replication.log.ProposalFailedException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 

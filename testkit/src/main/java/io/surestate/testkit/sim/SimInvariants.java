@@ -5,7 +5,7 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.StateDigest;
 import io.surestate.log.v1.Envelope;
 import io.surestate.server.ServerCore;
-import io.surestate.server.commit.CommandOutcome;
+import io.surestate.server.replication.commit.CommandOutcome;
 import io.surestate.statemachine.AppliedEntry;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.state.Change;

@@ -1,7 +1,7 @@
 package io.surestate.testkit.sim;
 
-import io.surestate.server.log.Leadership;
-import io.surestate.server.log.LogConsumer;
+import io.surestate.server.replication.log.Leadership;
+import io.surestate.server.replication.log.LogConsumer;
 import io.surestate.statemachine.AppliedEntry;
 import io.surestate.statemachine.CommittedEntry;
 import java.nio.file.Path;

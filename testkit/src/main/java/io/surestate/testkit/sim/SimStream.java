@@ -4,9 +4,9 @@ import io.surestate.agent.core.AgentLink.Events;
 import io.surestate.api.v1.AgentMessage;
 import io.surestate.api.v1.ErrorDetail;
 import io.surestate.api.v1.ServerMessage;
-import io.surestate.server.api.Refused;
-import io.surestate.server.session.AgentHub;
-import io.surestate.server.session.AgentLink;
+import io.surestate.server.error.Refused;
+import io.surestate.server.subsystem.node.session.AgentHub;
+import io.surestate.server.subsystem.node.session.AgentLink;
 import java.util.Random;
 
 /**

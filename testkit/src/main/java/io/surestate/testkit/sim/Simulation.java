@@ -4,7 +4,7 @@ import io.surestate.api.GroupSize;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.log.v1.Outcome;
-import io.surestate.server.commit.CommandOutcome;
+import io.surestate.server.replication.commit.CommandOutcome;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -19,7 +19,7 @@ import io.surestate.api.Headers;
 import io.surestate.api.Tokens;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.Ssctl;
-import io.surestate.server.auth.AuthConfig;
+import io.surestate.server.access.auth.AuthConfig;
 import io.surestate.testkit.cluster.Api;
 import io.surestate.testkit.cluster.ClusterLayout;
 import io.surestate.testkit.cluster.JvmCluster;

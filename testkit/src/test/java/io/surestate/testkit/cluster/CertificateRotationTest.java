@@ -9,7 +9,7 @@ import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.SubmitJobRequest;
 import io.surestate.client.Credentials;
 import io.surestate.manifest.config.ConfigFile;
-import io.surestate.server.ServerConfig;
+import io.surestate.server.config.ServerConfig;
 import io.surestate.tls.TlsFiles;
 import io.surestate.tls.TlsStore;
 import java.io.IOException;

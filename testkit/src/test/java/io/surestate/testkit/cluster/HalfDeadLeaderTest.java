@@ -8,7 +8,7 @@ import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.WatchFilter;
 import io.surestate.client.ClusterView;
 import io.surestate.client.Endpoint;
-import io.surestate.server.ServerConfig.ServerAddress;
+import io.surestate.server.config.ServerConfig.ServerAddress;
 import io.surestate.testkit.cluster.TestHosts.Host;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,9 +3,9 @@ package io.surestate.testkit.cluster;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.surestate.server.api.GrpcPeers;
-import io.surestate.server.api.ServerChannels;
-import io.surestate.server.log.Voter;
+import io.surestate.server.replication.log.Voter;
+import io.surestate.server.replication.peer.GrpcPeers;
+import io.surestate.server.replication.peer.ServerChannels;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.client.SurestateException;
-import io.surestate.server.disk.Directories;
+import io.surestate.server.replication.disk.Directories;
 import io.surestate.testkit.directory.MemoryDirectories;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.surestate.api.JobNumbers;
 import io.surestate.api.Tokens;
-import io.surestate.server.auth.AuthConfig;
+import io.surestate.server.access.auth.AuthConfig;
 import io.surestate.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Files;

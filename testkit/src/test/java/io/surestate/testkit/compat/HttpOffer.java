@@ -1,7 +1,7 @@
 package io.surestate.testkit.compat;
 
-import io.surestate.server.http.HttpAccess;
-import io.surestate.server.http.HttpEndpoint;
+import io.surestate.server.transport.http.HttpAccess;
+import io.surestate.server.transport.http.HttpEndpoint;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

@@ -1,10 +1,7 @@
 package io.surestate.testkit.compat;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import io.surestate.server.rest.OpenApi;
+import io.surestate.testkit.docs.ApiDocument;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.function.BiConsumer;
@@ -14,7 +11,7 @@ final class OpenApiOffer {
     private final JsonNode document;
 
     OpenApiOffer() throws IOException {
-        document = new ObjectMapper().readTree(UTF_8.decode(OpenApi.document()).toString());
+        document = ApiDocument.read();
     }
 
     Offer all() {

@@ -2,7 +2,7 @@ package io.surestate.testkit.docs;
 
 import io.surestate.agent.AgentConfig;
 import io.surestate.manifest.config.ConfigKeys;
-import io.surestate.server.ServerConfig;
+import io.surestate.server.config.ServerConfig;
 import io.surestate.testkit.example.Repository;
 import io.surestate.tls.TlsFiles;
 import java.io.IOException;

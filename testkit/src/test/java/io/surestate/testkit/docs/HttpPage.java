@@ -1,10 +1,6 @@
 package io.surestate.testkit.docs;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import io.surestate.server.rest.OpenApi;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -14,8 +10,7 @@ final class HttpPage {
     private HttpPage() {}
 
     static String generate() throws IOException {
-        JsonNode api =
-                new ObjectMapper().readTree(UTF_8.decode(OpenApi.document()).toString());
+        JsonNode api = ApiDocument.read();
         StringBuilder text = new StringBuilder(new Page("HTTP routes", "`/v1/openapi.json`").text());
         text.append(
                 "\nSee [HTTP API](../http.md) for the conventions.\n\n| Route | Purpose | Query | Body | Roles |\n|---|---|---|---|---|\n");

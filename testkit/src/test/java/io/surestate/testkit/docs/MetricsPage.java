@@ -15,12 +15,17 @@ final class MetricsPage {
         page.block("## /metrics");
         page.block("""
         Every server exports these, and the usual `jvm_*` and `process_*` metrics. The backup metric needs `backup.dir`.
-        `surestate_entry_commands` is a summary with `_count`, `_sum` and `_max`; the others are gauges.
+        `surestate_entry_commands` is a summary with `_count`, `_sum` and `_max`, and `surestate_controller_seconds_total` a counter
+        with the label `controller`; the others are gauges.
         """);
-        table(page, "http/Meters.java", "surestate_", "\"surestate\\.([a-z0-9.]+)\"[^\"]+\"([^\"]+)\"");
+        table(page, "metrics/Meters.java", "surestate_", "\"surestate\\.([a-z0-9.]+)\"[^\"]+\"([^\"]+)\"");
         page.block("## /metrics/nodes");
         page.block("The leader exports these gauges, each with the label `node`.");
-        table(page, "telemetry/NodeGauge.java", "surestate_node_", "[A-Z]\\(\\s*\"(\\w+)\",\\s*\"([^\"]+)\"");
+        table(
+                page,
+                "subsystem/node/telemetry/NodeGauge.java",
+                "surestate_node_",
+                "[A-Z]\\(\\s*\"(\\w+)\",\\s*\"([^\"]+)\"");
         return page.text();
     }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.agent.AgentConfig;
 import io.surestate.manifest.config.ConfigFile;
-import io.surestate.server.ServerConfig;
+import io.surestate.server.config.ServerConfig;
 import io.surestate.testkit.example.Repository;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.v1.Job;
 import io.surestate.manifest.dialect.ManifestReader;
-import io.surestate.server.job.JobAdmission;
+import io.surestate.server.subsystem.job.JobAdmission;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -15,7 +15,7 @@ import io.surestate.manifest.hardware.NvidiaSmiXml;
 import io.surestate.manifest.hardware.NvlinkCounters;
 import io.surestate.manifest.kubernetes.ImportOptions;
 import io.surestate.manifest.kubernetes.KubernetesImport;
-import io.surestate.server.raft.SegmentFuzzTarget;
+import io.surestate.server.replication.raft.SegmentFuzzTarget;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.nimbusds.jwt.JWTClaimsSet;
 import io.surestate.api.Tokens;
-import io.surestate.server.auth.AuthConfig;
+import io.surestate.server.access.auth.AuthConfig;
 import io.surestate.testkit.access.SecuredCluster;
 import io.surestate.testkit.browser.Browser;
 import io.surestate.testkit.cluster.ClusterLayout;

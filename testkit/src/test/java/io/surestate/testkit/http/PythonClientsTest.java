@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.surestate.api.Tokens;
-import io.surestate.server.auth.AuthConfig;
+import io.surestate.server.access.auth.AuthConfig;
 import io.surestate.testkit.cluster.ClusterLayout;
 import io.surestate.testkit.cluster.ProcessCluster;
 import io.surestate.testkit.example.Repository;

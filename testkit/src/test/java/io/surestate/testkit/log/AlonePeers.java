@@ -1,6 +1,6 @@
 package io.surestate.testkit.log;
 
-import io.surestate.server.log.Peers;
+import io.surestate.server.replication.log.Peers;
 import java.util.concurrent.CompletableFuture;
 
 /** Of a server that has none. */

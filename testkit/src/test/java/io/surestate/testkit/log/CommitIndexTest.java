@@ -3,7 +3,7 @@ package io.surestate.testkit.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.surestate.server.log.ReplicatedLog;
+import io.surestate.server.replication.log.ReplicatedLog;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;

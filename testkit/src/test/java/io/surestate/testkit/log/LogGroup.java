@@ -1,6 +1,6 @@
 package io.surestate.testkit.log;
 
-import io.surestate.server.log.ReplicatedLog;
+import io.surestate.server.replication.log.ReplicatedLog;
 import java.util.List;
 
 /** Three members of a log under test, each with a recording state. */

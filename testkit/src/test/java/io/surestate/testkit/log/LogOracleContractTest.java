@@ -1,6 +1,6 @@
 package io.surestate.testkit.log;
 
-import io.surestate.server.log.ReplicatedLog;
+import io.surestate.server.replication.log.ReplicatedLog;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;

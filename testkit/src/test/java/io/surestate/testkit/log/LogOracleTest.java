@@ -3,7 +3,7 @@ package io.surestate.testkit.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.log.v1.LogEntry;
-import io.surestate.server.log.ProposalFailedException;
+import io.surestate.server.replication.log.ProposalFailedException;
 import io.surestate.statemachine.AppliedEntry;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package io.surestate.testkit.log;
 
-import io.surestate.server.log.Peers;
-import io.surestate.server.log.ProposalFailedException;
-import io.surestate.server.log.ReplicatedLog;
-import io.surestate.server.log.SnapshotSource;
-import io.surestate.server.log.Voter;
-import io.surestate.server.raft.RaftSettings;
-import io.surestate.server.raft.RatisLog;
+import io.surestate.server.replication.log.Peers;
+import io.surestate.server.replication.log.ProposalFailedException;
+import io.surestate.server.replication.log.ReplicatedLog;
+import io.surestate.server.replication.log.SnapshotSource;
+import io.surestate.server.replication.log.Voter;
+import io.surestate.server.replication.raft.RaftSettings;
+import io.surestate.server.replication.raft.RatisLog;
 import io.surestate.testkit.cluster.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;

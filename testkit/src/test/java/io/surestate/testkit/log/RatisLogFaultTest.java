@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.surestate.log.v1.LogEntry;
-import io.surestate.server.log.Leadership;
-import io.surestate.server.log.LogConsumer;
-import io.surestate.server.log.SnapshotSource;
-import io.surestate.server.log.Voter;
-import io.surestate.server.raft.RaftSettings;
-import io.surestate.server.raft.RatisLog;
+import io.surestate.server.replication.log.Leadership;
+import io.surestate.server.replication.log.LogConsumer;
+import io.surestate.server.replication.log.SnapshotSource;
+import io.surestate.server.replication.log.Voter;
+import io.surestate.server.replication.raft.RaftSettings;
+import io.surestate.server.replication.raft.RatisLog;
 import io.surestate.statemachine.AppliedEntry;
 import io.surestate.statemachine.CommittedEntry;
 import io.surestate.testkit.cluster.FreePorts;

@@ -1,8 +1,8 @@
 package io.surestate.testkit.log;
 
 import io.surestate.log.v1.SnapshotManifest;
-import io.surestate.server.log.Leadership;
-import io.surestate.server.log.LogConsumer;
+import io.surestate.server.replication.log.Leadership;
+import io.surestate.server.replication.log.LogConsumer;
 import io.surestate.statemachine.AppliedEntry;
 import io.surestate.statemachine.CommittedEntry;
 import io.surestate.statemachine.store.SnapshotDirectory;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.surestate.log.v1.LogEntry;
-import io.surestate.server.log.ProposalFailedException;
-import io.surestate.server.log.ReplicatedLog;
+import io.surestate.server.replication.log.ProposalFailedException;
+import io.surestate.server.replication.log.ReplicatedLog;
 import io.surestate.statemachine.AppliedEntry;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,10 +3,10 @@ package io.surestate.testkit.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.surestate.server.log.SnapshotSource;
-import io.surestate.server.log.Voter;
-import io.surestate.server.raft.RaftSettings;
-import io.surestate.server.raft.RatisLog;
+import io.surestate.server.replication.log.SnapshotSource;
+import io.surestate.server.replication.log.Voter;
+import io.surestate.server.replication.raft.RaftSettings;
+import io.surestate.server.replication.raft.RatisLog;
 import io.surestate.testkit.cluster.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;

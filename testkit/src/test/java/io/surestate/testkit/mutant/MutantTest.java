@@ -2,6 +2,9 @@ package io.surestate.testkit.mutant;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.surestate.testkit.example.Repository;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.stream.LongStream;
@@ -29,6 +32,15 @@ class MutantTest {
 
     private static Trial trial(Mutant mutant) {
         return trial(new MutantLoader(new MutantCompiler().compile(mutant), MutantTest.class.getClassLoader()));
+    }
+
+    @ParameterizedTest
+    @MethodSource("mutants")
+    void matchesTheSource(Mutant mutant) throws IOException {
+        for (Edit edit : mutant.edits()) {
+            String source = Files.readString(Repository.file(edit.path()));
+            assertThat(edit.applied(source)).isNotEqualTo(source);
+        }
     }
 
     @Test

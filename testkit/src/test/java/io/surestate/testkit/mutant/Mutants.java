@@ -17,7 +17,7 @@ final class Mutants {
 
     /** Whoever is notified of a change looks at a state that does not hold it. */
     private static final Edit NOTIFIES_BEFORE_PUBLISHING = server(
-            "apply.ApplyLoop",
+            "replication.apply.ApplyLoop",
             "        views.publish(view);\n        notification.run();\n",
             "        notification.run();\n        views.publish(view);\n");
 
@@ -45,7 +45,7 @@ final class Mutants {
                         "a batch of the watch is dropped",
                         1,
                         List.of(server(
-                                "watch.WatchFeed",
+                                "subsystem.watch.WatchFeed",
                                 "kept.put(entry.revision(), added);",
                                 "if (entry.revision() % 97 != 0) { kept.put(entry.revision(), added); }"))),
                 new Mutant(
@@ -90,7 +90,7 @@ final class Mutants {
                         "the lease of a suspected node is renewed",
                         6,
                         List.of(server(
-                                "session.AgentHub",
+                                "subsystem.node.session.AgentHub",
                                 "boolean withheld = session.leaseWithheld() || state == NodeState.NODE_STATE_SUSPECTED;",
                                 "boolean withheld = false;"))),
                 new Mutant(
@@ -108,14 +108,14 @@ final class Mutants {
                         "a leader begins before it has applied what was committed",
                         29,
                         List.of(server(
-                                "leader.LeaderDuties",
+                                "controller.ControllerManager",
                                 "if (next.ready()) {\n            awaitBarrier(next);",
                                 "if (next.leading()) {\n            begin(next.term());"))),
                 new Mutant(
                         "a watch gives tokens before the cluster has an identity",
                         34,
                         List.of(server(
-                                "watch.WatchOpening",
+                                "subsystem.watch.WatchOpening",
                                 "if (!view.state().initialised()) {",
                                 "if (view.revision() < 0) {"))),
                 new Mutant(
@@ -127,9 +127,12 @@ final class Mutants {
                         2,
                         List.of(
                                 NOTIFIES_BEFORE_PUBLISHING,
-                                server("session.ChangedNodes", ".filter(change -> change.getValue() <= revision)", ""),
                                 server(
-                                        "session.DesiredStateUpdates",
+                                        "subsystem.node.session.ChangedNodes",
+                                        ".filter(change -> change.getValue() <= revision)",
+                                        ""),
+                                server(
+                                        "subsystem.node.session.DesiredStateUpdates",
                                         "if (nowNanos - resend.dueNanos() >= 0) {",
                                         "if (resend.intervalMillis() < 0) {"))),
                 new Mutant(

@@ -12,7 +12,7 @@ import io.surestate.cli.oidc.LoginStore;
 import io.surestate.client.Endpoint;
 import io.surestate.manifest.config.ConfigFile;
 import io.surestate.manifest.oidc.HttpsProxy;
-import io.surestate.server.auth.AuthConfig;
+import io.surestate.server.access.auth.AuthConfig;
 import io.surestate.testkit.cluster.ClusterLayout;
 import io.surestate.testkit.cluster.JvmCluster;
 import java.io.ByteArrayOutputStream;

@@ -4,7 +4,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.surestate.server.disk.Directories;
+import io.surestate.server.replication.disk.Directories;
 import io.surestate.testkit.example.Repository;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

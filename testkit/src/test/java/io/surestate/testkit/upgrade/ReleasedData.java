@@ -2,7 +2,7 @@ package io.surestate.testkit.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.surestate.server.ServerConfig.ServerAddress;
+import io.surestate.server.config.ServerConfig.ServerAddress;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.testkit.cluster.ClusterLayout;
 import io.surestate.testkit.cluster.ClusterLayout.Timing;

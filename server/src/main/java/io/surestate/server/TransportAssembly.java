@@ -1,0 +1,143 @@
+package io.surestate.server;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.Server;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import io.grpc.protobuf.services.HealthStatusManager;
+import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.surestate.manifest.oidc.HttpsProxy;
+import io.surestate.server.access.auth.AuthConfig;
+import io.surestate.server.access.oidc.OidcIssuer;
+import io.surestate.server.api.LeaderHeader;
+import io.surestate.server.api.RestoreGuard;
+import io.surestate.server.config.MemoryLimits;
+import io.surestate.server.config.ServerConfig;
+import io.surestate.server.config.ServerTls;
+import io.surestate.server.subsystem.ServerContext;
+import io.surestate.server.subsystem.Subsystem;
+import io.surestate.server.transport.console.WebConsole;
+import io.surestate.server.transport.grpc.GrpcEndpoint;
+import io.surestate.server.transport.grpc.MessageMemoryLimit;
+import io.surestate.server.transport.http.HttpEndpoint;
+import io.surestate.server.transport.rest.RestApi;
+import io.surestate.server.transport.rest.Route;
+import io.surestate.tls.TlsContexts;
+import io.surestate.tls.TlsStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.security.cert.X509Certificate;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** Serves the subsystems' services and routes on the client port and the HTTP port, behind access control. */
+final class TransportAssembly implements AutoCloseable {
+    private final ServerConfig config;
+    private final Optional<ServerTls> tls;
+    private final ServerContext server;
+    private final HealthStatusManager health = new HealthStatusManager();
+    private final Server grpc;
+    private final HttpEndpoint http;
+
+    TransportAssembly(
+            ServerConfig config,
+            Optional<ServerTls> tls,
+            ServerContext server,
+            ReplicationAssembly replication,
+            AccessAssembly access,
+            List<Subsystem> subsystems) {
+        this.config = config;
+        this.tls = tls;
+        this.server = server;
+        long messageBytes = MemoryLimits.ofThisProcess().clientMessages();
+        Executor requests = server.threads().requests();
+        // The last interceptor runs first. Access control needs parsed requests for the audit log.
+        List<ServerServiceDefinition> services = Stream.concat(
+                        subsystems.stream().flatMap(subsystem -> subsystem.services().stream()),
+                        Stream.of(health.getHealthService(), ProtoReflectionServiceV1.newInstance()))
+                .map(service -> ServerInterceptors.intercept(
+                        service,
+                        new LeaderHeader(server.api().leader()),
+                        new RestoreGuard(server.controllers().views()),
+                        access.interceptor()))
+                .toList();
+        grpc = GrpcEndpoint.create(
+                address(String.valueOf(config.self().client())),
+                tls.map(secured -> TlsContexts.grpcServer(secured.clients())),
+                services,
+                requests,
+                new MessageMemoryLimit(messageBytes));
+        List<OidcIssuer> issuers =
+                Optional.ofNullable(config.auth()).map(AuthConfig::oidc).orElse(List.of());
+        http = new HttpEndpoint(
+                address(config.http()),
+                server.meters()::scrape,
+                replication.core().agents().telemetry()::gauges,
+                replication::ready,
+                tls.map(ServerTls::clients),
+                access.http(),
+                new WebConsole(issuers, HttpsProxy.of(System.getenv())),
+                new RestApi(services, routes(subsystems), requests, messageBytes, config.auth() != null));
+    }
+
+    static List<Route<?, ?>> routes(List<Subsystem> subsystems) {
+        return subsystems.stream()
+                .flatMap(subsystem -> subsystem.routes().stream())
+                .toList();
+    }
+
+    private static InetSocketAddress address(String hostPort) {
+        return new InetSocketAddress(ServerConfig.host(hostPort), ServerConfig.port(hostPort));
+    }
+
+    /** Reloads the certificates when their files change. */
+    void watchCertificates() {
+        tls.map(ServerTls::store).ifPresent(store -> {
+            server.meters().bindTls(store);
+            server.threads()
+                    .timers("surestate-tls", 1)
+                    .scheduleWithFixedDelay(
+                            () -> reload(store), TlsStore.RELOAD_MILLIS, TlsStore.RELOAD_MILLIS, TimeUnit.MILLISECONDS);
+        });
+    }
+
+    private void reload(TlsStore store) {
+        Optional<X509Certificate> before = store.certificate();
+        store.reload();
+        if (!before.equals(store.certificate())) {
+            server.channels().reconnect();
+        }
+    }
+
+    void listen() {
+        try {
+            grpc.start();
+        } catch (IOException cannotListen) {
+            throw new UncheckedIOException(
+                    "client port: " + config.self().client() + ": " + cannotListen.getMessage(), cannotListen);
+        }
+        http.start();
+        health.setStatus("", ServingStatus.SERVING);
+    }
+
+    List<MethodDescriptor<?, ?>> methods() {
+        return grpc.getServices().stream()
+                .<MethodDescriptor<?, ?>>flatMap(service -> service.getServiceDescriptor().getMethods().stream())
+                .sorted(Comparator.comparing(MethodDescriptor::getFullMethodName))
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        health.enterTerminalState();
+        grpc.shutdown();
+        http.close();
+        grpc.shutdownNow();
+    }
+}

@@ -1,0 +1,29 @@
+package io.surestate.server.access.audit;
+
+import io.surestate.server.api.Permission;
+import java.util.Optional;
+
+/** Kinds of audit records. Each has its own share of the disk, so that a flood of one kind cannot erase another. */
+enum Category {
+    UNAUTHENTICATED(5),
+    REFUSED(10),
+    AGENTS(5),
+    ADMINISTRATION(10),
+    WORKLOAD(70);
+
+    final int percent;
+
+    Category(int percent) {
+        this.percent = percent;
+    }
+
+    /** Of a call that was allowed; empty if it is not recorded. */
+    static Optional<Category> of(Permission permission) {
+        return switch (permission) {
+            case JOBS, EXEC, PLANS -> Optional.of(WORKLOAD);
+            case OPERATE, TOKENS, AUDIT, BACKUP -> Optional.of(ADMINISTRATION);
+            case AGENT -> Optional.of(AGENTS);
+            case STATUS, HEALTH, METRICS, IDENTITY, READ, OWN_REQUESTS, PEER, NONE -> Optional.empty();
+        };
+    }
+}

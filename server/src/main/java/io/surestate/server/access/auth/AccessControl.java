@@ -1,0 +1,158 @@
+package io.surestate.server.access.auth;
+
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.Identity;
+import io.surestate.api.v1.ReadOptions;
+import io.surestate.server.access.audit.AuditLog;
+import io.surestate.server.access.audit.CallAudit;
+import io.surestate.server.api.Authorizer;
+import io.surestate.server.api.Callers;
+import io.surestate.server.api.Permission;
+import io.surestate.server.api.Reads;
+import io.surestate.server.error.Refused;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The entry of every call where identities are on: authentication, role, limits, audit. Thread-safe. */
+public final class AccessControl implements ServerInterceptor {
+    private static final Logger LOG = LoggerFactory.getLogger(AccessControl.class);
+
+    private final Authenticator authenticator;
+    private final PrincipalLimits limits;
+    private final AuditLog auditLog;
+    private final Executor executor;
+    private final boolean anonymousHealthChecks;
+    private final Map<GuardedCall<?, ?>, Identity> streams = new ConcurrentHashMap<>();
+
+    /** @param executor starts the calls that had to wait for authentication */
+    public AccessControl(
+            AuthConfig config,
+            Reads reads,
+            Function<String, CompletableFuture<Identity>> oidc,
+            JobTokenKeys jobs,
+            AuditLog auditLog,
+            Executor executor) {
+        this.authenticator = new Authenticator(
+                new TokenLookup(() -> reads.newest().state(), config.bootstrapToken()),
+                new Freshness(() -> reads.view(ReadOptions.getDefaultInstance()), System::nanoTime),
+                oidc,
+                jobs::identify,
+                System::currentTimeMillis);
+        this.limits = new PrincipalLimits(config.requestsPerSecond(), config.streamsPerPrincipal(), System::nanoTime);
+        this.auditLog = auditLog;
+        this.executor = executor;
+        this.anonymousHealthChecks = config.anonymousHealthChecks();
+    }
+
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        MethodDescriptor<Q, R> method = call.getMethodDescriptor();
+        Permission permission = Permission.of(method);
+        boolean stream = method.getType() != MethodDescriptor.MethodType.UNARY;
+        if (isPublic(permission) && !stream) {
+            return next.startCall(call, headers);
+        }
+        Credentials credentials = LocalCalls.credentials(call, headers).orElseGet(() -> Credentials.of(call, headers));
+        String action = String.valueOf(method.getBareMethodName());
+        CallAudit audit = new CallAudit(auditLog, permission, action, credentials.source());
+        GuardedCall<Q, R> guarded = new GuardedCall<>(call, audit);
+        Context context = Context.current();
+        CompletableFuture<Identity> identity = authenticator.identify(credentials, permission);
+        identity.thenAcceptAsync(
+                        caller -> {
+                            audit.identified(caller, credentials.forwarded().isPresent());
+                            Runnable release = admit(caller, permission, action, stream);
+                            audit.admitted();
+                            if (stream) {
+                                streams.put(guarded, caller);
+                            }
+                            guarded.start(
+                                    outbound -> Contexts.interceptCall(
+                                            Callers.with(context, caller), outbound, headers, next),
+                                    () -> {
+                                        streams.remove(guarded);
+                                        release.run();
+                                    });
+                        },
+                        identity.isDone() ? Runnable::run : executor)
+                .whenComplete((started, failure) -> {
+                    if (failure != null) {
+                        guarded.abort(refusal(failure));
+                    }
+                });
+        return guarded;
+    }
+
+    /** Why a request for a page of the HTTP port is refused; empty if it is allowed. */
+    public CompletableFuture<Optional<Refused>> checkRoute(String path, Credentials credentials) {
+        Permission permission = Permission.ofRoute(path);
+        if (isPublic(permission)) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        CallAudit audit = new CallAudit(auditLog, permission, path, credentials.source());
+        return authenticator
+                .identify(credentials, permission)
+                .thenApply(caller -> {
+                    audit.identified(caller, false);
+                    admit(caller, permission, path, false).run();
+                    return Optional.<Refused>empty();
+                })
+                .exceptionally(failure -> {
+                    Refused refused = refusal(failure);
+                    audit.failed(refused.detail());
+                    return Optional.of(refused);
+                });
+    }
+
+    private boolean isPublic(Permission permission) {
+        return anonymousHealthChecks && permission == Permission.HEALTH;
+    }
+
+    private Runnable admit(Identity caller, Permission permission, String action, boolean stream) {
+        authenticator.lapsed(caller).ifPresent(refused -> {
+            throw refused;
+        });
+        Authorizer.requireRole(caller, permission, action);
+        return limits.admit(caller, stream);
+    }
+
+    private static Refused refusal(Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        if (cause instanceof Refused refused) {
+            return refused;
+        }
+        if (cause instanceof RejectedExecutionException) {
+            return Refused.exhausted("server: too many waiting requests (expected: try again)");
+        }
+        LOG.error("Internal error while admitting a request", failure);
+        return Refused.of(ErrorCode.ERROR_CODE_INTERNAL, "internal error while admitting the request");
+    }
+
+    /** Ends the streams of revoked and expired credentials. To be called several times a second. */
+    public void poll() {
+        limits.forgetIdle();
+        streams.forEach((call, caller) -> {
+            try {
+                authenticator.lapsed(caller).ifPresent(call::abort);
+            } catch (RuntimeException failed) {
+                LOG.warn("Could not end a stream of {}", caller.getPrincipal(), failed);
+            }
+        });
+    }
+}

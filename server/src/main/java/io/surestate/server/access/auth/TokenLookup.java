@@ -1,0 +1,50 @@
+package io.surestate.server.access.auth;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.surestate.api.Tokens;
+import io.surestate.api.v1.AuthMethod;
+import io.surestate.api.v1.Identity;
+import io.surestate.api.v1.Token;
+import io.surestate.statemachine.state.ClusterState;
+import java.security.MessageDigest;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** Finds tokens and revocations in this server's state and configuration. Thread-safe. */
+final class TokenLookup {
+    private final Supplier<ClusterState> state;
+    private final Optional<Token> bootstrap;
+
+    TokenLookup(Supplier<ClusterState> state, Optional<Token> bootstrap) {
+        this.state = state;
+        this.bootstrap = bootstrap;
+    }
+
+    /** The identity behind a token, even a revoked or expired one. */
+    Optional<Identity> identity(String sha256) {
+        Predicate<Token> matches =
+                token -> MessageDigest.isEqual(token.getSha256().getBytes(UTF_8), sha256.getBytes(UTF_8));
+        return bootstrap
+                .filter(matches)
+                .or(() -> state.get().token(Tokens.id(sha256)).filter(matches))
+                .map(token -> Identity.newBuilder()
+                        .setPrincipal(token.getName())
+                        .setRole(token.getRole())
+                        .setTenant(token.getTenant())
+                        .setMethod(AuthMethod.AUTH_METHOD_TOKEN)
+                        .setCredentialId(token.getId())
+                        .setExpiresMillis(token.getExpiresMillis())
+                        .build());
+    }
+
+    boolean isRevoked(Identity caller) {
+        // A stored token, which always expires, loses its row only after it was revoked.
+        boolean stored = caller.getMethod() == AuthMethod.AUTH_METHOD_TOKEN && caller.getExpiresMillis() != 0;
+        return state.get()
+                .token(caller.getCredentialId())
+                .map(Token::getRevoked)
+                .orElse(stored);
+    }
+}

@@ -1,0 +1,229 @@
+package io.surestate.server.api.request;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
+import io.surestate.api.Checksums;
+import io.surestate.api.Names;
+import io.surestate.api.Tokens;
+import io.surestate.api.limits.ApiLimits;
+import io.surestate.api.v1.Plan;
+import io.surestate.api.v1.ReadOptions;
+import io.surestate.api.v1.RequestHeader;
+import io.surestate.log.v1.Envelope;
+import io.surestate.log.v1.Outcome;
+import io.surestate.log.v1.RequestKey;
+import io.surestate.server.api.Callers;
+import io.surestate.server.api.LeaderCalls;
+import io.surestate.server.api.Problems;
+import io.surestate.server.api.Reads;
+import io.surestate.server.api.RestoreGuard;
+import io.surestate.server.error.Refused;
+import io.surestate.server.replication.commit.ClusterClock;
+import io.surestate.server.replication.commit.CommandOutcome;
+import io.surestate.server.replication.commit.GroupCommit;
+import io.surestate.statemachine.Core;
+import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.decision.ApplyContext;
+import io.surestate.statemachine.decision.Caller;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * The path of every client mutation: forward to the leader, propose under its request id with a fingerprint of its
+ * body, and return the outcome. A validate-only request is decided on the latest state and changes nothing.
+ * Thread-safe.
+ */
+public final class Mutations {
+    private static final int FINGERPRINT_BYTES = 16;
+    private static final String HEADER = "header";
+
+    private final GroupCommit commit;
+    private final ClusterClock clock;
+    private final LeaderCalls leader;
+    private final Reads reads;
+    private final StateMemoryLimit memory;
+    private final Core dryRun = new Core((index, command, fault) -> {});
+
+    public Mutations(GroupCommit commit, ClusterClock clock, LeaderCalls leader, Reads reads, StateMemoryLimit memory) {
+        this.memory = memory;
+        this.commit = commit;
+        this.clock = clock;
+        this.leader = leader;
+        this.reads = reads;
+    }
+
+    /**
+     * The command for a validated request.
+     *
+     * @param tenant under which the request id is kept; the command acts on it unless it names another
+     * @param refusal why a request that was not decided yet is not even proposed, given a state; empty = it is
+     */
+    public record Mutation<Q extends Message, R>(
+            MethodDescriptor<Q, R> method,
+            Q request,
+            String tenant,
+            Envelope.Builder command,
+            Function<StateView, Optional<Refused>> refusal,
+            Function<CommandOutcome, R> reply) {
+        /** One that is proposed in any state. */
+        public Mutation(
+                MethodDescriptor<Q, R> method,
+                Q request,
+                String tenant,
+                Envelope.Builder command,
+                Function<CommandOutcome, R> reply) {
+            this(method, request, tenant, command, state -> Optional.empty(), reply);
+        }
+    }
+
+    /** Carries it out; fails with {@link Refused}. */
+    public <Q extends Message, R> CompletableFuture<R> submit(Mutation<Q, R> ask) {
+        RequestHeader header = header(ask.request());
+        Problems.require(Names.requestIdProblem("header.requestId", header.getRequestId()));
+        if (!leader.leading()) {
+            return leader.unary(ask.method(), ask.request());
+        }
+        Envelope.Builder command = ask.command().setPrincipal(Callers.current().getPrincipal());
+        if (command.getTenant().isEmpty()) {
+            command.setTenant(ask.tenant());
+        }
+        Envelope envelope = command.build();
+        refuseTokens(envelope);
+        Plan plan = envelope.hasHoldPlan()
+                ? envelope.getHoldPlan().getPlan()
+                : envelope.getCommitPlan().getPlan();
+        RestoreGuard.checkRevision(reads.newest(), "plan.seenRevision", plan.getSeenRevision());
+        Function<StateView, Optional<Refused>> refusal = view ->
+                memory.refusal(view.state(), envelope).or(() -> ask.refusal().apply(view));
+        return (header.getValidateOnly()
+                        ? reads.view(ReadOptions.getDefaultInstance())
+                                .thenApply(view -> validate(view, refusal, envelope))
+                        : decide(withIdentity(command, header, ask), refusal))
+                .thenApply(done -> ask.reply().apply(accepted(done)));
+    }
+
+    /**
+     * Carries out a request whose ids the leader must look up first.
+     *
+     * @param isKnown whether a state that may be stale tells all that is needed; otherwise a current one is read
+     */
+    public <Q extends Message, R> CompletableFuture<R> submit(
+            MethodDescriptor<Q, R> method,
+            Q request,
+            Predicate<StateView> isKnown,
+            Function<StateView, Mutation<Q, R>> ask) {
+        Problems.require(
+                Names.requestIdProblem("header.requestId", header(request).getRequestId()));
+        if (!leader.leading()) {
+            return leader.unary(method, request);
+        }
+        StateView newest = reads.newest();
+        return isKnown.test(newest)
+                ? submit(ask.apply(newest))
+                : reads.view(ReadOptions.getDefaultInstance())
+                        .thenCompose(Callers.bound(view -> submit(ask.apply(view))));
+    }
+
+    /** A token that was pasted as a name or reason must not reach the log. Jobs and plans are too large to search. */
+    private static void refuseTokens(Envelope command) {
+        if (command.hasSubmitJob() || command.hasCommitPlan() || command.hasHoldPlan()) {
+            return;
+        }
+        String text = command.toByteString().toString(StandardCharsets.ISO_8859_1);
+        if (!Tokens.redact(text).equals(text)) {
+            throw Problems.invalid("request: contains a token (expected: none, since requests are stored)");
+        }
+    }
+
+    private CompletableFuture<CommandOutcome> decide(Envelope command, Function<StateView, Optional<Refused>> refusal) {
+        return propose(command, refusal).thenApply(done -> atFirst(command.getRequest(), done));
+    }
+
+    /** A request that was decided before gets that revision too: a watch from there on misses nothing of what it did. */
+    private CommandOutcome atFirst(RequestKey request, CommandOutcome done) {
+        return reads.newest()
+                .state()
+                .outcome(request)
+                .filter(known -> known.getRevision() < done.revision()
+                        && known.hasOutcome()
+                        && known.getOutcome().equals(done.outcome()))
+                .map(known -> new CommandOutcome(known.getRevision(), done.outcome()))
+                .orElse(done);
+    }
+
+    /** A request that was decided before is answered with that, whatever the state says now: so look twice before refusing it. */
+    private CompletableFuture<CommandOutcome> propose(
+            Envelope command, Function<StateView, Optional<Refused>> refusal) {
+        if (refusal.apply(reads.newest()).isEmpty()) {
+            return commit(command);
+        }
+        boolean isInFlight = commit.inFlight(command.getRequest());
+        return reads.view(ReadOptions.getDefaultInstance()).thenCompose(view -> {
+            boolean known =
+                    isInFlight || view.state().outcome(command.getRequest()).isPresent();
+            Optional<Refused> refused = known ? Optional.empty() : refusal.apply(view);
+            return refused.isPresent() ? CompletableFuture.failedFuture(refused.get()) : commit(command);
+        });
+    }
+
+    private CompletableFuture<CommandOutcome> commit(Envelope command) {
+        return memory.reserving(() -> reads.newest().state(), command, commit::submit);
+    }
+
+    private CommandOutcome validate(StateView view, Function<StateView, Optional<Refused>> refusal, Envelope command) {
+        refusal.apply(view).ifPresent(refused -> {
+            throw refused;
+        });
+        ApplyContext next = new ApplyContext(view.revision() + 1, view.term(), clock.millis(), clock.wallMillis(), 0);
+        return new CommandOutcome(0, dryRun.decide(view.state(), command, next).outcome());
+    }
+
+    private Envelope withIdentity(Envelope.Builder command, RequestHeader header, Mutation<?, ?> ask) {
+        long now = clock.millis();
+        long expires =
+                header.getExpiresMillis() == 0 ? now + ApiLimits.REQUEST_TTL_MILLIS_DEFAULT : header.getExpiresMillis();
+        Problems.range("header.expiresMillis (cluster time)", expires, 1, now + ApiLimits.REQUEST_TTL_MILLIS_MAX);
+        return command.setRequest(key(ask.tenant(), header.getRequestId()))
+                .setFingerprint(fingerprint(ask.request()))
+                .setExpiresMillis(expires)
+                .build();
+    }
+
+    public static RequestKey key(String tenant, String requestId) {
+        return new Caller(tenant, Callers.current().getPrincipal()).request(requestId);
+    }
+
+    private static CommandOutcome accepted(CommandOutcome done) {
+        Outcome outcome = done.outcome();
+        if (outcome.hasRejected()) {
+            throw new Refused(Refused.detail(
+                            outcome.getRejected().getCode(),
+                            outcome.getRejected().getMessage())
+                    .setRevision(done.revision())
+                    .build());
+        }
+        return done;
+    }
+
+    private static RequestHeader header(Message request) {
+        return (RequestHeader) request.getField(headerField(request));
+    }
+
+    private static FieldDescriptor headerField(Message request) {
+        return request.getDescriptorForType().findFieldByName(HEADER);
+    }
+
+    /** Of the body as the client sent it, before any default is filled in. */
+    private static ByteString fingerprint(Message request) {
+        Message body = request.toBuilder().clearField(headerField(request)).build();
+        MessageDigest sha256 = Checksums.sha256();
+        sha256.update(body.getDescriptorForType().getFullName().getBytes(StandardCharsets.UTF_8));
+        return ByteString.copyFrom(sha256.digest(body.toByteArray()), 0, FINGERPRINT_BYTES);
+    }
+}

@@ -1,5 +1,0 @@
-/** The audit log: what each server records about calls, and queries over all servers. */
-@NullMarked
-package io.surestate.server.audit;
-
-import org.jspecify.annotations.NullMarked;

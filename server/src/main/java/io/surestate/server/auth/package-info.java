@@ -1,5 +1,0 @@
-/** Authentication of callers, the role of each RPC, and limits per principal. */
-@NullMarked
-package io.surestate.server.auth;
-
-import org.jspecify.annotations.NullMarked;

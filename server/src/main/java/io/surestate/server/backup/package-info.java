@@ -1,5 +1,0 @@
-/** Backups: the file, its transfer, its schedule, and a snapshot fetched from another server by the same means. */
-@NullMarked
-package io.surestate.server.backup;
-
-import org.jspecify.annotations.NullMarked;

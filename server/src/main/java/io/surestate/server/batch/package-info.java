@@ -1,5 +1,0 @@
-/** The leader's job controller: time limits, deadlines, start times, dependencies and arrays. */
-@NullMarked
-package io.surestate.server.batch;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** The configuration file, and the settings that follow from it. */
+@NullMarked
+package io.surestate.server.config;
+
+import org.jspecify.annotations.NullMarked;

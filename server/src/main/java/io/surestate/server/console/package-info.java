@@ -1,5 +1,0 @@
-/** The web console: its static files and its OIDC sign-in. */
-@NullMarked
-package io.surestate.server.console;
-
-import org.jspecify.annotations.NullMarked;

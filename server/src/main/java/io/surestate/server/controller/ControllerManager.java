@@ -1,0 +1,139 @@
+package io.surestate.server.controller;
+
+import io.surestate.server.replication.apply.Views;
+import io.surestate.server.replication.log.Leadership;
+import io.surestate.server.replication.log.ReadIndexRounds;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Switches the controllers on when this server leads and has applied all that was committed before its term, and off in reverse order when it
+ * no longer does. All state belongs to the leader loop; {@link #leadershipChanged} may come from any thread.
+ */
+public final class ControllerManager {
+    private static final Logger LOG = LoggerFactory.getLogger(ControllerManager.class);
+
+    private final Executor loop;
+    private final ReadIndexRounds readIndex;
+    private final Views views;
+    private final List<Timed> controllers = new ArrayList<>();
+    private final LongSupplier monotonicNanos;
+    private final Consumer<Throwable> onFault;
+    private final Deque<Timed> running = new ArrayDeque<>();
+    private Leadership current = Leadership.UNKNOWN;
+    /** The barrier could not be confirmed; to be tried again at the next poll. */
+    private boolean barrierFailed;
+
+    private record Timed(Controller controller, AtomicLong nanos) {}
+
+    /** Controllers begin in the given order. A controller that fails to begin is a fault: this server must not stay leader. */
+    public ControllerManager(ControllerContext at, List<Controller> controllers, Consumer<Throwable> onFault) {
+        this.loop = at.loop();
+        this.readIndex = at.readIndex();
+        this.views = at.views();
+        this.monotonicNanos = at.monotonicNanos();
+        this.onFault = onFault;
+        controllers.forEach(this::add);
+    }
+
+    /** Only before the server starts. */
+    public void add(Controller controller) {
+        controllers.add(new Timed(controller, new AtomicLong()));
+    }
+
+    /** The time that each controller has spent in {@link Controller#poll}, by its name; for any thread. */
+    public Map<String, LongSupplier> busyNanos() {
+        Map<String, LongSupplier> times = new LinkedHashMap<>();
+        controllers.forEach(timed -> times.put(timed.controller().name(), timed.nanos()::get));
+        return times;
+    }
+
+    public void leadershipChanged(Leadership leadership) {
+        loop.execute(() -> change(leadership));
+    }
+
+    /** On the leader loop. */
+    public void poll() {
+        if (barrierFailed) {
+            barrierFailed = false;
+            awaitBarrier(current);
+        }
+        long last = monotonicNanos.getAsLong();
+        for (Timed timed : running) {
+            timed.controller().poll();
+            long now = monotonicNanos.getAsLong();
+            timed.nanos().addAndGet(now - last);
+            last = now;
+        }
+    }
+
+    private void change(Leadership next) {
+        if (next.term() < current.term()) {
+            return;
+        }
+        boolean sameLead = next.ready() && current.ready() && next.term() == current.term();
+        if (!next.leading() && !next.leaderId().equals(current.leaderId())) {
+            next.leaderId().ifPresent(id -> LOG.info("Following leader {}: term={}", id, next.term()));
+        }
+        current = next;
+        if (sameLead) {
+            return;
+        }
+        end();
+        barrierFailed = false;
+        if (next.ready()) {
+            awaitBarrier(next);
+        }
+    }
+
+    /** A read-index round of the own term, then a view that holds it: nothing committed earlier can be missing. */
+    private void awaitBarrier(Leadership mine) {
+        readIndex
+                .next()
+                .thenCompose(views::atLeast)
+                .whenCompleteAsync(
+                        (view, failure) -> {
+                            if (!mine.equals(current)) {
+                                return;
+                            }
+                            if (failure == null) {
+                                begin(mine.term());
+                            } else {
+                                barrierFailed = true;
+                            }
+                        },
+                        loop);
+    }
+
+    private void begin(long term) {
+        LOG.info("Became leader: term={} revision={}", term, views.newest().revision());
+        try {
+            for (Timed timed : controllers) {
+                running.push(timed);
+                timed.controller().begin(term);
+            }
+        } catch (RuntimeException failed) {
+            end();
+            onFault.accept(failed);
+        }
+    }
+
+    private void end() {
+        if (!running.isEmpty()) {
+            LOG.info("Leader stepped down: term={}", current.term());
+        }
+        while (!running.isEmpty()) {
+            running.pop().controller().end();
+        }
+    }
+}

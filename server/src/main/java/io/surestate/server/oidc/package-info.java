@@ -1,5 +1,0 @@
-/** Verification of OpenID Connect tokens. */
-@NullMarked
-package io.surestate.server.oidc;
-
-import org.jspecify.annotations.NullMarked;

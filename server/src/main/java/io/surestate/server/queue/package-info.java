@@ -1,5 +1,0 @@
-/** The Scheduling gRPC service: tenants, advance reservations, the queue and explanations. */
-@NullMarked
-package io.surestate.server.queue;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Flow-controlled relays of task output and exec streams between clients and agents. */
-@NullMarked
-package io.surestate.server.relay;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,36 @@
+package io.surestate.server.replication.raft;
+
+/**
+ * When a leader sends one follower a heartbeat. Pure.
+ *
+ * @param unacknowledged whether entries were sent and not acknowledged yet
+ * @param commitIndexBehind whether the follower has yet to hear of the newest commit
+ * @param heartbeatInMillis until the next periodic heartbeat
+ */
+record AppenderPace(boolean unacknowledged, boolean commitIndexBehind, long sinceReplyMillis, long heartbeatInMillis) {
+    /** Under load the next entry comes sooner and carries the commit index. */
+    private static final long LINGER_MILLIS = 10;
+
+    /** How long to wait when there is no entry to send. Ratis 3.3.0 does not wait at all after a connection failed. */
+    long idleMillis() {
+        return Math.min(heartbeatInMillis, announcementInMillis());
+    }
+
+    /**
+     * Whether to send the commit index by itself. Ratis leaves it to the next entry or periodic heartbeat, so reads and
+     * watches on a follower would lag by up to half an election timeout.
+     */
+    boolean isAnnouncementDue() {
+        return announcementInMillis() <= 0;
+    }
+
+    /** While too many entries are unacknowledged, Ratis answers each reply with another heartbeat. */
+    boolean isHeartbeatNeedless() {
+        return unacknowledged && heartbeatInMillis > 0;
+    }
+
+    /** Behind unacknowledged entries a heartbeat names no previous entry, and the follower ignores its commit index. */
+    private long announcementInMillis() {
+        return commitIndexBehind && !unacknowledged ? LINGER_MILLIS - sinceReplyMillis : Long.MAX_VALUE;
+    }
+}

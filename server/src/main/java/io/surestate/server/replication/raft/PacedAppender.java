@@ -1,0 +1,54 @@
+package io.surestate.server.replication.raft;
+
+import org.apache.ratis.grpc.server.GrpcLogAppender;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.apache.ratis.util.AwaitForSignal;
+import org.jspecify.annotations.Nullable;
+
+/** Ratis' log appender, which waits and sends heartbeats as {@link AppenderPace} says. Runs on the appender's thread. */
+class PacedAppender extends GrpcLogAppender {
+    private final AwaitForSignal wakeUp = new StickySignal();
+
+    /** Each commit index is announced once; if that message is lost, the next heartbeat repeats it. */
+    private long announced = RaftLog.INVALID_LOG_INDEX;
+
+    PacedAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
+        super(server, leader, follower);
+    }
+
+    @Override
+    public AwaitForSignal getEventAwaitForSignal() {
+        return wakeUp;
+    }
+
+    @Override
+    public long getWaitTimeMs() {
+        return hasAppendEntries() ? super.getWaitTimeMs() : pace().idleMillis();
+    }
+
+    /** Null = nothing is sent. */
+    @Override
+    public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
+            throws RaftLogIOException {
+        AppenderPace pace = pace();
+        if (!hasAppendEntries() && pace.isAnnouncementDue()) {
+            announced = getRaftLog().getLastCommittedIndex();
+            return super.newAppendEntriesRequest(callId, true);
+        }
+        return heartbeat && pace.isHeartbeatNeedless() ? null : super.newAppendEntriesRequest(callId, heartbeat);
+    }
+
+    private AppenderPace pace() {
+        return new AppenderPace(
+                hasPendingDataRequests(),
+                getRaftLog().getLastCommittedIndex()
+                        > Math.max(announced, getFollower().getCommitIndex()),
+                getFollower().getLastRpcResponseTime().elapsedTimeMs(),
+                getHeartbeatWaitTimeMs());
+    }
+}

@@ -1,5 +1,0 @@
-/** The leader's scheduling and migration loops, and backfill reservations. Start at SchedulingLoop. */
-@NullMarked
-package io.surestate.server.scheduling;
-
-import org.jspecify.annotations.NullMarked;

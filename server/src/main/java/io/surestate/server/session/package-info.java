@@ -1,5 +1,0 @@
-/** Agent sessions on the leader: registration, leases, desired state and failure detection. Start at AgentHub. */
-@NullMarked
-package io.surestate.server.session;
-
-import org.jspecify.annotations.NullMarked;

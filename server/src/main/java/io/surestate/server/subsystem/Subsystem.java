@@ -1,0 +1,34 @@
+package io.surestate.server.subsystem;
+
+import io.grpc.BindableService;
+import io.surestate.server.controller.Controller;
+import io.surestate.server.transport.rest.Route;
+import java.util.List;
+
+/**
+ * One capability of a server. {@code ServerAssembly} lists the subsystems, starts them in that order and closes them in
+ * reverse. One that is not configured must start no thread.
+ */
+public interface Subsystem extends AutoCloseable {
+    /** Its gRPC services. Each RPC needs a {@code Permission}. */
+    default List<BindableService> services() {
+        return List.of();
+    }
+
+    /** The HTTP routes to those services. */
+    default List<Route<?, ?>> routes() {
+        return List.of();
+    }
+
+    /** What it runs while this server leads, after the controllers of the core. */
+    default List<Controller> controllers() {
+        return List.of();
+    }
+
+    /** Registers its meters and starts its periodic work, before the ports open. */
+    default void start() {}
+
+    /** Called after the last request. The pools of {@code ServerThreads} have stopped by then. */
+    @Override
+    default void close() {}
+}

@@ -1,0 +1,48 @@
+package io.surestate.server.subsystem.backup;
+
+import io.grpc.BindableService;
+import io.surestate.api.v1.ReadOptions;
+import io.surestate.server.subsystem.ServerContext;
+import io.surestate.server.subsystem.Subsystem;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/** Backups on request and by schedule. */
+public final class BackupSubsystem implements Subsystem {
+    private static final long POLL_MILLIS = 3_000;
+
+    private final ServerContext server;
+    private final BackupConfig config;
+    private final BackupWriter writer;
+    /** One for a client, one for the schedule. */
+    private final ScheduledExecutorService threads;
+
+    public BackupSubsystem(ServerContext server, BackupConfig config, BackupWriter writer) {
+        this.server = server;
+        this.config = config;
+        this.writer = writer;
+        threads = server.threads().timers("surestate-backup", 2);
+    }
+
+    @Override
+    public List<BindableService> services() {
+        return List.of(new BackupsService(writer, threads));
+    }
+
+    @Override
+    public void start() {
+        if (config.dir().isEmpty()) {
+            return;
+        }
+        BackupSchedule schedule = new BackupSchedule(
+                config,
+                server.clusterId(),
+                server.serverId(),
+                out -> writer.write(ReadOptions.getDefaultInstance(), out));
+        server.meters().bindBackups(schedule::newest);
+        threads.scheduleWithFixedDelay(
+                () -> schedule.poll(Instant.now()), POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
+    }
+}

@@ -1,0 +1,78 @@
+package io.surestate.server.subsystem.history;
+
+import io.surestate.api.limits.LogLimits;
+import io.surestate.api.v1.ClusterMeta;
+import io.surestate.log.v1.DeleteHistory;
+import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.cluster.WallOffset;
+import io.surestate.statemachine.history.HistoryRecord;
+import io.surestate.statemachine.history.HistoryRecords;
+import java.util.Comparator;
+import java.util.List;
+
+/** Finds the history that is beyond the cluster's limits, oldest first. Reads the store: not for the leader loop. */
+final class ExpiredHistory {
+    private static final int ALLOCATION_ROWS_READ = 5_000;
+    /** Greater than any id. */
+    private static final String END = "~";
+
+    private ExpiredHistory() {}
+
+    /**
+     * One batch.
+     *
+     * @param command deletes what was found; without rows where there was nothing
+     * @param more whether what comes after {@code reached} may be due too
+     * @param reached id of the record that was looked at last; empty = none
+     */
+    record Found(DeleteHistory command, boolean more, String reached) {}
+
+    /** @param after id of the record that was looked at last; empty = from the oldest on */
+    static Found next(StateView view, long nowMillis, String after) {
+        HistoryRecords records = view.history().records();
+        List<HistoryRecords.Page> pages = List.of(
+                records.jobsAfter(after, LogLimits.HISTORY_ROWS_DELETED_MAX),
+                records.allocationsAfter(after, ALLOCATION_ROWS_READ));
+        String end = pages.stream()
+                .map(page -> page.reached().isEmpty() ? END : page.reached())
+                .min(Comparator.naturalOrder())
+                .orElse(END);
+        List<HistoryRecord> inOrder = pages.stream()
+                .flatMap(page -> page.records().stream())
+                .filter(record -> record.id().compareTo(end) <= 0)
+                .sorted(Comparator.comparing(HistoryRecord::id))
+                .toList();
+        return choose(view.state().meta(), nowMillis, after, inOrder, end);
+    }
+
+    private static Found choose(
+            ClusterMeta meta, long nowMillis, String after, List<HistoryRecord> inOrder, String end) {
+        long age = meta.getHistoryLimits().getAgeMillis();
+        long endedBefore = age == 0 ? 0 : nowMillis + WallOffset.forRetention(meta, nowMillis) - age;
+        long most = meta.getHistoryLimits().getBytes();
+        long excess = most == 0 ? 0 : meta.getHistoryBytes() - most;
+        DeleteHistory.Builder command = DeleteHistory.newBuilder().setDeletionsBefore(meta.getHistoryDeletions());
+        String reached = after;
+        for (HistoryRecord record : inOrder) {
+            // A record that a wrong clock dated in the future says nothing about those after it.
+            boolean misdated = age != 0 && record.createdMillis() > nowMillis + meta.getWallOffsetMillis();
+            if (excess <= 0 && record.createdMillis() >= endedBefore && !misdated) {
+                return new Found(command.build(), false, reached);
+            }
+            if (record.endedMillis() != 0 && (excess > 0 || record.endedMillis() < endedBefore)) {
+                command.addAllRows(record.rows())
+                        .setBytes(command.getBytes() + record.bytes())
+                        .setJobs(command.getJobs() + (record.isJob() && record.whole() ? 1 : 0));
+                excess -= record.bytes();
+                if (!record.whole()) {
+                    return new Found(command.build(), true, reached);
+                }
+            }
+            reached = record.id();
+            if (command.getRowsCount() >= LogLimits.HISTORY_ROWS_DELETED_MAX) {
+                return new Found(command.build(), true, reached);
+            }
+        }
+        return new Found(command.build(), !end.equals(END), end);
+    }
+}

@@ -1,0 +1,139 @@
+package io.surestate.server.subsystem.history;
+
+import io.surestate.api.v1.ClusterMeta;
+import io.surestate.api.v1.HistoryLimits;
+import io.surestate.log.v1.CountHistory;
+import io.surestate.log.v1.Envelope;
+import io.surestate.server.controller.Controller;
+import io.surestate.server.controller.ControllerContext;
+import io.surestate.server.controller.Proposals;
+import io.surestate.server.replication.apply.Views;
+import io.surestate.server.replication.commit.ClusterClock;
+import io.surestate.server.subsystem.history.ExpiredHistory.Found;
+import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.decision.FeatureLevels;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Deletes history beyond the cluster's limits, through the log. One reading or proposal at a time. */
+public final class HistoryRetention implements Controller {
+    private static final Logger LOG = LoggerFactory.getLogger(HistoryRetention.class);
+    private static final long PAUSE_NANOS = Duration.ofSeconds(10).toNanos();
+
+    private final Views views;
+    private final ClusterClock clock;
+    private final Proposals proposals;
+    private final LongSupplier nanos;
+    private final Executor reader;
+    private boolean busy;
+    private long pausedNanos;
+    private String reached = "";
+    private boolean more;
+
+    /** @param reader runs what reads the store, which may wait for a disk */
+    public HistoryRetention(ControllerContext at, Executor reader) {
+        this.views = at.views();
+        this.clock = at.clock();
+        this.proposals = at.proposals();
+        this.nanos = at.monotonicNanos();
+        this.reader = reader;
+    }
+
+    @Override
+    public void begin(long term) {
+        busy = false;
+        reached = "";
+        more = true;
+        pausedNanos = nanos.getAsLong() - PAUSE_NANOS;
+    }
+
+    @Override
+    public void poll() {
+        StateView view = views.newest();
+        ClusterMeta meta = view.state().meta();
+        if (busy
+                || meta.getFeatureLevel() < FeatureLevels.HISTORY_LIMITS
+                || nanos.getAsLong() - pausedNanos < PAUSE_NANOS) {
+            return;
+        }
+        if (meta.getHistoryUncountedBefore() > 0) {
+            read(() -> count(view), this::propose);
+        } else if (isLimited(meta)) {
+            String after = reached;
+            long now = clock.millis();
+            read(() -> ExpiredHistory.next(view, now, after), this::delete);
+        }
+    }
+
+    private static boolean isLimited(ClusterMeta meta) {
+        HistoryLimits limits = meta.getHistoryLimits();
+        return limits.getAgeMillis() > 0 || (limits.getBytes() > 0 && meta.getHistoryBytes() > limits.getBytes());
+    }
+
+    private static Envelope.Builder count(StateView view) {
+        long before = view.state().meta().getHistoryUncountedBefore();
+        return Envelope.newBuilder()
+                .setCountHistory(CountHistory.newBuilder()
+                        .setBefore(before)
+                        .setBytes(view.history().records().bytesBefore(before)));
+    }
+
+    private <T> void read(Supplier<T> work, Consumer<T> next) {
+        busy = true;
+        long term = proposals.term();
+        reader.execute(() -> {
+            try {
+                T found = work.get();
+                proposals.onLoop(term, () -> next.accept(found));
+            } catch (RuntimeException unreadable) {
+                // The store is closed while a snapshot is installed, and when the server stops.
+                LOG.warn("History retention could not read the store: {}", unreadable.getMessage());
+                proposals.onLoop(term, this::pause);
+            }
+        });
+    }
+
+    private void delete(Found found) {
+        reached = found.more() ? found.reached() : "";
+        more = found.more();
+        if (found.command().getRowsCount() == 0) {
+            next();
+        } else {
+            propose(Envelope.newBuilder().setDeleteHistory(found.command()));
+        }
+    }
+
+    private void propose(Envelope.Builder command) {
+        proposals.propose(command, (outcome, failure) -> {
+            if (outcome == null || outcome.outcome().hasRejected()) {
+                reached = "";
+                pause();
+            } else {
+                next();
+            }
+        });
+    }
+
+    /** Goes on at once where there may be more. */
+    private void next() {
+        busy = false;
+        if (!more) {
+            pause();
+        }
+    }
+
+    private void pause() {
+        busy = false;
+        pausedNanos = nanos.getAsLong();
+    }
+
+    @Override
+    public void end() {
+        busy = false;
+    }
+}

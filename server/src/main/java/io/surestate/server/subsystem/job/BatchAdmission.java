@@ -1,0 +1,169 @@
+package io.surestate.server.subsystem.job;
+
+import io.surestate.api.Dependency;
+import io.surestate.api.DependencyKind;
+import io.surestate.api.ElementName;
+import io.surestate.api.IndexSet;
+import io.surestate.api.LabelSelector;
+import io.surestate.api.Names;
+import io.surestate.api.limits.ApiLimits;
+import io.surestate.api.limits.JobLimits;
+import io.surestate.api.v1.ClusterMeta;
+import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobArray;
+import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.TaskGroup;
+import io.surestate.server.api.Problems;
+import io.surestate.server.error.Refused;
+import io.surestate.server.subsystem.job.batch.JobResolver;
+import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.decision.FeatureLevels;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** Validates the fields that say when and on which nodes a job runs: times, dependencies, arrays and node selectors. */
+final class BatchAdmission {
+    private static final long TIME_LIMIT_MILLIS_MIN = 1_000;
+    private static final Instant LATEST = Instant.parse("9999-12-31T23:59:59Z");
+
+    private BatchAdmission() {}
+
+    static void check(Job job) {
+        JobSpec spec = job.getSpec();
+        if (spec.getTimeLimitMillis() != 0) {
+            Problems.duration(
+                    "timeLimit", spec.getTimeLimitMillis(), TIME_LIMIT_MILLIS_MIN, JobLimits.TIME_LIMIT_MILLIS_MAX);
+        }
+        if (spec.getStopGraceMillis() != 0) {
+            Problems.duration(
+                    "stopGrace",
+                    spec.getStopGraceMillis(),
+                    JobLimits.STOP_GRACE_MILLIS_MIN,
+                    JobLimits.STOP_GRACE_MILLIS_MAX);
+        }
+        instant("notBefore", spec.getNotBeforeMillis());
+        instant("deadline", spec.getDeadlineMillis());
+        if (spec.hasDependencies()) {
+            dependencies(spec);
+        }
+        if (spec.hasArray()) {
+            array(job);
+        }
+        spec.getGroupsList().forEach(BatchAdmission::group);
+    }
+
+    private static void instant(String field, long millis) {
+        if (millis < 0 || millis > LATEST.toEpochMilli()) {
+            throw Problems.invalid(
+                    field + ": " + Instant.ofEpochMilli(millis) + " (expected: a time in the years 1970 to 9999)");
+        }
+    }
+
+    private static void dependencies(JobSpec spec) {
+        List<Dependency> all = Dependency.listOf(spec.getDependencies());
+        Problems.range("dependencies entries", all.size(), 0, JobLimits.DEPENDENCIES_MAX);
+        all.forEach(one -> Problems.require(Names.subdomainProblem(
+                field(one), ElementName.parse(one.job()).map(ElementName::array).orElse(one.job()))));
+        if (spec.getDependencies().getAfterCorrespondingCount() > 0 && !spec.hasArray()) {
+            throw Problems.invalid("dependencies.afterCorresponding: set (expected: only in an array)");
+        }
+    }
+
+    private static String field(Dependency one) {
+        return "dependencies." + one.kind().key();
+    }
+
+    private static void array(Job job) {
+        JobArray array = job.getSpec().getArray();
+        Problems.length(
+                "name of an array",
+                job.getName(),
+                ApiLimits.NAME_CHARS_MAX - ("_" + JobLimits.ARRAY_INDEX_MAX).length());
+        Problems.length("array.indices", array.getIndices(), JobLimits.ARRAY_INDICES_CHARS_MAX);
+        Problems.range("array.maxRunning", array.getMaxRunning(), 0, JobLimits.ARRAY_ELEMENTS_MAX);
+        try {
+            Problems.range(
+                    "array.indices elements",
+                    IndexSet.parse(array.getIndices()).size(),
+                    1,
+                    JobLimits.ARRAY_ELEMENTS_MAX);
+        } catch (IllegalArgumentException malformed) {
+            throw Problems.invalid(String.valueOf(malformed.getMessage()));
+        }
+    }
+
+    private static void group(TaskGroup group) {
+        Problems.require(
+                LabelSelector.problem("groups." + group.getName() + ".nodeSelector", group.getNodeSelectorList()));
+        if (group.getExclusive() && group.getResources().getNumaAligned()) {
+            throw Problems.invalid("groups." + group.getName() + ".exclusive: true (expected: not with numaAligned)");
+        }
+        if (group.getAllDevices()
+                && (!group.getExclusive() || group.getResources().getDeviceLinkBitsPerSecond() > 0)) {
+            throw Problems.invalid("groups." + group.getName()
+                    + ".allDevices: true (expected: with exclusive, and not with deviceLink)");
+        }
+    }
+
+    /** The checks that depend on the cluster's state. May read the store. */
+    static Optional<Refused> refusal(StateView view, Job job) {
+        JobSpec spec = job.getSpec();
+        ClusterMeta meta = view.state().meta();
+        if (meta.getFeatureLevel() < levelFor(spec)) {
+            return Problems.belowLevel(view, levelFor(spec));
+        }
+        long earliestEnd = Math.max(spec.getNotBeforeMillis(), meta.getTimeMillis() + meta.getWallOffsetMillis())
+                + spec.getTimeLimitMillis();
+        if (spec.getDeadlineMillis() != 0 && spec.getDeadlineMillis() <= earliestEnd) {
+            return Optional.of(Problems.invalid("deadline: " + Instant.ofEpochMilli(spec.getDeadlineMillis())
+                    + " (expected: later than the earliest start plus timeLimit)"));
+        }
+        JobResolver jobs = new JobResolver(view, job.getTenant());
+        return spec.hasDependencies()
+                ? Dependency.listOf(spec.getDependencies()).stream()
+                        .flatMap(one -> missing(jobs, one).stream())
+                        .findFirst()
+                : Optional.empty();
+    }
+
+    /** A job can depend only on older ones, so there are no cycles. */
+    private static Optional<Refused> missing(JobResolver jobs, Dependency one) {
+        boolean needsArray = one.kind() == DependencyKind.AFTER_CORRESPONDING;
+        return jobs.find(one.job())
+                        .filter(target -> !needsArray || target.getStatus().hasArray())
+                        .isPresent()
+                ? Optional.empty()
+                : Optional.of(Refused.of(
+                        ErrorCode.ERROR_CODE_NOT_FOUND,
+                        Names.message(
+                                field(one),
+                                one.job(),
+                                "name or uid of " + (needsArray ? "an array" : "a job") + " of tenant "
+                                        + jobs.tenant())));
+    }
+
+    /** 0 = any. */
+    private static int levelFor(JobSpec spec) {
+        if (spec.getStopGraceMillis() != 0) {
+            return FeatureLevels.STOP_GRACE;
+        }
+        if (spec.getGroupsList().stream().anyMatch(TaskGroup::getAllDevices)) {
+            return FeatureLevels.ALL_DEVICES;
+        }
+        return hasBatchFields(spec) ? FeatureLevels.BATCH_JOBS : 0;
+    }
+
+    private static boolean hasBatchFields(JobSpec spec) {
+        return spec.getTimeLimitMillis() != 0
+                || spec.getNotBeforeMillis() != 0
+                || spec.getDeadlineMillis() != 0
+                || spec.hasDependencies()
+                || spec.hasArray()
+                || spec.getHeld()
+                || spec.getGroupsList().stream()
+                        .anyMatch(
+                                group -> group.getExclusive() || group.getLeader() || group.getNodeSelectorCount() > 0);
+    }
+}

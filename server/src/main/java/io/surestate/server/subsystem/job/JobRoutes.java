@@ -1,0 +1,66 @@
+package io.surestate.server.subsystem.job;
+
+import io.surestate.api.v1.CancelJobResponse;
+import io.surestate.api.v1.EventsPage;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobResource;
+import io.surestate.api.v1.JobsGrpc;
+import io.surestate.api.v1.JobsPage;
+import io.surestate.api.v1.ResizeJobResponse;
+import io.surestate.api.v1.SubmitJobResponse;
+import io.surestate.api.v1.UpdateJobResponse;
+import io.surestate.server.transport.rest.Representations;
+import io.surestate.server.transport.rest.Route;
+import java.util.List;
+
+/** The HTTP routes of jobs. */
+public final class JobRoutes {
+    private JobRoutes() {}
+
+    public static List<Route<?, ?>> all() {
+        return List.of(
+                new Route<>("POST /v1/jobs", JobsGrpc.getSubmitJobMethod(), "Submit a job")
+                        .bind("allow_future")
+                        .takes(Route.Body.JOB)
+                        .returns(Job.getDescriptor(), SubmitJobResponse::getJob)
+                        .creates(Representations::location),
+                new Route<>("GET /v1/jobs", JobsGrpc.getListJobsMethod(), "List jobs")
+                        .bind(
+                                "filter.tenant",
+                                "filter.phases",
+                                "filter.name_prefix",
+                                "filter.label_selector",
+                                "include_finished")
+                        .returns(JobsPage.getDescriptor(), Representations::jobs),
+                new Route<>("GET /v1/jobs/{job}", JobsGrpc.getGetJobMethod(), "Get a job and its tasks")
+                        .bind("job", "tenant")
+                        .returns(JobResource.getDescriptor(), Representations::job),
+                new Route<>("POST /v1/jobs/{job}:cancel", JobsGrpc.getCancelJobMethod(), "Cancel a job")
+                        .bind("job")
+                        .takes(Route.Body.ARGUMENTS)
+                        .returns(Job.getDescriptor(), CancelJobResponse::getJob),
+                new Route<>("POST /v1/jobs/{job}:resize", JobsGrpc.getResizeJobMethod(), "Resize an elastic group")
+                        .bind("job")
+                        .takes(Route.Body.ARGUMENTS)
+                        .returns(Job.getDescriptor(), ResizeJobResponse::getJob),
+                new Route<>("POST /v1/jobs/{job}:update", JobsGrpc.getUpdateJobMethod(), "Hold or release a job")
+                        .bind("job")
+                        .takes(Route.Body.ARGUMENTS)
+                        .returns(Job.getDescriptor(), UpdateJobResponse::getJob),
+                new Route<>(
+                                "POST /v1/jobs/{job}:setPendingReason",
+                                JobsGrpc.getSetPendingReasonMethod(),
+                                "Say why a job of an external scheduler waits")
+                        .bind("job")
+                        .takes(Route.Body.ARGUMENTS)
+                        .returns(Job.getDescriptor(), UpdateJobResponse::getJob),
+                new Route<>("GET /v1/jobs/{job}/events", JobsGrpc.getListJobEventsMethod(), "List a job's events")
+                        .bind("job", "tenant")
+                        .returns(EventsPage.getDescriptor(), Representations::events),
+                new Route<>(
+                                "GET /v1/jobs/{job}/tasks/{group}/{index}/output",
+                                JobsGrpc.getReadOutputMethod(),
+                                "Read a task's output")
+                        .bind("job", "group", "index", "tenant", "attempt", "source", "offset", "follow"));
+    }
+}

@@ -1,0 +1,30 @@
+package io.surestate.server.subsystem.job;
+
+import io.grpc.BindableService;
+import io.surestate.scheduler.PoolScheduler;
+import io.surestate.server.subsystem.ServerContext;
+import io.surestate.server.subsystem.Subsystem;
+import io.surestate.server.subsystem.node.NodeSubsystem;
+import io.surestate.server.subsystem.scheduling.Feasibility;
+import io.surestate.server.subsystem.scheduling.SchedulingLoop;
+import io.surestate.server.transport.rest.Route;
+import java.util.List;
+
+/** Submitting, inspecting and stopping jobs. */
+public record JobSubsystem(ServerContext server, SchedulingLoop scheduling, NodeSubsystem nodes) implements Subsystem {
+    @Override
+    public List<BindableService> services() {
+        return List.of(new JobsService(
+                server.mutations(),
+                scheduling,
+                new Feasibility(PoolScheduler.probing()),
+                nodes.outputs(),
+                nodes.execs(),
+                server.api()));
+    }
+
+    @Override
+    public List<Route<?, ?>> routes() {
+        return JobRoutes.all();
+    }
+}

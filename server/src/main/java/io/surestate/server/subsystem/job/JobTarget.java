@@ -1,0 +1,64 @@
+package io.surestate.server.subsystem.job;
+
+import io.surestate.api.Dependency;
+import io.surestate.api.ElementRange;
+import io.surestate.api.Names;
+import io.surestate.api.v1.Job;
+import io.surestate.server.api.Problems;
+import io.surestate.server.error.Refused;
+import io.surestate.server.subsystem.job.batch.JobResolver;
+import io.surestate.server.subsystem.job.batch.JobScope;
+import io.surestate.statemachine.StateView;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The job that a change names, in the terms of apply, which knows only the names and uids of one tenant. May read the
+ * store.
+ *
+ * @param refusal why the id cannot be used
+ */
+record JobTarget(String tenant, String job, Optional<Refused> refusal) {
+    /** An id that is not found is passed on, for apply to refuse. */
+    static JobTarget of(StateView view, JobScope scope, String id) {
+        if (ElementRange.parse(id).isPresent()) {
+            return new JobTarget(
+                    scope.tenant(),
+                    id,
+                    Optional.of(Problems.invalid(Names.message("job", id, "an array or one element of it"))));
+        }
+        if (scope.isLive(view, id)) {
+            return new JobTarget(scope.tenant(), id, Optional.empty());
+        }
+        return scope.find(view, id)
+                .map(job ->
+                        new JobTarget(job.getTenant(), job.getName().equals(id) ? id : job.getUid(), Optional.empty()))
+                .orElseGet(() -> new JobTarget(scope.tenant(), id, scope.ambiguity(view, id)));
+    }
+
+    /** Whether apply finds all of the job's dependencies by itself. */
+    static boolean dependenciesAreLive(StateView view, Job job) {
+        JobScope scope = new JobScope(job.getTenant(), false);
+        return Dependency.listOf(job.getSpec().getDependencies()).stream()
+                .allMatch(one -> scope.isLive(view, one.job()));
+    }
+
+    /** The job with uids for the dependencies that it gives as numbers. */
+    static Job withDependencyUids(StateView view, Job job) {
+        JobResolver names = new JobResolver(view, job.getTenant());
+        JobScope scope = new JobScope(job.getTenant(), false);
+        List<Dependency> given = Dependency.listOf(job.getSpec().getDependencies());
+        List<Dependency> resolved = given.stream()
+                .map(one -> names.find(one.job()).isPresent()
+                        ? one
+                        : scope.find(view, one.job())
+                                .map(other -> new Dependency(one.kind(), other.getUid()))
+                                .orElse(one))
+                .toList();
+        return resolved.equals(given)
+                ? job
+                : job.toBuilder()
+                        .setSpec(job.getSpec().toBuilder().setDependencies(Dependency.toMessage(resolved)))
+                        .build();
+    }
+}

@@ -1,0 +1,431 @@
+package io.surestate.server.subsystem.job;
+
+import com.google.protobuf.Message;
+import io.grpc.CallOptions;
+import io.grpc.MethodDescriptor;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.StreamObserver;
+import io.surestate.api.LabelSelector;
+import io.surestate.api.Names;
+import io.surestate.api.limits.ApiLimits;
+import io.surestate.api.limits.JobLimits;
+import io.surestate.api.v1.CancelJobRequest;
+import io.surestate.api.v1.CancelJobResponse;
+import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.ExecRequest;
+import io.surestate.api.v1.ExecResponse;
+import io.surestate.api.v1.FetchFilesRequest;
+import io.surestate.api.v1.FetchFilesResponse;
+import io.surestate.api.v1.GetJobRequest;
+import io.surestate.api.v1.GetJobResponse;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobFilter;
+import io.surestate.api.v1.JobPhase;
+import io.surestate.api.v1.JobsGrpc;
+import io.surestate.api.v1.ListJobEventsRequest;
+import io.surestate.api.v1.ListJobEventsResponse;
+import io.surestate.api.v1.ListJobsRequest;
+import io.surestate.api.v1.ListJobsResponse;
+import io.surestate.api.v1.OutputRequest;
+import io.surestate.api.v1.ReadOptions;
+import io.surestate.api.v1.ReadOutputRequest;
+import io.surestate.api.v1.ReadOutputResponse;
+import io.surestate.api.v1.RequestHeader;
+import io.surestate.api.v1.ResizeJobRequest;
+import io.surestate.api.v1.ResizeJobResponse;
+import io.surestate.api.v1.SetPendingReasonRequest;
+import io.surestate.api.v1.SubmitJobRequest;
+import io.surestate.api.v1.SubmitJobResponse;
+import io.surestate.api.v1.Task;
+import io.surestate.api.v1.TaskRef;
+import io.surestate.api.v1.UpdateJobRequest;
+import io.surestate.api.v1.UpdateJobResponse;
+import io.surestate.log.v1.CancelJob;
+import io.surestate.log.v1.Envelope;
+import io.surestate.log.v1.ResizeJob;
+import io.surestate.log.v1.SubmitJob;
+import io.surestate.log.v1.UpdateJob;
+import io.surestate.scheduler.cluster.GateReason;
+import io.surestate.server.api.ApiContext;
+import io.surestate.server.api.Authorizer;
+import io.surestate.server.api.Callers;
+import io.surestate.server.api.ForwardedResponses;
+import io.surestate.server.api.LeaderCalls;
+import io.surestate.server.api.Pages;
+import io.surestate.server.api.Problems;
+import io.surestate.server.api.Reads;
+import io.surestate.server.api.Replies;
+import io.surestate.server.api.request.Mutations;
+import io.surestate.server.error.Refused;
+import io.surestate.server.replication.commit.CommandOutcome;
+import io.surestate.server.subsystem.job.batch.JobScope;
+import io.surestate.server.subsystem.node.relay.ExecRelay;
+import io.surestate.server.subsystem.node.relay.OutputRelay;
+import io.surestate.server.subsystem.scheduling.Feasibility;
+import io.surestate.server.subsystem.scheduling.SchedulingLoop;
+import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.state.JobEntry;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+
+/** The Jobs gRPC service. Mutations and task output go to the leader; any server answers reads. */
+public final class JobsService extends JobsGrpc.JobsImplBase {
+    private final Mutations mutations;
+    private final Reads reads;
+    private final Pages pages;
+    private final LeaderCalls leader;
+    private final SchedulingLoop scheduling;
+    private final OutputRelay outputs;
+    private final ExecRelay execs;
+    private final JobLists lists;
+    private final Feasibility feasibility;
+
+    public JobsService(
+            Mutations mutations,
+            SchedulingLoop scheduling,
+            Feasibility feasibility,
+            OutputRelay outputs,
+            ExecRelay execs,
+            ApiContext api) {
+        this.feasibility = feasibility;
+
+        this.mutations = mutations;
+        this.scheduling = scheduling;
+        this.outputs = outputs;
+        this.execs = execs;
+        this.reads = api.reads();
+        this.pages = api.pages();
+        this.leader = api.leader();
+        this.lists = new JobLists(pages);
+    }
+
+    @Override
+    public void submitJob(SubmitJobRequest request, StreamObserver<SubmitJobResponse> caller) {
+        Replies.mutation(request, caller, () -> {
+            String tenant = Authorizer.tenant(
+                    request.getHeader().getTenant().isEmpty()
+                            ? request.getJob().getTenant()
+                            : request.getHeader().getTenant());
+            Job admitted = JobAdmission.admit(
+                    request.getJob(), tenant, Callers.current().getPrincipal());
+            return mutations.submit(
+                    JobsGrpc.getSubmitJobMethod(),
+                    request,
+                    view -> JobTarget.dependenciesAreLive(view, admitted),
+                    view -> submission(request, JobTarget.withDependencyUids(view, admitted)));
+        });
+    }
+
+    private Mutations.Mutation<SubmitJobRequest, SubmitJobResponse> submission(SubmitJobRequest request, Job admitted) {
+        return new Mutations.Mutation<>(
+                JobsGrpc.getSubmitJobMethod(),
+                request,
+                admitted.getTenant(),
+                Envelope.newBuilder().setSubmitJob(SubmitJob.newBuilder().setJob(admitted)),
+                view -> BatchAdmission.refusal(view, admitted)
+                        .or(() -> request.getAllowFuture() ? Optional.empty() : feasibility.refusal(view, admitted)),
+                done -> SubmitJobResponse.newBuilder()
+                        // A job that is only validated has no uid.
+                        .setJob(done.revision() == 0 ? admitted : done.outcome().getJob())
+                        .setRevision(done.revision())
+                        .build());
+    }
+
+    /** Changes the job that an id names. The request id stays with the caller's tenant, where it will be asked for. */
+    private <Q extends Message, R> CompletableFuture<R> change(
+            MethodDescriptor<Q, R> method,
+            Q request,
+            JobScope scope,
+            String id,
+            Function<JobTarget, Envelope.Builder> command,
+            Function<CommandOutcome, R> reply) {
+        return mutations.submit(method, request, view -> scope.isLive(view, id), found -> {
+            JobTarget target = JobTarget.of(found, scope, id);
+            Envelope.Builder envelope = command.apply(target).setTenant(target.tenant());
+            return new Mutations.Mutation<>(
+                    method,
+                    request,
+                    scope.tenant(),
+                    envelope,
+                    view -> target.refusal()
+                            .or(() -> envelope.hasUpdateJob()
+                                    ? Problems.belowLevel(view, FeatureLevels.BATCH_JOBS)
+                                    : Optional.empty()),
+                    reply);
+        });
+    }
+
+    @Override
+    public void cancelJob(CancelJobRequest request, StreamObserver<CancelJobResponse> caller) {
+        Replies.mutation(request, caller, () -> {
+            JobScope scope = JobScope.of(request.getHeader().getTenant());
+            Problems.length("reason", request.getReason(), ApiLimits.REASON_CHARS_MAX);
+            Problems.range("expectedGeneration", request.getExpectedGeneration(), 0, Long.MAX_VALUE);
+            return change(
+                    JobsGrpc.getCancelJobMethod(),
+                    request,
+                    scope,
+                    request.getJob(),
+                    target -> Envelope.newBuilder()
+                            .setCancelJob(CancelJob.newBuilder()
+                                    .setTenant(target.tenant())
+                                    .setJob(target.job())
+                                    .setExpectedGeneration(request.getExpectedGeneration())
+                                    .setReason(request.getReason())
+                                    .setForce(request.getForce())),
+                    done -> CancelJobResponse.newBuilder()
+                            .setJob(done.outcome().getJob())
+                            .setRevision(done.revision())
+                            .build());
+        });
+    }
+
+    @Override
+    public void resizeJob(ResizeJobRequest request, StreamObserver<ResizeJobResponse> caller) {
+        Replies.mutation(request, caller, () -> {
+            JobScope scope = JobScope.of(request.getHeader().getTenant());
+            Problems.range("count", request.getCount(), 1, JobLimits.TASKS_PER_GROUP_MAX);
+            Problems.range("expectedGeneration", request.getExpectedGeneration(), 0, Long.MAX_VALUE);
+            return change(
+                    JobsGrpc.getResizeJobMethod(),
+                    request,
+                    scope,
+                    request.getJob(),
+                    target -> Envelope.newBuilder()
+                            .setResizeJob(ResizeJob.newBuilder()
+                                    .setTenant(target.tenant())
+                                    .setJob(target.job())
+                                    .setGroup(request.getGroup())
+                                    .setCount(request.getCount())
+                                    .setExpectedGeneration(request.getExpectedGeneration())),
+                    done -> ResizeJobResponse.newBuilder()
+                            .setJob(done.outcome().getJob())
+                            .setRevision(done.revision())
+                            .build());
+        });
+    }
+
+    @Override
+    public void updateJob(UpdateJobRequest request, StreamObserver<UpdateJobResponse> caller) {
+        Replies.mutation(request, caller, () -> {
+            UpdateJob.Builder command = UpdateJob.newBuilder().setJob(request.getJob());
+            return update(
+                    JobsGrpc.getUpdateJobMethod(),
+                    request,
+                    request.getHeader(),
+                    request.hasHeld() ? command.setHeld(request.getHeld()) : command);
+        });
+    }
+
+    @Override
+    public void setPendingReason(SetPendingReasonRequest request, StreamObserver<UpdateJobResponse> caller) {
+        Replies.mutation(request, caller, () -> {
+            Problems.length("reason", request.getReason(), ApiLimits.REASON_CHARS_MAX);
+            if (request.getReason().chars().anyMatch(Character::isISOControl)) {
+                throw Problems.invalid(
+                        Names.message("reason", request.getReason(), "one line of printable characters"));
+            }
+            return update(
+                    JobsGrpc.getSetPendingReasonMethod(),
+                    request,
+                    request.getHeader(),
+                    UpdateJob.newBuilder().setJob(request.getJob()).setSchedulerReason(request.getReason()));
+        });
+    }
+
+    private <Q extends Message> CompletableFuture<UpdateJobResponse> update(
+            MethodDescriptor<Q, UpdateJobResponse> method, Q request, RequestHeader header, UpdateJob.Builder command) {
+        JobScope scope = JobScope.of(header.getTenant());
+        Problems.length("job", command.getJob(), ApiLimits.NAME_CHARS_MAX);
+        return change(
+                method,
+                request,
+                scope,
+                command.getJob(),
+                target -> Envelope.newBuilder()
+                        .setUpdateJob(command.setTenant(target.tenant()).setJob(target.job())),
+                done -> UpdateJobResponse.newBuilder()
+                        .setJob(done.outcome().getJob())
+                        .setRevision(done.revision())
+                        .build());
+    }
+
+    @Override
+    public void getJob(GetJobRequest request, StreamObserver<GetJobResponse> caller) {
+        Replies.read(caller, () -> {
+            JobScope scope = JobScope.toRead(request.getTenant());
+            return reads.view(request.getRead()).thenCompose(Callers.bound(view -> {
+                JobLookup.Found found = JobLookup.find(view, scope, request.getJob());
+                GetJobResponse.Builder reply = GetJobResponse.newBuilder()
+                        .setJob(found.job())
+                        .addAllTasks(found.tasks())
+                        .setSparesKept(
+                                view.state().sparesOf(found.job().getUid()).size())
+                        .setRevision(view.revision());
+                Optional<JobEntry> live = view.state().job(found.job().getUid());
+                live.ifPresent(entry -> reportSilence(UnresponsiveNodes.of(view.state(), entry), reply));
+                boolean waits = found.job().getStatus().getPhase() == JobPhase.JOB_PHASE_PENDING
+                        || live.filter(JobEntry::wantsMore).isPresent();
+                Optional<String> gate = found.job().getStatus().getPhase() == JobPhase.JOB_PHASE_PENDING
+                                || (found.live() && found.job().getStatus().hasArray())
+                        ? GateReason.of(view.state(), found.job())
+                        : Optional.empty();
+                gate.ifPresent(reply::setPendingReason);
+                return waits && gate.isEmpty()
+                        ? withReason(view, request, reply)
+                        : CompletableFuture.completedFuture(reply.build());
+            }));
+        });
+    }
+
+    private static void reportSilence(UnresponsiveNodes silent, GetJobResponse.Builder reply) {
+        if (silent.some()) {
+            reply.setPendingReason(silent.describe()).setSilentSinceMillis(silent.sinceMillis());
+        }
+    }
+
+    /** Only the leader looks at pending jobs; without one the job is shown without its reason. */
+    private CompletableFuture<GetJobResponse> withReason(
+            StateView view, GetJobRequest request, GetJobResponse.Builder reply) {
+        if (leader.leading()) {
+            // A pending array waits for what its first element waits for.
+            Job queued = view.state().elements(reply.getJob()).stream()
+                    .findFirst()
+                    .map(JobEntry::job)
+                    .orElse(reply.getJob());
+            scheduling
+                    .reason(view, queued)
+                    .map(why -> reply.getPendingReason().isEmpty() ? why : reply.getPendingReason() + "; " + why)
+                    .ifPresent(reply::setPendingReason);
+            if (reply.getJob().getStatus().getPhase() == JobPhase.JOB_PHASE_PENDING) {
+                scheduling.predict(queued).ifPresent(reply.getJobBuilder().getStatusBuilder()::setPredictedRunMillis);
+            }
+            return CompletableFuture.completedFuture(reply.build());
+        }
+        if (request.getRead().getStale() || leader.leaderHint().isEmpty()) {
+            return CompletableFuture.completedFuture(reply.build());
+        }
+        return leader.unary(JobsGrpc.getGetJobMethod(), request);
+    }
+
+    @Override
+    public void listJobs(ListJobsRequest request, StreamObserver<ListJobsResponse> caller) {
+        Replies.read(caller, () -> {
+            Problems.require(LabelSelector.problem(
+                    "filter.labelSelector", request.getFilter().getLabelSelectorList()));
+            JobFilter filter = request.getFilter().toBuilder()
+                    .setTenant(Authorizer.tenantFilter(request.getFilter().getTenant()))
+                    .build();
+            return pages.start(request.getRead(), request.getPage())
+                    .thenApply(start -> lists.jobs(filter, request.getIncludeFinished(), start));
+        });
+    }
+
+    @Override
+    public void listJobEvents(ListJobEventsRequest request, StreamObserver<ListJobEventsResponse> caller) {
+        Replies.read(caller, () -> {
+            JobScope scope = JobScope.toRead(request.getTenant());
+            return pages.start(request.getRead(), request.getPage())
+                    .thenApply(start -> lists.events(scope, request.getJob(), start));
+        });
+    }
+
+    @Override
+    public void readOutput(ReadOutputRequest request, StreamObserver<ReadOutputResponse> caller) {
+        onLeader(JobsGrpc.getReadOutputMethod(), request, request.getTenant(), caller, (view, scope) -> {
+            JobLookup.Found found = JobLookup.find(view, scope, request.getJob());
+            Task task =
+                    placed(JobLookup.task(view, found, request.getGroup(), request.getIndex(), request.getAttempt()));
+            outputs.read(task.getNode(), outputRequest(request, task), caller);
+        });
+    }
+
+    @Override
+    public void fetchFiles(FetchFilesRequest request, StreamObserver<FetchFilesResponse> caller) {
+        onLeader(JobsGrpc.getFetchFilesMethod(), request, request.getTenant(), caller, (view, scope) -> {
+            String path = RuntimeEnvironmentAdmission.taskPath(request.getPath());
+            JobLookup.Found found = JobLookup.find(view, scope, request.getJob());
+            Authorizer.requireOwner(found.job());
+            Task task =
+                    placed(JobLookup.task(view, found, request.getGroup(), request.getIndex(), request.getAttempt()));
+            outputs.fetch(
+                    task.getNode(),
+                    OutputRequest.newBuilder()
+                            .setAllocationId(task.getAllocationId())
+                            .setArchivePath(path)
+                            .build(),
+                    caller);
+        });
+    }
+
+    /** Opens a stream from an agent, given the state and the authorized scope, or forwards the call to the leader. */
+    private <Q, R> void onLeader(
+            MethodDescriptor<Q, R> method,
+            Q request,
+            String requestedTenant,
+            StreamObserver<R> caller,
+            BiConsumer<StateView, JobScope> open) {
+        try {
+            JobScope scope = JobScope.of(requestedTenant);
+            if (leader.leading()) {
+                open.accept(
+                        reads.view(ReadOptions.newBuilder().setStale(true).build())
+                                .join(),
+                        scope);
+            } else {
+                ClientCalls.asyncServerStreamingCall(
+                        leader.leaderChannel().newCall(method, CallOptions.DEFAULT),
+                        request,
+                        new ForwardedResponses<>(caller));
+            }
+        } catch (RuntimeException refused) {
+            caller.onError(Replies.toGrpc(refused, Refused.outcomeUnknown("output: not read in time")));
+        }
+    }
+
+    private static Task placed(Task task) {
+        if (task.getNode().isEmpty()) {
+            throw Refused.of(
+                    ErrorCode.ERROR_CODE_ILLEGAL_STATE,
+                    "task: " + task.getGroup() + "/" + task.getIndex()
+                            + " was never placed (expected: a task that started)");
+        }
+        return task;
+    }
+
+    @Override
+    public StreamObserver<ExecRequest> exec(StreamObserver<ExecResponse> caller) {
+        return execs.open(caller, start -> {
+            JobScope scope = JobScope.of(start.getTenant());
+            ExecAdmission.check(start);
+            if (!leader.leading()) {
+                return new ExecRelay.Destination.Elsewhere(leader.leaderChannel());
+            }
+            StateView view =
+                    reads.view(ReadOptions.newBuilder().setStale(true).build()).join();
+            JobLookup.Found found = JobLookup.find(view, scope, start.getJob());
+            Authorizer.requireOwner(found.job());
+            Task task = ExecAdmission.task(found, start);
+            return new ExecRelay.Destination.OnNode(task.getNode(), task.getAllocationId());
+        });
+    }
+
+    private static OutputRequest outputRequest(ReadOutputRequest request, Task task) {
+        return OutputRequest.newBuilder()
+                .setAllocationId(task.getAllocationId())
+                .setTask(TaskRef.newBuilder()
+                        .setJobUid(task.getJobUid())
+                        .setGroup(task.getGroup())
+                        .setIndex(task.getIndex())
+                        .setAttempt(task.getAttempt()))
+                .setSource(request.getSource())
+                .setOffset(request.getOffset())
+                .setFollow(request.getFollow())
+                .setInterleave(request.getInterleave())
+                .setStderrOffset(request.getStderrOffset())
+                .build();
+    }
+}

@@ -1,0 +1,74 @@
+package io.surestate.server.subsystem.job;
+
+import io.surestate.api.Names;
+import io.surestate.api.limits.JobLimits;
+import io.surestate.api.v1.Topology;
+import io.surestate.server.api.Problems;
+
+/** Validates topology constraints. A level need not exist yet, since nodes may join later. */
+final class TopologyAdmission {
+    private TopologyAdmission() {}
+
+    /** Of one group. */
+    static void check(String field, Topology requested, int count) {
+        packing(field, requested);
+        slices(field, requested, count);
+        level(field + ".spread", requested.getSpread());
+        Problems.range(field + ".maxPerDomain", requested.getMaxPerDomain(), 0, JobLimits.TASKS_PER_GROUP_MAX);
+        if (requested.getMaxPerDomain() > 0 && requested.getSpread().isEmpty()) {
+            throw Problems.invalid(
+                    field + ".maxPerDomain: " + requested.getMaxPerDomain() + " (expected: together with spread)");
+        }
+        boolean inOneDomain = !requested.getSpread().isEmpty()
+                && (requested.getSpread().equals(requested.getWithin())
+                        || (requested.getRequired() && requested.getSpread().equals(requested.getPack())));
+        if (inOneDomain && count > Math.max(1, requested.getMaxPerDomain())) {
+            throw Problems.invalid(field + ".spread: \"" + requested.getSpread()
+                    + "\" (expected: another level than that of which one " + "domain must hold all " + count
+                    + " tasks)");
+        }
+        if (!requested.getSpread().isEmpty() && requested.getSliceTasks() > 0) {
+            throw Problems.invalid(field + ".spread: \"" + requested.getSpread() + "\" (expected: none beside slices)");
+        }
+    }
+
+    /** Of all groups together. */
+    static void checkOfJob(String field, Topology requested) {
+        packing(field, requested);
+        boolean ofGroups = requested.getSliceTasks() != 0
+                || !requested.getSliceLevel().isEmpty()
+                || !requested.getSpread().isEmpty()
+                || requested.getMaxPerDomain() != 0;
+        if (ofGroups) {
+            throw Problems.invalid(field + ": slices or spread (expected: these in the topology of a group)");
+        }
+    }
+
+    private static void packing(String field, Topology requested) {
+        level(field + ".pack", requested.getPack());
+        level(field + ".within", requested.getWithin());
+        if (requested.getRequired() && requested.getPack().isEmpty()) {
+            throw Problems.invalid(field + ".required: true (expected: together with pack)");
+        }
+    }
+
+    private static void slices(String field, Topology requested, int count) {
+        level(field + ".sliceLevel", requested.getSliceLevel());
+        Problems.range(field + ".sliceTasks", requested.getSliceTasks(), 0, count);
+        if ((requested.getSliceTasks() > 0) == requested.getSliceLevel().isEmpty()) {
+            throw Problems.invalid(
+                    field + ".sliceLevel: " + (requested.getSliceLevel().isEmpty() ? "empty" : "set")
+                            + " (expected: together with sliceTasks)");
+        }
+        if (requested.getSliceTasks() > 0 && count % requested.getSliceTasks() != 0) {
+            throw Problems.invalid(field + ".sliceTasks: " + requested.getSliceTasks()
+                    + " (expected: a number that divides the count of " + count + ")");
+        }
+    }
+
+    private static void level(String field, String level) {
+        if (!level.isEmpty()) {
+            Problems.require(Names.labelProblem(field, level));
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package io.surestate.server.subsystem.job.batch;
+
+import io.surestate.api.ElementName;
+import io.surestate.api.IndexSet;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobPhase;
+import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.job.JobArrays;
+import io.surestate.statemachine.state.Ids;
+import io.surestate.statemachine.state.JobEntry;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Finds a tenant's live or finished job by name, uid or {@link ElementName}. May read the store. */
+public record JobResolver(StateView view, String tenant) {
+    /** A uid goes before a name. A name means the live job, or else the one that finished last. */
+    public Optional<Job> find(String job) {
+        return ownByUid(job)
+                .or(() -> view.state().liveJob(tenant, job).map(JobEntry::job))
+                .or(() -> resolve(job, this::find));
+    }
+
+    /** For a stored dependency, in which live jobs appear by uid: a name never means a job that was submitted later. */
+    Optional<Job> findPinned(String job) {
+        return resolve(job, this::findPinned);
+    }
+
+    private Optional<Job> resolve(String job, Function<String, Optional<Job>> findArray) {
+        Optional<ElementName> element = ElementName.parse(job);
+        Optional<Job> array = element.flatMap(name -> findArray.apply(name.array()));
+        if (array.isPresent()) {
+            return element(array.get(), element.orElseThrow().index());
+        }
+        return ownByUid(job).or(() -> view.history().latest(tenant, job));
+    }
+
+    private Optional<Job> ownByUid(String uid) {
+        return byUid(view, uid).filter(job -> job.getTenant().equals(tenant));
+    }
+
+    /** Of any tenant. */
+    static Optional<Job> byUid(StateView view, String uid) {
+        return Ids.madeUpTo(uid, Long.MAX_VALUE)
+                ? view.state()
+                        .job(uid)
+                        .map(JobEntry::job)
+                        .or(() -> view.history().job(uid))
+                : Optional.empty();
+    }
+
+    private Optional<Job> element(Job array, int index) {
+        return view.state()
+                .liveJob(tenant, new ElementName(array.getName(), index).toString())
+                .map(JobEntry::job)
+                .filter(job -> job.getElement().getArrayUid().equals(array.getUid()))
+                .or(() -> view.history().element(array, index))
+                .or(() -> placeholder(array, index));
+    }
+
+    /** Empty also for an element that was deleted from history. */
+    private static Optional<Job> placeholder(Job array, int index) {
+        if (JobArrays.queued(array).contains(index)) {
+            return Optional.of(JobArrays.placeholder(array, index, JobPhase.JOB_PHASE_PENDING, "queued in its array"));
+        }
+        return array.getStatus().getArray().getCancelled() > 0
+                        && IndexSet.parse(array.getSpec().getArray().getIndices())
+                                .contains(index)
+                ? Optional.of(JobArrays.placeholder(
+                        array, index, JobPhase.JOB_PHASE_CANCELLED, "cancelled while queued, or deleted from history"))
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,134 @@
+package io.surestate.server.subsystem.job.batch;
+
+import io.surestate.api.ElementName;
+import io.surestate.api.ElementRange;
+import io.surestate.api.JobNumbers;
+import io.surestate.api.Names;
+import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.Job;
+import io.surestate.server.api.Authorizer;
+import io.surestate.server.error.Refused;
+import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.state.Ids;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Where a request looks for the job that it names, and what an id means there. In this order it is a uid, a name in the
+ * tenant, a {@link JobNumbers number}, or a name in one other tenant. May read the store.
+ *
+ * @param anyTenant whether the caller may act on every tenant and has named none
+ */
+public record JobScope(String tenant, boolean anyTenant) {
+    /** With more tenants, a name needs its tenant. */
+    private static final int TENANTS_SEARCHED_MAX = 1_000;
+
+    private static final int TENANTS_LISTED_MAX = 10;
+
+    /** The current caller's scope for a change or a stream. */
+    public static JobScope of(String requestedTenant) {
+        return new JobScope(Authorizer.tenant(requestedTenant), Authorizer.spansTenants(requestedTenant));
+    }
+
+    /** The current caller's scope for a read. */
+    public static JobScope toRead(String requestedTenant) {
+        return new JobScope(Authorizer.tenantToRead(requestedTenant), Authorizer.spansTenants(requestedTenant));
+    }
+
+    /** For a filter by uid: the uid of the job that has this number, if any; other text unchanged. */
+    public static String uid(StateView view, String uidOrNumber) {
+        return JobNumbers.isNumber(uidOrNumber)
+                ? numbered(view, uidOrNumber).findFirst().map(Job::getUid).orElse(JobNumbers.toUid(uidOrNumber))
+                : uidOrNumber;
+    }
+
+    /** The job; an {@link ElementRange} stands for its array. Throws {@link Refused} if there is none. */
+    public Job require(StateView view, String id) {
+        return find(view, ElementRange.parse(id).map(ElementRange::array).orElse(id))
+                .orElseThrow(() ->
+                        ambiguity(view, id).orElseGet(() -> notFound(id, "name or uid of a job of tenant " + tenant)));
+    }
+
+    /** The job, unless there is none or the id is {@link #ambiguity ambiguous}. */
+    public Optional<Job> find(StateView view, String id) {
+        String head = head(id);
+        String index = id.substring(head.length());
+        JobResolver own = new JobResolver(view, tenant);
+        return JobResolver.byUid(view, head)
+                .filter(this::isVisible)
+                .or(() -> own.find(head))
+                .or(() -> numbered(view, head).filter(this::isVisible).findFirst())
+                .or(() -> Optional.of(namesakes(view, head))
+                        .filter(jobs -> jobs.size() == 1)
+                        .map(jobs -> jobs.get(0)))
+                .flatMap(job -> index.isEmpty()
+                        ? Optional.of(job)
+                        : new JobResolver(view, job.getTenant()).find(job.getUid() + index))
+                // An element may outlast its array in history.
+                .or(() -> index.isEmpty() ? Optional.empty() : own.find(id));
+    }
+
+    /** Whether the id is the name or uid of a live job of the tenant, which apply finds by itself. */
+    public boolean isLive(StateView view, String id) {
+        return view.state()
+                        .job(id)
+                        .filter(entry -> entry.job().getTenant().equals(tenant))
+                        .isPresent()
+                || (!Ids.madeUpTo(id, Long.MAX_VALUE)
+                        && view.state().liveJob(tenant, id).isPresent());
+    }
+
+    /** For an id that was not found: the refusal if several other tenants use it as a name. */
+    public Optional<Refused> ambiguity(StateView view, String id) {
+        List<Job> jobs = namesakes(view, head(id));
+        return jobs.size() < 2
+                ? Optional.empty()
+                : Optional.of(notFound(
+                        id,
+                        "a uid, or one of the tenants that use this name: "
+                                + jobs.stream()
+                                        .limit(TENANTS_LISTED_MAX)
+                                        .map(Job::getTenant)
+                                        .collect(Collectors.joining(", "))));
+    }
+
+    private static String head(String id) {
+        return ElementName.parse(id).map(ElementName::array).orElse(id);
+    }
+
+    private boolean isVisible(Job job) {
+        return anyTenant || job.getTenant().equals(tenant);
+    }
+
+    /** Slurm's commands send a number as {@link JobNumbers#toUid}, so that form counts as a number too. */
+    private static Stream<Job> numbered(StateView view, String id) {
+        boolean standsForNumber = Ids.madeUpTo(id, Long.MAX_VALUE)
+                && JobNumbers.toUid(JobNumbers.of(id)).equals(id);
+        String number = standsForNumber ? JobNumbers.of(id) : id;
+        return JobNumbers.isNumber(number)
+                ? JobNumbers.uids(number, view.revision()).flatMap(uid -> JobResolver.byUid(view, uid).stream())
+                : Stream.empty();
+    }
+
+    /** One job of each tenant that uses the name. */
+    private List<Job> namesakes(StateView view, String name) {
+        if (!anyTenant) {
+            return List.of();
+        }
+        Set<String> tenants = new TreeSet<>(view.state().tenantsWithJobs(TENANTS_SEARCHED_MAX + 1));
+        tenants.addAll(view.history().tenants(TENANTS_SEARCHED_MAX + 1));
+        return tenants.size() > TENANTS_SEARCHED_MAX
+                ? List.of()
+                : tenants.stream()
+                        .flatMap(other -> new JobResolver(view, other).find(name).stream())
+                        .toList();
+    }
+
+    private static Refused notFound(String id, String expected) {
+        return Refused.of(ErrorCode.ERROR_CODE_NOT_FOUND, Names.message("job", id, expected));
+    }
+}

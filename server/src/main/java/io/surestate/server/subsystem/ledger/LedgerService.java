@@ -1,0 +1,232 @@
+package io.surestate.server.subsystem.ledger;
+
+import com.google.protobuf.Message;
+import io.grpc.stub.StreamObserver;
+import io.surestate.api.Names;
+import io.surestate.api.limits.LedgerLimits;
+import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.AllocationFilter;
+import io.surestate.api.v1.CommitPlanRequest;
+import io.surestate.api.v1.CommitPlanResponse;
+import io.surestate.api.v1.ConfirmHoldRequest;
+import io.surestate.api.v1.ConfirmHoldResponse;
+import io.surestate.api.v1.Hold;
+import io.surestate.api.v1.HoldPlanRequest;
+import io.surestate.api.v1.HoldPlanResponse;
+import io.surestate.api.v1.LedgerGrpc;
+import io.surestate.api.v1.ListAllocationsRequest;
+import io.surestate.api.v1.ListAllocationsResponse;
+import io.surestate.api.v1.ListHistoryRequest;
+import io.surestate.api.v1.ListHistoryResponse;
+import io.surestate.api.v1.ListHoldsRequest;
+import io.surestate.api.v1.ListHoldsResponse;
+import io.surestate.api.v1.Plan;
+import io.surestate.api.v1.ReleaseAllocationsRequest;
+import io.surestate.api.v1.ReleaseAllocationsResponse;
+import io.surestate.api.v1.ReleaseHoldRequest;
+import io.surestate.api.v1.ReleaseHoldResponse;
+import io.surestate.api.v1.RequestHeader;
+import io.surestate.log.v1.CommitPlan;
+import io.surestate.log.v1.ConfirmHold;
+import io.surestate.log.v1.Envelope;
+import io.surestate.log.v1.HoldPlan;
+import io.surestate.log.v1.ReleaseAllocations;
+import io.surestate.log.v1.ReleaseHold;
+import io.surestate.server.api.ApiContext;
+import io.surestate.server.api.Authorizer;
+import io.surestate.server.api.Pages;
+import io.surestate.server.api.Problems;
+import io.surestate.server.api.Replies;
+import io.surestate.server.api.request.Mutations;
+import io.surestate.server.subsystem.job.batch.JobScope;
+import io.surestate.statemachine.state.ClusterState;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** The Ledger gRPC service: plans, holds, releases and allocation history. */
+public final class LedgerService extends LedgerGrpc.LedgerImplBase {
+    private final Mutations mutations;
+    private final Pages pages;
+    private final LedgerLists lists;
+
+    public LedgerService(Mutations mutations, ApiContext api) {
+        this.mutations = mutations;
+        this.pages = api.pages();
+        this.lists = new LedgerLists(pages);
+    }
+
+    @Override
+    public void commitPlan(CommitPlanRequest request, StreamObserver<CommitPlanResponse> caller) {
+        Replies.mutation(request, caller, () -> {
+            String tenant = Authorizer.tenant(request.getHeader().getTenant());
+            Plan plan = PlanAdmission.admit(request.getPlan());
+            return mutations.submit(new Mutations.Mutation<>(
+                    LedgerGrpc.getCommitPlanMethod(),
+                    request,
+                    tenant,
+                    Envelope.newBuilder().setCommitPlan(CommitPlan.newBuilder().setPlan(plan)),
+                    done -> PlanReplies.committed(plan, done)));
+        });
+    }
+
+    @Override
+    public void holdPlan(HoldPlanRequest request, StreamObserver<HoldPlanResponse> caller) {
+        Replies.mutation(request, caller, () -> {
+            String tenant = Authorizer.tenant(request.getHeader().getTenant());
+            Problems.duration(
+                    "ttl", request.getTtlMillis(), LedgerLimits.HOLD_TTL_MILLIS_MIN, LedgerLimits.HOLD_TTL_MILLIS_MAX);
+            Plan plan = PlanAdmission.admit(request.getPlan());
+            return mutations.submit(new Mutations.Mutation<>(
+                    LedgerGrpc.getHoldPlanMethod(),
+                    request,
+                    tenant,
+                    Envelope.newBuilder()
+                            .setHoldPlan(HoldPlan.newBuilder().setPlan(plan).setTtlMillis(request.getTtlMillis())),
+                    done -> PlanReplies.held(plan, done)));
+        });
+    }
+
+    @Override
+    public void confirmHold(ConfirmHoldRequest request, StreamObserver<ConfirmHoldResponse> caller) {
+        Replies.mutation(request, caller, () -> {
+            String tenant = Authorizer.tenant(request.getHeader().getTenant());
+            return submitForOwner(
+                    request.getHeader(),
+                    state -> state.hold(request.getHold()).map(Hold::getTenant),
+                    new Mutations.Mutation<>(
+                            LedgerGrpc.getConfirmHoldMethod(),
+                            request,
+                            tenant,
+                            Envelope.newBuilder()
+                                    .setConfirmHold(ConfirmHold.newBuilder().setHold(id("hold", request.getHold()))),
+                            PlanReplies::confirmed));
+        });
+    }
+
+    @Override
+    public void releaseHold(ReleaseHoldRequest request, StreamObserver<ReleaseHoldResponse> caller) {
+        Replies.mutation(request, caller, () -> {
+            String tenant = Authorizer.tenant(request.getHeader().getTenant());
+            return submitForOwner(
+                    request.getHeader(),
+                    state -> state.hold(request.getHold()).map(Hold::getTenant),
+                    new Mutations.Mutation<>(
+                            LedgerGrpc.getReleaseHoldMethod(),
+                            request,
+                            tenant,
+                            Envelope.newBuilder()
+                                    .setReleaseHold(ReleaseHold.newBuilder().setHold(id("hold", request.getHold()))),
+                            done -> ReleaseHoldResponse.newBuilder()
+                                    .setRevision(done.revision())
+                                    .setHold(done.outcome().getHold())
+                                    .build()));
+        });
+    }
+
+    @Override
+    public void releaseAllocations(
+            ReleaseAllocationsRequest request, StreamObserver<ReleaseAllocationsResponse> caller) {
+        Replies.mutation(request, caller, () -> {
+            String tenant = Authorizer.tenant(request.getHeader().getTenant());
+            checkRelease(request);
+            return submitForOwner(
+                    request.getHeader(),
+                    state -> request.getName().isEmpty() ? owner(state, request) : Optional.of(tenant),
+                    new Mutations.Mutation<>(
+                            LedgerGrpc.getReleaseAllocationsMethod(),
+                            request,
+                            tenant,
+                            Envelope.newBuilder()
+                                    .setReleaseAllocations(ReleaseAllocations.newBuilder()
+                                            .setName(request.getName())
+                                            .addAllAllocations(request.getAllocationsList())),
+                            done -> ReleaseAllocationsResponse.newBuilder()
+                                    .setRevision(done.revision())
+                                    .setReleased(done.outcome().getReleased().getCount())
+                                    .build()));
+        });
+    }
+
+    /** Acts for the tenant that owns what the request names by id, if the caller may act on any and has named none. */
+    private <Q extends Message, R> CompletableFuture<R> submitForOwner(
+            RequestHeader header, Function<ClusterState, Optional<String>> owner, Mutations.Mutation<Q, R> ask) {
+        if (!Authorizer.spansTenants(header.getTenant())) {
+            return mutations.submit(ask);
+        }
+        return mutations.submit(
+                ask.method(), ask.request(), view -> owner.apply(view.state()).isPresent(), view -> {
+                    owner.apply(view.state()).ifPresent(ask.command()::setTenant);
+                    return ask;
+                });
+    }
+
+    /** That of the first listed allocation. */
+    private static Optional<String> owner(ClusterState state, ReleaseAllocationsRequest request) {
+        return request.getAllocationsList().stream()
+                .flatMap(ref -> state.allocation(ref.getNode(), ref.getId()).stream())
+                .map(Allocation::getTenant)
+                .findFirst();
+    }
+
+    private static void checkRelease(ReleaseAllocationsRequest request) {
+        boolean named = !request.getName().isEmpty();
+        if (named == request.getAllocationsCount() > 0) {
+            throw Problems.invalid("name: " + (named ? "set beside allocations" : "empty, without allocations")
+                    + " (expected: either a name or allocations)");
+        }
+        if (named) {
+            Problems.require(Names.subdomainProblem("name", request.getName()));
+        }
+        Problems.range("allocations", request.getAllocationsCount(), 0, LedgerLimits.PLACEMENTS_PER_PLAN_MAX);
+        request.getAllocationsList().forEach(ref -> PlanAdmission.ref("allocations", ref));
+    }
+
+    @Override
+    public void listAllocations(ListAllocationsRequest request, StreamObserver<ListAllocationsResponse> caller) {
+        Replies.read(caller, () -> {
+            AllocationFilter filter = request.getFilter().toBuilder()
+                    .setTenant(Authorizer.tenantFilter(request.getFilter().getTenant()))
+                    .build();
+            return pages.start(request.getRead(), request.getPage())
+                    .thenApply(start -> lists.allocations(
+                            filter.toBuilder()
+                                    .setJobUid(JobScope.uid(start.view(), filter.getJobUid()))
+                                    .build(),
+                            start));
+        });
+    }
+
+    @Override
+    public void listHolds(ListHoldsRequest request, StreamObserver<ListHoldsResponse> caller) {
+        Replies.read(caller, () -> {
+            String tenant = Authorizer.tenantFilter(request.getTenant());
+            return pages.start(request.getRead(), request.getPage()).thenApply(start -> lists.holds(tenant, start));
+        });
+    }
+
+    @Override
+    public void listHistory(ListHistoryRequest request, StreamObserver<ListHistoryResponse> caller) {
+        Replies.read(caller, () -> {
+            String tenant = Authorizer.tenantFilter("");
+            if (request.getSubjectCase() == ListHistoryRequest.SubjectCase.SUBJECT_NOT_SET
+                    || (request.hasWithoutJob() && !request.getWithoutJob())) {
+                throw Problems.invalid("subject: empty (expected: allocation, device, node, jobUid or withoutJob)");
+            }
+            return pages.start(request.getRead(), request.getPage())
+                    .thenApply(start -> lists.history(
+                            request.hasJobUid()
+                                    ? request.toBuilder()
+                                            .setJobUid(JobScope.uid(start.view(), request.getJobUid()))
+                                            .build()
+                                    : request,
+                            tenant,
+                            start));
+        });
+    }
+
+    private static String id(String field, String requested) {
+        Problems.require(Names.requestIdProblem(field, requested));
+        return requested;
+    }
+}

@@ -1,0 +1,50 @@
+package io.surestate.server.subsystem.node;
+
+import io.grpc.BindableService;
+import io.surestate.server.access.auth.JobTokenKeys;
+import io.surestate.server.subsystem.ServerContext;
+import io.surestate.server.subsystem.Subsystem;
+import io.surestate.server.subsystem.node.relay.ExecRelay;
+import io.surestate.server.subsystem.node.relay.OutputRelay;
+import io.surestate.server.subsystem.node.session.AgentHub;
+import io.surestate.server.transport.rest.Route;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** The agents' streams, and cordoning, draining and fencing of nodes. */
+public final class NodeSubsystem implements Subsystem {
+    private final OutputRelay outputs;
+    private final ExecRelay execs;
+    private final List<BindableService> services;
+
+    public NodeSubsystem(
+            ServerContext server,
+            AgentHub agents,
+            Function<String, Optional<String>> migrationReason,
+            JobTokenKeys keys) {
+        outputs = new OutputRelay(agents, server.serverId());
+        execs = new ExecRelay(agents, server.serverId());
+        services = List.of(
+                new NodesService(server.mutations(), agents, migrationReason, server.api()),
+                new AgentsService(agents, outputs, execs, server.api().leader(), keys));
+    }
+
+    public OutputRelay outputs() {
+        return outputs;
+    }
+
+    public ExecRelay execs() {
+        return execs;
+    }
+
+    @Override
+    public List<BindableService> services() {
+        return services;
+    }
+
+    @Override
+    public List<Route<?, ?>> routes() {
+        return NodeRoutes.all();
+    }
+}

@@ -1,0 +1,48 @@
+package io.surestate.server.subsystem.node.session;
+
+import io.surestate.server.replication.apply.ApplyListeners;
+import io.surestate.statemachine.AppliedEntry;
+import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.state.Change;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Nodes whose tasks or allocations changed, each with the revision of its last change. Filled by the apply thread. The leader loop takes a
+ * node only together with a view that holds the change, in whatever order the two threads run.
+ */
+public final class ChangedNodes implements ApplyListeners {
+    private final Map<String, Long> revisions = new ConcurrentHashMap<>();
+
+    @Override
+    public void applied(List<AppliedEntry> entries) {
+        for (AppliedEntry entry : entries) {
+            entry.changes().forEach(change -> add(change, entry.revision()));
+        }
+    }
+
+    private void add(Change change, long revision) {
+        if (change instanceof Change.TaskPut put && !put.task().getNode().isEmpty()) {
+            revisions.put(put.task().getNode(), revision);
+        } else if (change instanceof Change.AllocationPut put) {
+            revisions.put(put.allocation().getNode(), revision);
+        } else if (change instanceof Change.AllocationRemoved removed) {
+            revisions.put(removed.allocation().getNode(), revision);
+        }
+    }
+
+    @Override
+    public void restored(StateView view) {
+        revisions.clear();
+    }
+
+    /** Takes the nodes whose changes the view at this revision holds; later changes stay. */
+    List<String> takeUpTo(long revision) {
+        return revisions.entrySet().stream()
+                .filter(change -> change.getValue() <= revision)
+                .filter(change -> revisions.remove(change.getKey(), change.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+}

@@ -1,0 +1,114 @@
+package io.surestate.server.subsystem.node.session;
+
+import io.surestate.api.limits.AgentLimits;
+import io.surestate.api.v1.DesiredState;
+import io.surestate.api.v1.DesiredTask;
+import io.surestate.server.replication.apply.Views;
+import io.surestate.statemachine.StateView;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+/**
+ * Sends each agent what its node should run: when the ledger changed it, and again from time to time until the ledger shows that every
+ * task started or stopped as desired, so that no lost message leaves a job waiting. Leader loop only.
+ */
+final class DesiredStateUpdates {
+    private static final long NANOS_PER_MILLI = 1_000_000;
+    private static final long RESEND_CHECK_NANOS = 1_000 * NANOS_PER_MILLI;
+
+    private final Views views;
+    private final ChangedNodes changed;
+    private final Function<String, Optional<AgentSession>> sessions;
+    private final LongSupplier monotonicNanos;
+    private final SendWindow window;
+    /** Nodes with a change that their agents were not sent yet, the longest waiting first. */
+    private final Set<String> pending = new LinkedHashSet<>();
+    /** When nodes with tasks still to start or stop are sent their desired state again. */
+    private final Map<String, Resend> resends = new HashMap<>();
+
+    private long resendCheckNanos;
+
+    private record Resend(long dueNanos, long intervalMillis) {}
+
+    /** @param sessions the present session of a node by its name */
+    DesiredStateUpdates(
+            Views views,
+            ChangedNodes changed,
+            Function<String, Optional<AgentSession>> sessions,
+            LongSupplier monotonicNanos,
+            SendWindow window) {
+        this.window = window;
+        this.views = views;
+        this.changed = changed;
+        this.sessions = sessions;
+        this.monotonicNanos = monotonicNanos;
+    }
+
+    /** No agent is registered in the new term yet; each is sent everything when it is. */
+    void begin() {
+        pending.clear();
+        resends.clear();
+        resendCheckNanos = monotonicNanos.getAsLong();
+    }
+
+    /** For an agent that has just registered. */
+    void send(AgentSession session) {
+        if (!send(session, new GangRanks(views.newest().state()), AgentLimits.DESIRED_RESEND_MILLIS_MIN)) {
+            pending.add(session.node());
+        }
+    }
+
+    void poll() {
+        StateView view = views.newest();
+        pending.addAll(changed.takeUpTo(view.revision()));
+        GangRanks rankCache = new GangRanks(view.state());
+        long nowNanos = monotonicNanos.getAsLong();
+        pending.removeIf(node -> sessions.apply(node)
+                .map(session -> send(session, rankCache, AgentLimits.DESIRED_RESEND_MILLIS_MIN))
+                .orElse(true));
+        if (nowNanos - resendCheckNanos >= RESEND_CHECK_NANOS) {
+            resendCheckNanos = nowNanos;
+            resend(rankCache, nowNanos);
+        }
+    }
+
+    private void resend(GangRanks rankCache, long nowNanos) {
+        resends.keySet().removeIf(node -> sessions.apply(node).isEmpty());
+        Map.copyOf(resends).forEach((node, resend) -> {
+            if (nowNanos - resend.dueNanos() >= 0) {
+                long interval = Math.min(2 * resend.intervalMillis(), AgentLimits.DESIRED_RESEND_MILLIS_MAX);
+                sessions.apply(node).ifPresent(session -> send(session, rankCache, interval));
+            }
+        });
+    }
+
+    /** False = not now. */
+    private boolean send(AgentSession session, GangRanks rankCache, long resendMillis) {
+        long nowNanos = monotonicNanos.getAsLong();
+        if (!session.isDesiredStateDue(nowNanos)) {
+            return false;
+        }
+        DesiredState desired = DesiredTasks.of(rankCache, session.node());
+        if (!window.acquire(session.link(), desired.getSerializedSize())) {
+            session.postponeDesiredState(nowNanos);
+            return false;
+        }
+        session.sendDesiredState(desired, nowNanos);
+        if (desired.getTasksList().stream().allMatch(DesiredStateUpdates::runs)) {
+            resends.remove(session.node());
+        } else {
+            resends.put(session.node(), new Resend(nowNanos + resendMillis * NANOS_PER_MILLI, resendMillis));
+        }
+        return true;
+    }
+
+    /** Whether the ledger shows the task as the agent is to have it. */
+    private static boolean runs(DesiredTask task) {
+        return task.getStarted() && !task.getStop();
+    }
+}

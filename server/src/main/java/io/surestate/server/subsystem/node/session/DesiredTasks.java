@@ -1,0 +1,163 @@
+package io.surestate.server.subsystem.node.session;
+
+import io.surestate.api.Roles;
+import io.surestate.api.limits.JobLimits;
+import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.AllocationState;
+import io.surestate.api.v1.DesiredState;
+import io.surestate.api.v1.DesiredTask;
+import io.surestate.api.v1.EnvVar;
+import io.surestate.api.v1.Gang;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.Label;
+import io.surestate.api.v1.Rank;
+import io.surestate.api.v1.Task;
+import io.surestate.api.v1.TaskGroup;
+import io.surestate.api.v1.TaskRef;
+import io.surestate.api.v1.TaskState;
+import io.surestate.statemachine.job.TaskReports;
+import io.surestate.statemachine.state.JobEntry;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+
+/** Computes a node's desired state from the cluster state. Pure. */
+final class DesiredTasks {
+    private static final String MASTER_PORT = "MASTER_PORT";
+
+    private DesiredTasks() {}
+
+    /** Tasks and gangs; a revision is for the session to give. */
+    static DesiredState of(GangRanks rankCache, String node) {
+        DesiredState.Builder desired = DesiredState.newBuilder();
+        Map<String, Gang> gangs = new TreeMap<>();
+        rankCache.state().node(node).ifPresent(entry -> {
+            DevicePeers peers = new DevicePeers(rankCache.state(), entry);
+            entry.allocations().stream()
+                    .flatMap(allocation -> desired(rankCache, allocation).stream())
+                    .map(task -> ranked(task, rankCache, gangs))
+                    .forEach(task -> desired.addTasks(task.hasRank() ? peers.addTo(task) : task));
+        });
+        return DesiredStateLimit.apply(desired.addAllGangs(gangs.values()).build());
+    }
+
+    /** Gang membership is large, so only tasks that have yet to start get it. */
+    private static DesiredTask ranked(DesiredTask task, GangRanks rankCache, Map<String, Gang> gangs) {
+        TaskRef ref = task.getAllocation().getTask();
+        Optional<JobEntry> job =
+                rankCache.state().job(ref.getJobUid()).filter(entry -> !task.getStarted() && !task.getStop());
+        OptionalInt position =
+                job.map(entry -> entry.position(ref.getGroup(), ref.getIndex())).orElse(OptionalInt.empty());
+        if (job.isEmpty() || position.isEmpty()) {
+            return task;
+        }
+        GangRanks.Ranks gangRanks = rankCache.of(job.get());
+        Rank rank = gangRanks.ranks().get(position.getAsInt());
+        if (rank == null) {
+            return task;
+        }
+        gangs.put(ref.getJobUid(), gangRanks.gang());
+        DesiredTask.Builder ranked = task.toBuilder().setRank(rank);
+        int port = gangRanks.gang().getMasterPort();
+        if (port != 0 && needsPortInEnvironment(rankCache, task)) {
+            ranked.getGroupBuilder()
+                    .addEnv(EnvVar.newBuilder().setName(MASTER_PORT).setValue(Integer.toString(port)));
+        }
+        return ranked.build();
+    }
+
+    /** Released agents ignore the gang's reserved port, but let the job's environment override the one that they compute. */
+    private static boolean needsPortInEnvironment(GangRanks rankCache, DesiredTask task) {
+        return rankCache
+                        .state()
+                        .node(task.getAllocation().getNode())
+                        .filter(entry -> entry.node().getSpec().getMasterPorts().isEmpty())
+                        .isPresent()
+                && task.getGroup().getEnvList().stream()
+                        .noneMatch(variable -> variable.getName().equals(MASTER_PORT));
+    }
+
+    private static Optional<DesiredTask> desired(GangRanks rankCache, Allocation allocation) {
+        if (!TaskReports.mayRun(allocation)) {
+            return Optional.empty();
+        }
+        Optional<JobEntry> job = rankCache.state().job(allocation.getTask().getJobUid());
+        Optional<DesiredTask> owned = job.flatMap(entry -> entry.task(
+                        allocation.getTask().getGroup(), allocation.getTask().getIndex())
+                .filter(task -> task.getAttempt() == allocation.getTask().getAttempt())
+                .map(task -> desired(entry, rankCache.group(entry, task.getGroup()), task, allocation)));
+        return owned.or(() -> Optional.of(orphan(allocation)));
+    }
+
+    /** Its job was force-cancelled: the agent must stop it and confirm the release. */
+    private static DesiredTask orphan(Allocation allocation) {
+        return DesiredTask.newBuilder()
+                .setAllocation(allocation)
+                .setTenant(allocation.getTenant())
+                .setOnLeaseEnd(allocation.getOnLeaseEnd())
+                .setStop(true)
+                .setGraceMillis(JobLimits.STOP_GRACE_MILLIS)
+                .setGraceExplicit(true)
+                .build();
+    }
+
+    private static DesiredTask desired(JobEntry entry, TaskGroup group, Task task, Allocation allocation) {
+        Job job = entry.job();
+
+        DesiredTask.Builder desired = DesiredTask.newBuilder()
+                .setAllocation(allocation)
+                .setJobName(job.getName())
+                .setTenant(job.getTenant())
+                .setGroup(group)
+                .setOnLeaseEnd(allocation.getOnLeaseEnd())
+                .setResumeStep(job.getStatus().getCheckpoint().getStep())
+                .setStarted(started(task.getState()))
+                .setStop(allocation.getState() == AllocationState.ALLOCATION_STATE_RELEASING)
+                .setCheckpointFirst(job.getStatus().getPlannedStop())
+                .setGraceMillis(graceMillis(job.getSpec()))
+                .setGraceExplicit(job.getSpec().getStopGraceMillis() != 0);
+        if (!job.getPrincipal().equals(Roles.ANONYMOUS)) {
+            desired.setPrincipal(job.getPrincipal());
+        }
+        if (!desired.getStarted()) {
+            addLaunchData(job, desired);
+        }
+        if (job.getSpec().hasCheckpoint()) {
+            desired.setCheckpoint(job.getSpec().getCheckpoint());
+        }
+        return desired.build();
+    }
+
+    private static void addLaunchData(Job job, DesiredTask.Builder desired) {
+        JobSpec spec = job.getSpec();
+        if (job.hasElement()) {
+            desired.setElement(job.getElement());
+        }
+        if (spec.hasTimeLimitSignal()) {
+            desired.setTimeLimitSignal(spec.getTimeLimitSignal()).setTimeLimitMillis(spec.getTimeLimitMillis());
+        }
+        slurmName(spec).ifPresent(desired::setDisplayName);
+    }
+
+    private static long graceMillis(JobSpec spec) {
+        if (spec.getStopGraceMillis() != 0) {
+            return spec.getStopGraceMillis();
+        }
+        return slurmName(spec).isPresent() ? JobLimits.STOP_GRACE_MILLIS_SBATCH : JobLimits.STOP_GRACE_MILLIS;
+    }
+
+    /** Every job of sbatch has one. */
+    private static Optional<String> slurmName(JobSpec spec) {
+        return spec.getAnnotationsList().stream()
+                .filter(annotation -> annotation.getKey().equals("slurm/job-name"))
+                .map(Label::getValue)
+                .findFirst();
+    }
+
+    /** Whether the ledger recorded a start. A stopping task may never have started; the agent knows. */
+    private static boolean started(TaskState state) {
+        return state == TaskState.TASK_STATE_STARTING || state == TaskState.TASK_STATE_RUNNING;
+    }
+}

@@ -1,0 +1,72 @@
+package io.surestate.server.subsystem.node.telemetry;
+
+import io.surestate.api.v1.NodeTelemetry;
+import io.surestate.api.v1.Telemetry;
+import io.surestate.scheduler.rule.Rule;
+import java.util.Optional;
+import java.util.Set;
+
+/** One node's recent telemetry and pressure. Thread-safe. */
+final class ObservedNode {
+    private static final long NANOS_PER_MILLI = 1_000_000;
+
+    private TelemetryWindow window = new TelemetryWindow(Telemetry.getDefaultInstance());
+    private Telemetry last = Telemetry.getDefaultInstance();
+    /** Without its devices and memory bandwidth: what a decision keeps. */
+    private Telemetry node = Telemetry.getDefaultInstance();
+
+    private NodePressure nodePressure = NodePressure.NONE;
+    private long heardNanos;
+
+    synchronized void heard(Telemetry telemetry, long nanos) {
+        if (!window.fits(telemetry)) {
+            window = new TelemetryWindow(telemetry);
+        }
+        window.add(telemetry, nanos);
+        nodePressure = nodePressure.after(telemetry);
+        last = telemetry;
+        node = telemetry.getDevicesCount() == 0 && !telemetry.hasMemoryBandwidthBytesPerSecond()
+                ? telemetry
+                : telemetry.toBuilder()
+                        .clearDevices()
+                        .clearMemoryBandwidthBytesPerSecond()
+                        .build();
+        heardNanos = nanos;
+    }
+
+    synchronized Telemetry last() {
+        return last;
+    }
+
+    synchronized Telemetry node() {
+        return node;
+    }
+
+    synchronized int strain() {
+        return nodePressure.level();
+    }
+
+    /** The pressure rules that apply to the node. */
+    synchronized Set<Rule> pressure() {
+        return nodePressure.pressure().isEmpty() ? Set.of() : nodePressure.rules();
+    }
+
+    /** Why the node should be left, such as {@code 91 °C, at 40 % of its power limit}; empty = it need not. */
+    synchronized Optional<String> severePressure() {
+        return nodePressure.severe()
+                ? Optional.of(
+                        node.getTemperatureCelsius() + " °C, at " + node.getPowerMilli() / 10 + " % of its power limit")
+                : Optional.empty();
+    }
+
+    synchronized NodeTelemetry reported(String node, long nanos) {
+        return NodeTelemetry.newBuilder()
+                .setNode(node)
+                .setAgeMillis(Math.max(0, nanos - heardNanos) / NANOS_PER_MILLI)
+                .setLast(last)
+                .setMean(window.mean(nanos))
+                .setMax(window.max(nanos))
+                .setStrain(nodePressure.level())
+                .build();
+    }
+}

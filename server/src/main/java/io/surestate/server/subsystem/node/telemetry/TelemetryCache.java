@@ -1,0 +1,105 @@
+package io.surestate.server.subsystem.node.telemetry;
+
+import io.surestate.api.v1.NodeTelemetry;
+import io.surestate.api.v1.Telemetry;
+import io.surestate.scheduler.rule.Rule;
+import io.surestate.scheduler.view.NodeSignals;
+import io.surestate.statemachine.state.NodeEntry;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The latest telemetry of all nodes. Soft state that a new leader starts without. Written on the leader loop, read by
+ * any thread.
+ */
+public final class TelemetryCache implements NodeSignals {
+    private final ConcurrentSkipListMap<String, ObservedNode> byNode = new ConcurrentSkipListMap<>();
+    private final Uplinks uplinks = new Uplinks();
+    private final LongSupplier monotonicNanos;
+
+    public TelemetryCache(LongSupplier monotonicNanos) {
+        this.monotonicNanos = monotonicNanos;
+    }
+
+    public void heard(String node, Telemetry telemetry) {
+        byNode.computeIfAbsent(node, first -> new ObservedNode()).heard(telemetry, monotonicNanos.getAsLong());
+    }
+
+    public void forget() {
+        byNode.clear();
+    }
+
+    public void forget(String node) {
+        byNode.remove(node);
+    }
+
+    /** The newest of a node, without its devices, as a decision keeps it; the default instance = unknown. */
+    @Override
+    public Telemetry of(String node) {
+        return Optional.ofNullable(byNode.get(node)).map(ObservedNode::node).orElse(Telemetry.getDefaultInstance());
+    }
+
+    /** Why a node should be left, such as {@code 91 °C, at 40 % of its power limit}; empty = it need not. */
+    public Optional<String> severePressure(String node) {
+        return Optional.ofNullable(byNode.get(node)).flatMap(ObservedNode::severePressure);
+    }
+
+    /** The number of active pressure signals. */
+    public int strain(String node) {
+        return Optional.ofNullable(byNode.get(node)).map(ObservedNode::strain).orElse(0);
+    }
+
+    /** The pressure rules that apply to a node. */
+    @Override
+    public Set<Rule> pressure(String node) {
+        Set<Rule> own = Optional.ofNullable(byNode.get(node))
+                .map(ObservedNode::pressure)
+                .orElse(Set.of());
+        return uplinks.isBusy(node)
+                ? Stream.concat(own.stream(), Stream.of(Rule.UPLINK)).collect(Collectors.toUnmodifiableSet())
+                : own;
+    }
+
+    /** Looks which domains of the fabric are busy, not more than once a second. Leader loop only. */
+    public void updateUplinks(Collection<NodeEntry> nodes) {
+        uplinks.check(nodes, monotonicNanos.getAsLong(), node -> of(node).getNetworkMilli());
+    }
+
+    /** A node's telemetry with the last minute's aggregates; empty if none was received. */
+    public Optional<NodeTelemetry> reported(String node) {
+        return Optional.ofNullable(byNode.get(node))
+                .map(observed -> observed.reported(node, monotonicNanos.getAsLong()));
+    }
+
+    /** The next nodes by name. */
+    public List<NodeTelemetry> after(String node, int most) {
+        List<NodeTelemetry> reported = new ArrayList<>();
+        for (Map.Entry<String, ObservedNode> entry : byNode.tailMap(node, false).entrySet()) {
+            if (reported.size() == most) {
+                break;
+            }
+            reported.add(entry.getValue().reported(entry.getKey(), monotonicNanos.getAsLong()));
+        }
+        return reported;
+    }
+
+    /** Gauges of each node in the Prometheus text format; empty on a server that does not lead. */
+    public String gauges() {
+        StringBuilder text = new StringBuilder();
+        for (NodeGauge gauge : NodeGauge.values()) {
+            if (!byNode.isEmpty()) {
+                gauge.describe(text);
+            }
+            byNode.forEach((node, observed) -> gauge.write(text, node, observed.last(), observed.strain()));
+        }
+        return text.toString();
+    }
+}

@@ -1,0 +1,166 @@
+package io.surestate.server.subsystem.queue;
+
+import io.grpc.Context;
+import io.surestate.api.Dependency;
+import io.surestate.api.JobGates;
+import io.surestate.api.limits.ApiLimits;
+import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.GetQueueResponse;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobExplanation;
+import io.surestate.api.v1.JobPhase;
+import io.surestate.api.v1.QueueEntry;
+import io.surestate.api.v1.TenantStatus;
+import io.surestate.scheduler.cluster.ClusterQueue;
+import io.surestate.scheduler.cluster.JobFacts;
+import io.surestate.scheduler.cluster.QueueSnapshot;
+import io.surestate.scheduler.forecast.Explainer;
+import io.surestate.scheduler.forecast.Forecast;
+import io.surestate.scheduler.virtual.ClusterRefusal;
+import io.surestate.server.error.Refused;
+import io.surestate.server.subsystem.scheduling.SchedulingLoop;
+import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.state.JobEntry;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Answers questions about the queue on the leader. Forecasts run on their own executor, one at a time. Thread-safe. */
+public final class QueueQueries {
+    /** Queries that may wait for the executor. */
+    public static final int WAITING_MAX = 32;
+
+    private static final long SNAPSHOT_SECONDS_MAX = 30;
+    private static final String DRAFT_UID = "draft";
+
+    private final SchedulingLoop scheduling;
+    private final Executor forecasts;
+
+    public QueueQueries(SchedulingLoop scheduling, Executor forecasts) {
+        this.scheduling = scheduling;
+        this.forecasts = forecasts;
+    }
+
+    /** @param tenant empty = all */
+    CompletableFuture<GetQueueResponse> queue(String tenant, int limit) {
+        return query(
+                queue -> queue.snapshot(
+                        job -> tenant.isEmpty() || job.getTenant().equals(tenant), limit),
+                snapshot -> response(snapshot, tenant));
+    }
+
+    /** An array is explained by its first pending element, or else by its next one. */
+    CompletableFuture<JobExplanation> explain(StateView view, Job job) {
+        if (job.getStatus().hasArray() && view.state().job(job.getUid()).isPresent() && !JobGates.isGated(job)) {
+            return view.state().elements(job).stream()
+                    .map(JobEntry::job)
+                    .filter(element -> element.getStatus().getPhase() == JobPhase.JOB_PHASE_PENDING)
+                    .findFirst()
+                    .map(element -> explain(view, element))
+                    .orElseGet(() -> CompletableFuture.completedFuture(JobExplanation.newBuilder()
+                            .setReason(
+                                    job.getStatus().getArray().getQueued().isEmpty()
+                                            ? "nothing: no element waits"
+                                            : "the end of its running elements")
+                            .build()));
+        }
+        if (job.getStatus().getPhase() == JobPhase.JOB_PHASE_PENDING
+                && view.state().job(job.getUid()).isEmpty()) {
+            return CompletableFuture.completedFuture(JobExplanation.newBuilder()
+                    .setReason("earlier elements of its array")
+                    .build());
+        }
+        return query(
+                queue -> queue.snapshot(queued -> queued.getUid().equals(job.getUid()), 1),
+                snapshot -> Explainer.explain(
+                        snapshot,
+                        snapshot.state().job(job.getUid()).map(JobEntry::job).orElse(job)));
+    }
+
+    /** Of an array, one element. Dependencies on jobs that have finished count as satisfied. */
+    CompletableFuture<JobExplanation> explainDraft(StateView view, Job admitted) {
+        Job.Builder draft = admitted.toBuilder().setUid(DRAFT_UID);
+        List<Dependency> open = Dependency.listOf(admitted.getSpec().getDependencies()).stream()
+                .filter(one -> view.state()
+                        .liveJob(admitted.getTenant(), one.job())
+                        .or(() -> view.state().job(one.job()))
+                        .filter(entry -> entry.job().getTenant().equals(admitted.getTenant()))
+                        .isPresent())
+                .toList();
+        draft.getSpecBuilder().clearArray().setDependencies(Dependency.toMessage(open));
+        Job job = draft.build();
+        return query(queue -> queue.snapshotWith(job), snapshot -> {
+            try {
+                return Explainer.explainDraft(snapshot, job);
+            } catch (ClusterRefusal refused) {
+                throw Refused.of(refused.code(), String.valueOf(refused.getMessage()));
+            }
+        });
+    }
+
+    /** The snapshot is taken when the query's turn comes, so that waiting queries cost the leader loop nothing. */
+    private <R> CompletableFuture<R> query(
+            Function<ClusterQueue, QueueSnapshot> read, Function<QueueSnapshot, R> answer) {
+        Context call = Context.current();
+        try {
+            return CompletableFuture.supplyAsync(
+                    () -> {
+                        if (call.isCancelled()) {
+                            throw Refused.of(ErrorCode.ERROR_CODE_UNAVAILABLE, "forecast: the caller has gone");
+                        }
+                        return answer.apply(scheduling
+                                .snapshot(read)
+                                .orTimeout(SNAPSHOT_SECONDS_MAX, TimeUnit.SECONDS)
+                                .join());
+                    },
+                    forecasts);
+        } catch (RejectedExecutionException busy) {
+            throw Refused.exhausted("forecasts: " + WAITING_MAX + " are waiting (expected: fewer; try again)");
+        }
+    }
+
+    private static GetQueueResponse response(QueueSnapshot snapshot, String tenant) {
+        GetQueueResponse.Builder response = GetQueueResponse.newBuilder()
+                .setSettings(JobFacts.settings(snapshot.state().meta()))
+                .setPendingJobs(snapshot.selectedJobs())
+                .setRevision(snapshot.state().revision());
+        long bytes = 0;
+        for (TenantStatus status : snapshot.tenants()) {
+            if ((tenant.isEmpty() || status.getTenant().getName().equals(tenant)) && bytes < ApiLimits.PAGE_BYTES_MAX) {
+                bytes += status.getSerializedSize();
+                response.addTenants(status);
+            }
+        }
+        if (!snapshot.selected().isEmpty()) {
+            Forecast forecast = new Forecast(snapshot);
+            forecast.run(snapshot.selected().stream()
+                    .map(position -> position.job().getUid())
+                    .collect(Collectors.toCollection(TreeSet::new)));
+            snapshot.selected().forEach(position -> response.addJobs(entry(snapshot, position, forecast)));
+        }
+        return response.build();
+    }
+
+    private static QueueEntry entry(QueueSnapshot snapshot, QueueSnapshot.Position position, Forecast forecast) {
+        Job job = position.job();
+        Forecast.Start start = forecast.startOf(job.getUid(), position);
+        return QueueEntry.newBuilder()
+                .setPosition(position.position())
+                .setName(job.getName())
+                .setTenant(job.getTenant())
+                .setUid(job.getUid())
+                .setPriority(job.getSpec().getPriority())
+                .setTimeLimitMillis(job.getSpec().getTimeLimitMillis())
+                .setPredictedRunMillis(snapshot.predict(job).orElse(0))
+                .setExpectedStartMillis(start.time())
+                .setStartBasis(start.basis())
+                .setReason(position.reason()
+                        .substring(0, Math.min(position.reason().length(), ApiLimits.REASON_CHARS_MAX)))
+                .build();
+    }
+}

@@ -1,0 +1,29 @@
+package io.surestate.server.subsystem.queue;
+
+import io.grpc.BindableService;
+import io.surestate.server.subsystem.ServerContext;
+import io.surestate.server.subsystem.Subsystem;
+import io.surestate.server.subsystem.scheduling.SchedulingLoop;
+import io.surestate.server.transport.rest.Route;
+import java.util.List;
+import java.util.concurrent.Executor;
+
+/** The queue with its forecasts and explanations, tenants and advance reservations. */
+public final class QueueSubsystem implements Subsystem {
+    private final SchedulingService service;
+
+    public QueueSubsystem(ServerContext server, SchedulingLoop scheduling) {
+        Executor forecasts = server.threads().worker("surestate-forecast", QueueQueries.WAITING_MAX);
+        service = new SchedulingService(server.mutations(), new QueueQueries(scheduling, forecasts), server.api());
+    }
+
+    @Override
+    public List<BindableService> services() {
+        return List.of(service);
+    }
+
+    @Override
+    public List<Route<?, ?>> routes() {
+        return QueueRoutes.all();
+    }
+}

@@ -1,0 +1,264 @@
+package io.surestate.server.subsystem.queue;
+
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
+import io.grpc.stub.StreamObserver;
+import io.surestate.api.Names;
+import io.surestate.api.limits.SchedulingLimits;
+import io.surestate.api.v1.AdvanceReservation;
+import io.surestate.api.v1.CreateReservationRequest;
+import io.surestate.api.v1.CreateReservationResponse;
+import io.surestate.api.v1.DeleteReservationRequest;
+import io.surestate.api.v1.DeleteReservationResponse;
+import io.surestate.api.v1.DeleteTenantRequest;
+import io.surestate.api.v1.DeleteTenantResponse;
+import io.surestate.api.v1.ExplainJobRequest;
+import io.surestate.api.v1.ExplainJobResponse;
+import io.surestate.api.v1.GetQueueRequest;
+import io.surestate.api.v1.GetQueueResponse;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.ListReservationsRequest;
+import io.surestate.api.v1.ListReservationsResponse;
+import io.surestate.api.v1.ListTenantsRequest;
+import io.surestate.api.v1.ListTenantsResponse;
+import io.surestate.api.v1.PutTenantRequest;
+import io.surestate.api.v1.PutTenantResponse;
+import io.surestate.api.v1.ReadOptions;
+import io.surestate.api.v1.RequestHeader;
+import io.surestate.api.v1.SchedulingGrpc;
+import io.surestate.api.v1.SetQueueSettingsRequest;
+import io.surestate.api.v1.SetQueueSettingsResponse;
+import io.surestate.log.v1.CreateReservation;
+import io.surestate.log.v1.DeleteReservation;
+import io.surestate.log.v1.DeleteTenant;
+import io.surestate.log.v1.Envelope;
+import io.surestate.log.v1.PutTenant;
+import io.surestate.log.v1.SetQueueSettings;
+import io.surestate.scheduler.calendar.Window;
+import io.surestate.scheduler.tenant.TenantTree;
+import io.surestate.server.api.ApiContext;
+import io.surestate.server.api.Authorizer;
+import io.surestate.server.api.Callers;
+import io.surestate.server.api.LeaderCalls;
+import io.surestate.server.api.Problems;
+import io.surestate.server.api.Reads;
+import io.surestate.server.api.Replies;
+import io.surestate.server.api.request.Mutations;
+import io.surestate.server.replication.commit.CommandOutcome;
+import io.surestate.server.subsystem.job.JobAdmission;
+import io.surestate.server.subsystem.job.batch.JobScope;
+import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.decision.FeatureLevels;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** The Scheduling gRPC service. Any server lists tenants and reservations; everything else goes to the leader. */
+public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
+    private final Mutations mutations;
+    private final QueueQueries queries;
+    private final Reads reads;
+    private final LeaderCalls leader;
+
+    public SchedulingService(Mutations mutations, QueueQueries queries, ApiContext api) {
+        this.mutations = mutations;
+        this.queries = queries;
+        this.reads = api.reads();
+        this.leader = api.leader();
+    }
+
+    @Override
+    public void createTenant(PutTenantRequest request, StreamObserver<PutTenantResponse> caller) {
+        Replies.mutation(request, caller, () -> putTenant(SchedulingGrpc.getCreateTenantMethod(), request, true));
+    }
+
+    @Override
+    public void updateTenant(PutTenantRequest request, StreamObserver<PutTenantResponse> caller) {
+        Replies.mutation(request, caller, () -> putTenant(SchedulingGrpc.getUpdateTenantMethod(), request, false));
+    }
+
+    private CompletableFuture<PutTenantResponse> putTenant(
+            MethodDescriptor<PutTenantRequest, PutTenantResponse> method, PutTenantRequest request, boolean create) {
+        PutTenant.Builder command = PutTenant.newBuilder()
+                .setTenant(PolicyAdmission.tenant(request.getTenant()))
+                .setCreate(create);
+        return mutate(
+                method,
+                request,
+                request.getHeader(),
+                Envelope.newBuilder().setPutTenant(command),
+                done -> PutTenantResponse.newBuilder()
+                        .setTenant(done.outcome().getTenant())
+                        .setRevision(done.revision())
+                        .build());
+    }
+
+    @Override
+    public void deleteTenant(DeleteTenantRequest request, StreamObserver<DeleteTenantResponse> caller) {
+        Replies.mutation(request, caller, () -> {
+            Problems.require(Names.subdomainProblem("name", request.getName()));
+            return mutate(
+                    SchedulingGrpc.getDeleteTenantMethod(),
+                    request,
+                    request.getHeader(),
+                    Envelope.newBuilder()
+                            .setDeleteTenant(DeleteTenant.newBuilder().setName(request.getName())),
+                    done -> DeleteTenantResponse.newBuilder()
+                            .setRevision(done.revision())
+                            .build());
+        });
+    }
+
+    @Override
+    public void listTenants(ListTenantsRequest request, StreamObserver<ListTenantsResponse> caller) {
+        Replies.read(caller, () -> {
+            String own = Authorizer.tenantFilter("");
+            return reads.view(request.getRead())
+                    .thenApply(view -> ListTenantsResponse.newBuilder()
+                            .addAllTenants(view.state().policy().tenants().stream()
+                                    .filter(tenant ->
+                                            own.isEmpty() || tenant.getName().equals(own))
+                                    .toList())
+                            .setRevision(view.revision())
+                            .build());
+        });
+    }
+
+    @Override
+    public void createReservation(CreateReservationRequest request, StreamObserver<CreateReservationResponse> caller) {
+        Replies.mutation(
+                request,
+                caller,
+                () -> mutate(
+                        SchedulingGrpc.getCreateReservationMethod(),
+                        request,
+                        request.getHeader(),
+                        Envelope.newBuilder()
+                                .setCreateReservation(CreateReservation.newBuilder()
+                                        .setReservation(PolicyAdmission.reservation(request.getReservation()))),
+                        done -> CreateReservationResponse.newBuilder()
+                                .setRevision(done.revision())
+                                .build()));
+    }
+
+    @Override
+    public void deleteReservation(DeleteReservationRequest request, StreamObserver<DeleteReservationResponse> caller) {
+        Replies.mutation(request, caller, () -> {
+            Problems.require(Names.labelProblem("name", request.getName()));
+            return mutate(
+                    SchedulingGrpc.getDeleteReservationMethod(),
+                    request,
+                    request.getHeader(),
+                    Envelope.newBuilder()
+                            .setDeleteReservation(DeleteReservation.newBuilder().setName(request.getName())),
+                    done -> DeleteReservationResponse.newBuilder()
+                            .setRevision(done.revision())
+                            .build());
+        });
+    }
+
+    @Override
+    public void listReservations(ListReservationsRequest request, StreamObserver<ListReservationsResponse> caller) {
+        Replies.read(caller, () -> {
+            String own = Authorizer.tenantFilter("");
+            return reads.view(request.getRead()).thenApply(view -> {
+                ListReservationsResponse.Builder response =
+                        ListReservationsResponse.newBuilder().setRevision(view.revision());
+                view.state()
+                        .policy()
+                        .reservations()
+                        .forEach(reservation -> response.addReservations(shown(view, reservation, own)));
+                return response.build();
+            });
+        });
+    }
+
+    /** A reservation affects all tenants, but a caller of one tenant does not learn the names of the others. */
+    private static AdvanceReservation shown(StateView view, AdvanceReservation reservation, String own) {
+        AdvanceReservation.Builder shown = reservation.toBuilder();
+        Window.notEndedAt(reservation, System.currentTimeMillis())
+                .ifPresent(window -> shown.setNextStartMillis(window.start()));
+        if (!own.isEmpty()) {
+            shown.clearTenants()
+                    .addAllTenants(new TenantTree(view.state().policy().tenants())
+                            .path(own).stream()
+                                    .filter(reservation.getTenantsList()::contains)
+                                    .sorted()
+                                    .toList());
+        }
+        return shown.build();
+    }
+
+    @Override
+    public void setQueueSettings(SetQueueSettingsRequest request, StreamObserver<SetQueueSettingsResponse> caller) {
+        Replies.mutation(
+                request,
+                caller,
+                () -> mutate(
+                        SchedulingGrpc.getSetQueueSettingsMethod(),
+                        request,
+                        request.getHeader(),
+                        Envelope.newBuilder()
+                                .setSetQueueSettings(SetQueueSettings.newBuilder()
+                                        .setSettings(PolicyAdmission.settings(request.getSettings()))),
+                        done -> SetQueueSettingsResponse.newBuilder()
+                                .setRevision(done.revision())
+                                .build()));
+    }
+
+    private <Q extends Message, R> CompletableFuture<R> mutate(
+            MethodDescriptor<Q, R> method,
+            Q request,
+            RequestHeader header,
+            Envelope.Builder command,
+            Function<CommandOutcome, R> reply) {
+        return mutations.submit(new Mutations.Mutation<>(
+                method,
+                request,
+                Authorizer.tenant(header.getTenant()),
+                command,
+                view -> Problems.belowLevel(view, FeatureLevels.TENANTS),
+                reply));
+    }
+
+    @Override
+    public void getQueue(GetQueueRequest request, StreamObserver<GetQueueResponse> caller) {
+        Replies.read(caller, () -> {
+            String tenant = Authorizer.tenantFilter(request.getTenant());
+            Problems.range("limit", request.getLimit(), 0, SchedulingLimits.FORECAST_JOBS_MAX);
+            return onLeader(
+                    SchedulingGrpc.getGetQueueMethod(), request, view -> queries.queue(tenant, request.getLimit()));
+        });
+    }
+
+    @Override
+    public void explainJob(ExplainJobRequest request, StreamObserver<ExplainJobResponse> caller) {
+        Replies.read(caller, () -> {
+            JobScope scope = JobScope.toRead(
+                    request.getTenant().isEmpty() ? request.getDraft().getTenant() : request.getTenant());
+            if (request.hasDraft() && !request.getJob().isEmpty()) {
+                throw Problems.invalid("job: given with draft (expected: one of them)");
+            }
+            return onLeader(SchedulingGrpc.getExplainJobMethod(), request, view -> {
+                Job job = request.hasDraft()
+                        ? JobAdmission.admit(
+                                request.getDraft(),
+                                scope.tenant(),
+                                Callers.current().getPrincipal())
+                        : scope.require(view, request.getJob());
+                return (request.hasDraft() ? queries.explainDraft(view, job) : queries.explain(view, job))
+                        .thenApply(explanation -> ExplainJobResponse.newBuilder()
+                                .setName(job.getName())
+                                .setExplanation(explanation)
+                                .setRevision(view.revision())
+                                .build());
+            });
+        });
+    }
+
+    private <Q, R> CompletableFuture<R> onLeader(
+            MethodDescriptor<Q, R> method, Q request, Function<StateView, CompletableFuture<R>> answer) {
+        return leader.leading()
+                ? reads.view(ReadOptions.getDefaultInstance()).thenCompose(Callers.bound(answer))
+                : leader.unary(method, request);
+    }
+}

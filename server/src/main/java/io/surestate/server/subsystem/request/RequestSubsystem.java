@@ -1,0 +1,31 @@
+package io.surestate.server.subsystem.request;
+
+import io.grpc.BindableService;
+import io.surestate.api.v1.RequestsGrpc;
+import io.surestate.server.api.request.StateMemoryLimit;
+import io.surestate.server.replication.commit.GroupCommit;
+import io.surestate.server.subsystem.ServerContext;
+import io.surestate.server.subsystem.Subsystem;
+import io.surestate.server.transport.rest.Route;
+import java.util.List;
+
+/** Looking up, sealing and acknowledging the outcomes of requests. */
+public record RequestSubsystem(ServerContext server, GroupCommit commit, StateMemoryLimit memory) implements Subsystem {
+    @Override
+    public List<BindableService> services() {
+        return List.of(new RequestsService(commit, memory, server.api()));
+    }
+
+    @Override
+    public List<Route<?, ?>> routes() {
+        return List.of(
+                new Route<>("GET /v1/requests/{id}", RequestsGrpc.getGetOutcomeMethod(), "Get the outcome of a request")
+                        .bind("id=request_id", "tenant"),
+                new Route<>(
+                                "POST /v1/requests:acknowledge",
+                                RequestsGrpc.getAcknowledgeOutcomesMethod(),
+                                "Acknowledge outcomes")
+                        .bind("tenant")
+                        .takes(Route.Body.ARGUMENTS));
+    }
+}

@@ -1,0 +1,139 @@
+package io.surestate.server.subsystem.scheduling;
+
+import io.surestate.api.GroupSize;
+import io.surestate.api.Names;
+import io.surestate.api.v1.Countable;
+import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.TaskGroup;
+import io.surestate.scheduler.PendingGang;
+import io.surestate.scheduler.Schedule;
+import io.surestate.scheduler.Scheduler;
+import io.surestate.scheduler.cluster.UnitsReason;
+import io.surestate.scheduler.fabric.Fabric;
+import io.surestate.scheduler.view.PlacementViews;
+import io.surestate.server.error.Refused;
+import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.state.NodeEntry;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Checks whether a job could run if all registered hardware were free and healthy. Thread-safe. Feasible requests are
+ * cached until the cluster-wide resources change; hardware removed since then only makes such jobs wait.
+ */
+public final class Feasibility {
+    private static final int KNOWN_MAX = 1_024;
+
+    private final Object lock = new Object();
+    /** Guarded by lock, as everything below. */
+    private final Scheduler scheduler;
+
+    /** The cluster-wide resources that the cache is valid for. */
+    private List<Countable> counted = List.of();
+
+    private final Map<JobSpec, Boolean> feasible = new LinkedHashMap<>(16, 0.75f, true) {
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<JobSpec, Boolean> eldest) {
+            return size() > KNOWN_MAX;
+        }
+    };
+
+    /** The scheduler is used for this alone. */
+    public Feasibility(Scheduler scheduler) {
+        this.scheduler = scheduler;
+    }
+
+    /** Why the job can never run on what is registered; empty = it can, nothing is registered yet, or others place it. */
+    public Optional<Refused> refusal(StateView view, Job job) {
+        if (view.state().nodes().stream().noneMatch(NodeEntry::registered)
+                || !job.getSpec().getScheduler().equals(Names.SCHEDULER_DEFAULT)) {
+            return Optional.empty();
+        }
+        JobSpec requested = needs(job.getSpec());
+        Optional<String> unknown = unknownLevel(view, requested);
+        if (unknown.isPresent()) {
+            return Optional.of(Refused.of(ErrorCode.ERROR_CODE_UNSATISFIABLE, unknown.get()));
+        }
+        List<JobSpec> variants = view.state().accelerators().alternatives(requested);
+        if (variants.isEmpty()) {
+            return Optional.of(Refused.of(
+                    ErrorCode.ERROR_CODE_UNSATISFIABLE,
+                    "job: " + UnitsReason.of(view.state().meta(), requested)));
+        }
+        synchronized (lock) {
+            List<Countable> now = view.state().meta().getCountablesList();
+            if (!counted.equals(now)) {
+                feasible.clear();
+                counted = now;
+            }
+            if (feasible.containsKey(requested)) {
+                return Optional.empty();
+            }
+            Schedule schedule = scheduler.place(
+                    PlacementViews.empty(view.state()),
+                    List.of(new PendingGang("job", 1, 1, variants, List.of(), true)));
+            if (schedule.plan().getGangsCount() > 0) {
+                feasible.put(requested, true);
+                return Optional.empty();
+            }
+            return Optional.of(Refused.of(
+                    ErrorCode.ERROR_CODE_UNSATISFIABLE,
+                    "job: does not fit even on an empty cluster: "
+                            + schedule.reasons().get("job")
+                            + " (expected: a smaller request, or --allow-future to wait for such hardware)"));
+        }
+    }
+
+    /** Also checks preferred levels, so that a misspelt name is not silently ignored. */
+    private static Optional<String> unknownLevel(StateView view, JobSpec requested) {
+        Set<String> wanted = new TreeSet<>();
+        Stream.concat(
+                        Stream.of(requested.getTopology()),
+                        requested.getGroupsList().stream().map(TaskGroup::getTopology))
+                .forEach(topology -> wanted.addAll(List.of(
+                        topology.getPack(),
+                        topology.getWithin(),
+                        topology.getSpread().equals(Fabric.NODE) ? "" : topology.getSpread(),
+                        topology.getSliceLevel())));
+        wanted.remove("");
+        if (wanted.isEmpty()) {
+            return Optional.empty();
+        }
+        Set<String> named = new TreeSet<>();
+        view.state()
+                .nodes()
+                .forEach(entry ->
+                        entry.node().getSpec().getDomainsList().forEach(domain -> named.add(domain.getLevel())));
+        return wanted.stream()
+                .filter(level -> !named.contains(level))
+                .findFirst()
+                .map(level -> Names.message(
+                        "topology",
+                        level,
+                        "a known topology level: " + (named.isEmpty() ? "there are none" : String.join(", ", named))
+                                + "; or --allow-future"));
+    }
+
+    /** What placement depends on, without programs and policies. */
+    private static JobSpec needs(JobSpec spec) {
+        JobSpec.Builder needs = JobSpec.newBuilder().setType(spec.getType()).setTopology(spec.getTopology());
+        for (TaskGroup group : spec.getGroupsList()) {
+            needs.addGroups(TaskGroup.newBuilder()
+                    .setName(group.getName())
+                    .setCount(GroupSize.min(group))
+                    .setResources(group.getResources())
+                    .addAllNodeSelector(group.getNodeSelectorList())
+                    .setExclusive(group.getExclusive())
+                    .setAllDevices(group.getAllDevices())
+                    .setTopology(group.getTopology()));
+        }
+        return needs.build();
+    }
+}

@@ -1,0 +1,94 @@
+package io.surestate.server.subsystem.scheduling;
+
+import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.AllocationState;
+import io.surestate.api.v1.DeviceShare;
+import io.surestate.api.v1.Quarantine;
+import io.surestate.server.subsystem.node.telemetry.TelemetryCache;
+import io.surestate.statemachine.ledger.Drains;
+import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.NodeEntry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * A gang that should migrate off some of its allocations.
+ *
+ * @param allocations BOUND, not empty
+ * @param reason shown to users
+ * @param underPressure caused by node pressure, so it must move to other nodes
+ */
+record MigrationCandidate(String jobUid, List<Allocation> allocations, String reason, boolean underPressure) {
+    MigrationCandidate {
+        allocations = List.copyOf(allocations);
+    }
+
+    /** Why one allocation must be vacated. */
+    private record Cause(String reason, boolean underPressure) {}
+
+    /** All candidates, oldest first. A drain affects every job; unhealthy devices and overheating only movable ones. */
+    static List<MigrationCandidate> in(ClusterState state, TelemetryCache telemetry) {
+        TreeMap<String, List<Allocation>> allocations = new TreeMap<>();
+        TreeMap<String, Cause> causes = new TreeMap<>();
+        for (NodeEntry node : state.nodes()) {
+            Optional<String> severePressure =
+                    telemetry.severePressure(node.node().getName());
+            boolean some = node.draining()
+                    || severePressure.isPresent()
+                    || node.node().getStatus().getQuarantinedCount() > 0;
+            if (!some) {
+                continue;
+            }
+            for (Allocation allocation : node.allocations()) {
+                if (allocation.hasTask() && allocation.getState() == AllocationState.ALLOCATION_STATE_BOUND) {
+                    cause(state, node, severePressure, allocation).ifPresent(cause -> {
+                        String uid = allocation.getTask().getJobUid();
+                        allocations
+                                .computeIfAbsent(uid, any -> new ArrayList<>())
+                                .add(allocation);
+                        causes.putIfAbsent(uid, cause);
+                    });
+                }
+            }
+        }
+        return causes.entrySet().stream()
+                .map(gang -> new MigrationCandidate(
+                        gang.getKey(),
+                        allocations.getOrDefault(gang.getKey(), List.of()),
+                        gang.getValue().reason(),
+                        gang.getValue().underPressure()))
+                .toList();
+    }
+
+    private static Optional<Cause> cause(
+            ClusterState state, NodeEntry node, Optional<String> severePressure, Allocation allocation) {
+        if (node.draining()) {
+            return Optional.of(new Cause(Drains.reason(node), false));
+        }
+        boolean movable = state.job(allocation.getTask().getJobUid())
+                .map(entry -> entry.job().getSpec().getMovable())
+                .orElse(false);
+        if (!movable) {
+            return Optional.empty();
+        }
+        String name = node.node().getName();
+        return node.node().getStatus().getQuarantinedList().stream()
+                .filter(quarantine -> holds(allocation, quarantine.getOrdinal()))
+                .findFirst()
+                .map(quarantine -> new Cause(describe(name, quarantine), false))
+                .or(() -> severePressure.map(
+                        reading -> new Cause("node " + name + " is under pressure: " + reading, true)));
+    }
+
+    private static boolean holds(Allocation allocation, int ordinal) {
+        return allocation.getClaim().getDevicesList().stream()
+                .map(DeviceShare::getOrdinal)
+                .anyMatch(held -> held == ordinal);
+    }
+
+    private static String describe(String node, Quarantine quarantine) {
+        return "device " + quarantine.getOrdinal() + " of node " + node + " is quarantined: " + quarantine.getReason();
+    }
+}

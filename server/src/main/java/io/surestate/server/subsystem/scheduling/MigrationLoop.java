@@ -1,0 +1,264 @@
+package io.surestate.server.subsystem.scheduling;
+
+import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.AllocationRef;
+import io.surestate.api.v1.Eviction;
+import io.surestate.api.v1.GangPlacement;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobPhase;
+import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.Plan;
+import io.surestate.api.v1.PlanConflict;
+import io.surestate.api.v1.PlanMode;
+import io.surestate.api.v1.Task;
+import io.surestate.log.v1.CommitPlan;
+import io.surestate.log.v1.Envelope;
+import io.surestate.scheduler.AvoidedNodes;
+import io.surestate.scheduler.PendingGang;
+import io.surestate.scheduler.PlacementView;
+import io.surestate.scheduler.Schedule;
+import io.surestate.scheduler.Scheduler;
+import io.surestate.scheduler.view.PlacementViews;
+import io.surestate.server.controller.Controller;
+import io.surestate.server.controller.ControllerContext;
+import io.surestate.server.controller.Proposals;
+import io.surestate.server.replication.apply.Views;
+import io.surestate.server.replication.commit.ClusterClock;
+import io.surestate.server.replication.commit.CommandOutcome;
+import io.surestate.server.subsystem.node.telemetry.TelemetryCache;
+import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.decision.ApplyContext;
+import io.surestate.statemachine.decision.StateTransaction;
+import io.surestate.statemachine.job.Evacuation;
+import io.surestate.statemachine.state.JobEntry;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Migrates gangs of the default scheduler off draining or unhealthy nodes, each with one command that stops it and
+ * nominates its new allocations. Driven by replicated state, so a new leader continues. A gang that fits nowhere else
+ * keeps running and is retried. Leader loop only, except {@link #reason}.
+ */
+public final class MigrationLoop implements Controller {
+    private static final Logger LOG = LoggerFactory.getLogger(MigrationLoop.class);
+    private static final long POLL_MILLIS = 500;
+    private static final int TRIED_MAX = 8;
+    /** Cooldown after a migration caused by node pressure. */
+    private static final long COOLDOWN_MILLIS = 600_000;
+
+    private final Views views;
+    private final ClusterClock clock;
+    private final Proposals proposals;
+    private final Scheduler scheduler;
+    private final SchedulingLoop scheduling;
+    private final TelemetryCache telemetry;
+    private final Map<String, String> reasons = new ConcurrentHashMap<>();
+    /** Cluster time at which each gang's cooldown ends. */
+    private final Map<String, Long> cooldownUntilMillis = new HashMap<>();
+
+    private boolean inFlight;
+    private long nextPollMillis;
+    /** Cursor of the next pass; empty = the oldest gang. */
+    private String cursor = "";
+
+    /** @param scheduler used for this alone */
+    public MigrationLoop(
+            ControllerContext at, Scheduler scheduler, SchedulingLoop scheduling, TelemetryCache telemetry) {
+        this.views = at.views();
+        this.clock = at.clock();
+        this.proposals = at.proposals();
+        this.scheduler = scheduler;
+        this.scheduling = scheduling;
+        this.telemetry = telemetry;
+    }
+
+    /** Why a gang has not migrated yet, as of the last pass; empty if not examined. */
+    public Optional<String> reason(String jobUid) {
+        return Optional.ofNullable(reasons.get(jobUid));
+    }
+
+    @Override
+    public void begin(long term) {
+        forget();
+    }
+
+    @Override
+    public void end() {
+        forget();
+    }
+
+    private void forget() {
+        reasons.clear();
+        cooldownUntilMillis.clear();
+        inFlight = false;
+        nextPollMillis = 0;
+        cursor = "";
+    }
+
+    @Override
+    public void poll() {
+        if (inFlight || clock.millis() < nextPollMillis) {
+            return;
+        }
+        StateView view = views.newest();
+        cooldownUntilMillis.values().removeIf(until -> until <= clock.millis());
+        List<MigrationCandidate> candidate = MigrationCandidate.in(view.state(), telemetry).stream()
+                .filter(gang -> !gang.underPressure() || !cooldownUntilMillis.containsKey(gang.jobUid()))
+                .toList();
+        Set<String> uids = candidate.stream().map(MigrationCandidate::jobUid).collect(Collectors.toSet());
+        reasons.keySet().removeIf(uid -> !uids.contains(uid));
+        List<MigrationCandidate> rest = candidate.stream()
+                .filter(gang -> gang.jobUid().compareTo(cursor) > 0)
+                .limit(TRIED_MAX)
+                .toList();
+        for (MigrationCandidate gang : rest) {
+            cursor = gang.jobUid();
+            Optional<GangPlacement> move = move(view, gang);
+            if (move.isPresent()) {
+                propose(view, gang, move.get());
+                return;
+            }
+        }
+        if (rest.size() < TRIED_MAX) {
+            cursor = "";
+        }
+        nextPollMillis = clock.millis() + POLL_MILLIS;
+    }
+
+    private Optional<GangPlacement> move(StateView view, MigrationCandidate gang) {
+        JobEntry entry = view.state().job(gang.jobUid()).orElseThrow();
+        Optional<String> hindrance = hindrance(view, entry);
+        if (hindrance.isPresent()) {
+            reasons.put(gang.jobUid(), hindrance.get());
+            return Optional.empty();
+        }
+        GangPlacement.Builder move = GangPlacement.newBuilder()
+                .setJobUid(gang.jobUid())
+                .setGeneration(entry.job().getGeneration())
+                .setAttempt(entry.job().getStatus().getAttempt())
+                .setMove(gang.reason());
+        gang.allocations().forEach(allocation -> move.addEvictions(eviction(allocation)));
+        // A gang that only shrinks off a hot node could be placed there again.
+        return !gang.underPressure() && hasEnough(view, entry, gang)
+                ? Optional.of(move.build())
+                : elsewhere(view, entry, gang, move);
+    }
+
+    private static Optional<String> hindrance(StateView view, JobEntry entry) {
+        Job job = entry.job();
+        if (job.getStatus().getPhase() != JobPhase.JOB_PHASE_RUNNING) {
+            return Optional.of("it is being stopped");
+        }
+        if (!job.getSpec().getScheduler().equals(SchedulingLoop.SCHEDULER)) {
+            return Optional.of("its scheduler, " + job.getSpec().getScheduler() + ", moves it");
+        }
+        return entry.tasks().stream()
+                .filter(task -> !task.getNode().isEmpty())
+                .flatMap(task -> view.state().node(task.getNode()).stream())
+                .filter(node -> !node.ready())
+                .findFirst()
+                .map(node -> "node " + node.node().getName() + ", where its other tasks are, does not answer");
+    }
+
+    private static Eviction eviction(Allocation allocation) {
+        return Eviction.newBuilder()
+                .setAllocation(AllocationRef.newBuilder()
+                        .setNode(allocation.getNode())
+                        .setId(allocation.getId())
+                        .setEpoch(allocation.getEpoch()))
+                .build();
+    }
+
+    /** Whether it can do without those tasks, or has spares for them: tried on the state at hand. */
+    private boolean hasEnough(StateView view, JobEntry entry, MigrationCandidate gang) {
+        StateTransaction trial = new StateTransaction(
+                view.state(),
+                new ApplyContext(view.revision() + 1, view.term(), clock.millis(), clock.wallMillis(), 0));
+        List<Task> leaving = gang.allocations().stream()
+                .flatMap(allocation ->
+                        entry
+                                .task(
+                                        allocation.getTask().getGroup(),
+                                        allocation.getTask().getIndex())
+                                .stream())
+                .toList();
+        return Evacuation.shrinkOrUseSpares(trial, leaving, gang.reason());
+    }
+
+    private Optional<GangPlacement> elsewhere(
+            StateView view, JobEntry entry, MigrationCandidate gang, GangPlacement.Builder move) {
+        Job job = entry.job();
+        List<JobSpec> variants = view.state().accelerators().alternatives(job.getSpec());
+        PendingGang pending = new PendingGang(
+                job.getUid(),
+                job.getGeneration(),
+                job.getStatus().getAttempt(),
+                variants,
+                List.of(),
+                false,
+                AvoidedNodes.of(job, Set.of()));
+        PlacementView placementView =
+                PlacementViews.without(view.state(), telemetry, scheduling.reservedAgainst(job), entry);
+        Schedule schedule = scheduler.place(
+                gang.underPressure() ? withoutPressured(placementView) : placementView, List.of(pending));
+        if (schedule.plan().getGangsCount() == 0) {
+            reasons.put(
+                    job.getUid(),
+                    "fits nowhere else: " + schedule.reasons().getOrDefault(job.getUid(), "nothing is free"));
+            return Optional.empty();
+        }
+        return Optional.of(move.addAllPlacements(schedule.plan().getGangs(0).getPlacementsList())
+                .build());
+    }
+
+    private PlacementView withoutPressured(PlacementView placementView) {
+        return new PlacementView(
+                placementView.revision(),
+                placementView.nodes().stream()
+                        .filter(offer -> telemetry.severePressure(offer.name()).isEmpty())
+                        .toList(),
+                placementView.consumables(),
+                placementView.reserved(),
+                placementView.rules());
+    }
+
+    private void propose(StateView view, MigrationCandidate gang, GangPlacement move) {
+        LOG.info("Migrating job {}: {}; {} new placements", gang.jobUid(), gang.reason(), move.getPlacementsCount());
+        inFlight = true;
+        if (gang.underPressure()) {
+            cooldownUntilMillis.put(gang.jobUid(), clock.millis() + COOLDOWN_MILLIS);
+        }
+        reasons.remove(gang.jobUid());
+        Plan plan = Plan.newBuilder()
+                .setScheduler(SchedulingLoop.SCHEDULER)
+                .setSeenRevision(view.revision())
+                .setMode(PlanMode.PLAN_MODE_PER_GROUP)
+                .addGangs(move)
+                .build();
+        proposals.propose(
+                Envelope.newBuilder().setCommitPlan(CommitPlan.newBuilder().setPlan(plan)), this::proposed);
+    }
+
+    private void proposed(@Nullable CommandOutcome committed, @Nullable Throwable failure) {
+        inFlight = false;
+        List<PlanConflict> conflicts = new ArrayList<>();
+        if (committed != null) {
+            conflicts.addAll(committed.outcome().getPlan().getConflictsList());
+            conflicts.forEach(conflict -> reasons.put(conflict.getJobUid(), conflict.getMessage()));
+        }
+        boolean done = committed != null && !committed.outcome().hasRejected() && conflicts.isEmpty();
+        if (!done) {
+            LOG.warn("Migration refused: {}", committed == null ? String.valueOf(failure) : conflicts);
+            nextPollMillis = clock.millis() + POLL_MILLIS;
+        }
+    }
+}

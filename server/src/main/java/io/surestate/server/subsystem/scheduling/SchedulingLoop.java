@@ -1,0 +1,219 @@
+package io.surestate.server.subsystem.scheduling;
+
+import io.surestate.api.Names;
+import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.Plan;
+import io.surestate.log.v1.CommitPlan;
+import io.surestate.log.v1.Envelope;
+import io.surestate.scheduler.PlacementView;
+import io.surestate.scheduler.cluster.ClusterQueue;
+import io.surestate.scheduler.cluster.JobFacts;
+import io.surestate.scheduler.cluster.QueueSnapshot;
+import io.surestate.scheduler.rule.Rule;
+import io.surestate.scheduler.rule.Rules;
+import io.surestate.server.controller.Controller;
+import io.surestate.server.controller.ControllerContext;
+import io.surestate.server.error.Refused;
+import io.surestate.server.replication.apply.ChangedJobs;
+import io.surestate.server.replication.commit.CommandOutcome;
+import io.surestate.server.subsystem.node.telemetry.TelemetryCache;
+import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.state.JobEntry;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the built-in scheduler on the leader: one plan at a time, committed as one command, then the next from the state
+ * that it made. Leader loop only, except where a method says otherwise.
+ */
+public final class SchedulingLoop implements Controller {
+    /** The scheduler name that this loop serves. */
+    public static final String SCHEDULER = Names.SCHEDULER_DEFAULT;
+
+    private static final Logger LOG = LoggerFactory.getLogger(SchedulingLoop.class);
+    /** A new leader loads its queue in steps, between which it serves heartbeats. */
+    private static final int LOADED_PER_POLL = 5_000;
+    /** After a pass that placed nothing the loop rests this many times as long, so that it leaves most time to requests. */
+    private static final int REST_FACTOR = 4;
+    /** But no longer than this or the pass, since new jobs wait meanwhile. */
+    private static final long REST_NANOS_MAX = 200_000_000;
+    /** A pass this short needs no rest. */
+    private static final long SHORT_PASS_NANOS = 10_000_000;
+    /** Reading history does not compete with a leader's start. */
+    private static final long LEARN_AFTER_MILLIS = 3_000;
+
+    private static final String NO_MORE =
+            ": nothing fits within its topology constraints and quota, or pending jobs come first";
+
+    private final ControllerContext at;
+    private final ChangedJobs changes;
+    private final Executor reader;
+    private final TelemetryCache telemetry;
+    private volatile Optional<ClusterQueue> queue = Optional.empty();
+    /** The last uid that was loaded; empty = all are. */
+    private Optional<String> loadedTo = Optional.empty();
+
+    private boolean planInFlight;
+    private long restUntilNanos;
+    private long learnAtMillis;
+
+    /** @param reader runs what may wait for the disk */
+    public SchedulingLoop(ControllerContext at, ChangedJobs changes, Executor reader, TelemetryCache telemetry) {
+        this.at = at;
+        this.changes = changes;
+        this.reader = reader;
+        this.telemetry = telemetry;
+    }
+
+    /** Why a job is pending or does not grow, as of the last pass; empty if it was not examined yet. Any thread. */
+    public Optional<String> reason(StateView view, Job job) {
+        Optional<JobEntry> growing = view.state().job(job.getUid()).filter(JobEntry::wantsMore);
+        if (growing.isPresent()) {
+            return Optional.of((growing.get().wantsTasks() ? "more tasks" : "spares") + NO_MORE);
+        }
+        if (!JobFacts.isOwn(job)) {
+            return Optional.of("a plan of scheduler " + job.getSpec().getScheduler());
+        }
+        return queue.flatMap(present -> present.reason(job.getUid()));
+    }
+
+    /** A job's expected run time in milliseconds. Any thread. */
+    public OptionalLong predict(Job job) {
+        return queue.map(present -> present.predict(job)).orElse(OptionalLong.empty());
+    }
+
+    /** Reads the queue on the leader loop. Any thread. Fails with {@link Refused} unless this server leads. */
+    public CompletableFuture<QueueSnapshot> snapshot(Function<ClusterQueue, QueueSnapshot> read) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    ClusterQueue present = queue.filter(any -> loadedTo.isEmpty())
+                            .orElseThrow(() -> Refused.of(
+                                    ErrorCode.ERROR_CODE_UNAVAILABLE,
+                                    "queue: not loaded yet (expected: a leader that has started)"));
+                    sync(present);
+                    return read.apply(present);
+                },
+                at.loop());
+    }
+
+    /** What a running job that moves must leave to others. */
+    PlacementView.Reserved reservedAgainst(Job job) {
+        return queue.map(present -> present.reservedAgainst(job)).orElse(PlacementView.Reserved.NOTHING);
+    }
+
+    @Override
+    public void begin(long term) {
+        changes.enable(true);
+        queue = Optional.of(new ClusterQueue(new SplittableRandom(1)));
+        loadedTo = Optional.of("");
+        planInFlight = false;
+        restUntilNanos = at.monotonicNanos().getAsLong();
+        boolean hasHistory = at.views().newest().state().meta().getFinishedJobs() > 0;
+        learnAtMillis = hasHistory ? at.clock().millis() + LEARN_AFTER_MILLIS : Long.MAX_VALUE;
+    }
+
+    @Override
+    public void end() {
+        changes.enable(false);
+        queue = Optional.empty();
+    }
+
+    @Override
+    public void poll() {
+        queue.ifPresent(present -> {
+            StateView view = sync(present);
+            loadedTo.ifPresent(uid -> load(present, view, uid));
+            if (at.clock().millis() >= learnAtMillis) {
+                learnAtMillis = Long.MAX_VALUE;
+                learn(present, view);
+            }
+            boolean rested = at.monotonicNanos().getAsLong() - restUntilNanos >= 0;
+            if (loadedTo.isEmpty()
+                    && !planInFlight
+                    && rested
+                    && present.nextPlanMillis() <= at.clock().millis()) {
+                plan(present, view);
+            }
+        });
+    }
+
+    private StateView sync(ClusterQueue present) {
+        StateView view = at.views().newest();
+        present.follow(view.state(), at.clock().millis());
+        changes.takeUpTo(view.revision()).forEach(present::update);
+        return view;
+    }
+
+    private void load(ClusterQueue present, StateView view, String after) {
+        List<Job> jobs = view.state().jobsAfter(after).stream()
+                .limit(LOADED_PER_POLL)
+                .map(JobEntry::job)
+                .toList();
+        jobs.forEach(present::update);
+        loadedTo = jobs.size() < LOADED_PER_POLL
+                ? Optional.empty()
+                : Optional.of(jobs.get(jobs.size() - 1).getUid());
+    }
+
+    private void learn(ClusterQueue present, StateView view) {
+        long term = at.proposals().term();
+        long now = at.clock().millis() + view.state().meta().getWallOffsetMillis();
+        reader.execute(new HistoryScan(
+                view, now, reader, past -> at.proposals().onLoop(term, () -> present.learn(past))));
+    }
+
+    private void plan(ClusterQueue present, StateView view) {
+        long began = at.monotonicNanos().getAsLong();
+        if (Rules.of(view.state().meta().getRulesList()).count(Rule.UPLINK)) {
+            telemetry.updateUplinks(view.state().nodes());
+        }
+        Optional<Plan> plan = present.plan(telemetry);
+        long ended = at.monotonicNanos().getAsLong();
+        long excess = Math.max(0, ended - began - SHORT_PASS_NANOS);
+        restUntilNanos =
+                ended + (plan.isPresent() ? excess : Math.max(excess, Math.min(REST_NANOS_MAX, excess * REST_FACTOR)));
+        plan.ifPresent(some -> {
+            planInFlight = true;
+            at.proposals()
+                    .propose(
+                            Envelope.newBuilder()
+                                    .setCommitPlan(CommitPlan.newBuilder().setPlan(some)),
+                            (committed, failure) -> planned(present, some, committed, failure));
+        });
+    }
+
+    private void planned(
+            ClusterQueue present, Plan plan, @Nullable CommandOutcome committed, @Nullable Throwable failure) {
+        planInFlight = false;
+        Map<String, String> refused = new HashMap<>();
+        if (committed == null) {
+            LOG.warn("Plan commit failed: {}", String.valueOf(failure));
+        } else if (committed.outcome().hasRejected()) {
+            String message = committed.outcome().getRejected().getMessage();
+            LOG.warn("Plan rejected: {}", message);
+            plan.getGangsList().forEach(gang -> refused.put(gang.getJobUid(), message));
+        } else {
+            committed
+                    .outcome()
+                    .getPlan()
+                    .getConflictsList()
+                    .forEach(conflict -> refused.put(conflict.getJobUid(), conflict.getMessage()));
+        }
+        sync(present);
+        present.planned(plan, refused);
+        if (committed != null) {
+            poll();
+        }
+    }
+}

@@ -1,0 +1,109 @@
+package io.surestate.server.subsystem.watch;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.surestate.api.limits.WatchLimits;
+import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.WatchGrpc;
+import io.surestate.api.v1.WatchRequest;
+import io.surestate.api.v1.WatchResponse;
+import io.surestate.server.api.Authorizer;
+import io.surestate.server.api.Replies;
+import io.surestate.server.api.RequestDeadline;
+import io.surestate.server.error.Refused;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
+
+/**
+ * The Watch gRPC service; any server streams the changes it has applied. Thread-safe. The apply thread only signals;
+ * watchers run on the executor.
+ */
+public final class WatchService extends WatchGrpc.WatchImplBase {
+    private final WatchOpening opening;
+    private final Executor executor;
+    private final LongSupplier monotonicNanos;
+    private final AtomicInteger open = new AtomicInteger();
+    private final Set<WatchStream> running = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean waking = new AtomicBoolean();
+
+    /** The executor runs the watchers' turns, never the apply thread. */
+    public WatchService(WatchFeed feed, WatchOpening opening, Executor executor, LongSupplier monotonicNanos) {
+        this.opening = opening;
+        this.executor = executor;
+        this.monotonicNanos = monotonicNanos;
+        feed.subscribe(this::poll);
+    }
+
+    /** Gives every watcher a turn soon: something was applied, or time passed. Returns at once; to be called about once a second. */
+    public void poll() {
+        if (!running.isEmpty() && waking.compareAndSet(false, true)) {
+            try {
+                executor.execute(() -> {
+                    waking.set(false);
+                    running.forEach(WatchStream::wake);
+                });
+            } catch (RejectedExecutionException full) {
+                // The next poll finds them where they are.
+                waking.set(false);
+            }
+        }
+    }
+
+    /** Sends the watchers of a stalled server to another. To be called once a second. */
+    public void endIfStalled(ReplicaLag lag) {
+        if (!running.isEmpty() && lag.poll()) {
+            Refused why = Refused.of(
+                    ErrorCode.ERROR_CODE_UNAVAILABLE,
+                    "watch: this server has stopped following the cluster (expected: to resume on another server)");
+            running.forEach(stream -> stream.endSoon(why));
+        }
+    }
+
+    @Override
+    public void watchChanges(WatchRequest request, StreamObserver<WatchResponse> caller) {
+        if (open.incrementAndGet() > WatchLimits.WATCHERS_MAX) {
+            open.decrementAndGet();
+            caller.onError(Refused.exhausted("watchers: " + WatchLimits.WATCHERS_MAX + " (expected: fewer than "
+                            + WatchLimits.WATCHERS_MAX + ")")
+                    .toGrpc());
+            return;
+        }
+        WatchStream stream = new WatchStream(
+                (ServerCallStreamObserver<WatchResponse>) caller, executor, monotonicNanos, this::forget);
+        try {
+            opening.watcher(request, Authorizer.tenantFilter(request.getFilter().getTenant()))
+                    .copy()
+                    .orTimeout(RequestDeadline.WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS)
+                    .whenComplete((watcher, failure) -> {
+                        if (failure == null) {
+                            running.add(stream);
+                            stream.start(watcher);
+                            if (stream.isOver()) {
+                                running.remove(stream);
+                            }
+                        } else {
+                            stream.refuse(grpc(failure));
+                        }
+                    });
+        } catch (RuntimeException refused) {
+            stream.refuse(grpc(refused));
+        }
+    }
+
+    private static Throwable grpc(Throwable failure) {
+        return Replies.toGrpc(
+                failure,
+                Refused.of(ErrorCode.ERROR_CODE_UNAVAILABLE, "watch: not confirmed in time (expected: a quorum)"));
+    }
+
+    private void forget(WatchStream stream) {
+        running.remove(stream);
+        open.decrementAndGet();
+    }
+}

@@ -1,0 +1,100 @@
+package io.surestate.server.transport.rest;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.surestate.api.limits.FileLimits;
+import io.surestate.api.v1.ErrorCode;
+import io.surestate.server.api.Problems;
+import io.surestate.server.error.Refused;
+import io.surestate.server.transport.grpc.ByteBudget;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.eclipse.jetty.io.Content;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.util.BufferUtil;
+
+/** Reads a request body as text, bounded in size and time, without holding a thread. */
+final class BodyReader {
+    static final long SECONDS_MAX = 10;
+
+    private final Request request;
+    private final ByteBudget budget;
+    private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    private final CompletableFuture<String> text = new CompletableFuture<>();
+
+    private BodyReader(Request request, ByteBudget budget) {
+        this.request = request;
+        this.budget = budget;
+    }
+
+    /** Fails with {@link Refused}, a {@code TimeoutException}, or the error of the connection. */
+    static CompletableFuture<String> read(Request request, ByteBudget budget) {
+        if (request.getLength() > FileLimits.MANIFEST_BYTES_MAX) {
+            return CompletableFuture.failedFuture(tooLarge());
+        }
+        BodyReader reader = new BodyReader(request, budget);
+        Request.addCompletionListener(request, failure -> reader.release());
+        reader.readAvailable();
+        return reader.text.orTimeout(SECONDS_MAX, TimeUnit.SECONDS);
+    }
+
+    private void readAvailable() {
+        while (!text.isDone()) {
+            Content.Chunk chunk = request.read();
+            if (chunk == null) {
+                request.demand(this::readAvailable);
+                return;
+            }
+            try {
+                if (Content.Chunk.isFailure(chunk)) {
+                    text.completeExceptionally(chunk.getFailure());
+                } else {
+                    append(chunk.getByteBuffer());
+                    if (chunk.isLast()) {
+                        text.complete(decode());
+                    }
+                }
+            } catch (Refused refused) {
+                text.completeExceptionally(refused);
+            } finally {
+                chunk.release();
+            }
+        }
+    }
+
+    private synchronized void append(ByteBuffer data) {
+        long size = (long) bytes.size() + data.remaining();
+        if (size > FileLimits.MANIFEST_BYTES_MAX) {
+            throw tooLarge();
+        }
+        if (!text.isDone()) {
+            budget.resize(bytes.size(), size);
+            bytes.writeBytes(BufferUtil.toArray(data));
+        }
+    }
+
+    private synchronized void release() {
+        text.cancel(false);
+        budget.resize(bytes.size(), 0);
+    }
+
+    private String decode() {
+        try {
+            String decoded = UTF_8.newDecoder()
+                    .decode(ByteBuffer.wrap(bytes.toByteArray()))
+                    .toString();
+            return decoded.startsWith("\uFEFF") ? decoded.substring(1) : decoded;
+        } catch (CharacterCodingException invalid) {
+            throw Problems.invalid("body: not UTF-8 (expected: uncompressed JSON or YAML in UTF-8)");
+        }
+    }
+
+    private static Refused tooLarge() {
+        return Refused.of(
+                ErrorCode.ERROR_CODE_TOO_LARGE,
+                "body: too large (expected: at most " + FileLimits.MANIFEST_BYTES_MAX + " bytes)");
+    }
+}

@@ -1,0 +1,249 @@
+package io.surestate.server.transport.rest;
+
+import com.google.protobuf.Message;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.ProblemDetails;
+import io.surestate.api.v1.ReadOutputResponse;
+import io.surestate.api.v1.WatchResponse;
+import io.surestate.server.access.auth.Credentials;
+import io.surestate.server.access.auth.LocalCalls;
+import io.surestate.server.api.Problems;
+import io.surestate.server.error.Refused;
+import io.surestate.server.transport.grpc.ByteBudget;
+import io.surestate.server.transport.http.JsonReplies;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.eclipse.jetty.http.HttpException;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.BufferUtil;
+import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.util.thread.SerializedExecutor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One HTTP request as a gRPC call: admission, then the body, then the responses. All steps run on a serial executor. */
+final class Exchange<Q extends Message, R extends Message> extends ClientCall.Listener<R> {
+    static final String EVENTS = "text/event-stream";
+    static final String TEXT = "text/plain; charset=utf-8";
+    private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
+    private static final long PROBE_SECONDS = 2;
+
+    private final Route<Q, R> route;
+    private final Request request;
+    private final Response response;
+    private final ByteBudget bodies;
+    private final Executor serial;
+    private final ResponseWriter out;
+    private final ClientCall<Q, R> call;
+    private final String requestId;
+    private boolean admitted;
+    private boolean closed;
+
+    /** What all exchanges share. */
+    record Backend(Channel channel, ByteBudget bodies, ByteBudget replies) {}
+
+    Exchange(Route<Q, R> route, Backend backend, Request request, Response response, Callback callback) {
+        this.route = route;
+        this.request = request;
+        this.response = response;
+        this.bodies = backend.bodies();
+        Executor inOrder = new SerializedExecutor();
+        Executor pool = request.getComponents().getExecutor();
+        this.serial = step -> pool.execute(() -> inOrder.execute(step));
+        this.out = new ResponseWriter(response, callback, backend.replies(), serial);
+        this.requestId = route.has("header") ? RequestBinder.requestId(request) : "";
+        // Only streaming calls get onReady, which says that access control has passed.
+        this.call = backend.channel()
+                .newCall(
+                        route.rpc.toBuilder()
+                                .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
+                                .build(),
+                        CallOptions.DEFAULT.withExecutor(serial));
+    }
+
+    void start(Credentials credentials) {
+        // A stream may be quiet for long. A write that stalls still times out.
+        request.addIdleTimeoutListener(timeout -> false);
+        request.addFailureListener(failure -> serial.execute(out::abort));
+        serial.execute(() -> {
+            if (!out.ended()) {
+                call.start(this, LocalCalls.headers(credentials));
+                call.request(1);
+                Request.addCompletionListener(request, failure -> serial.execute(this::cancel));
+            }
+        });
+    }
+
+    private void cancel() {
+        if (!closed) {
+            call.cancel("the HTTP exchange is over", null);
+        }
+    }
+
+    /** The body is read only now, so that callers without access cannot make the server buffer or parse one. */
+    @Override
+    public void onReady() {
+        if (!admitted && !out.ended()) {
+            admitted = true;
+            BodyReader.read(request, bodies)
+                    .thenAcceptAsync(this::send, serial)
+                    .whenCompleteAsync(
+                            (sent, failure) -> {
+                                if (failure != null) {
+                                    fail(problem(Objects.requireNonNullElse(failure.getCause(), failure)));
+                                }
+                            },
+                            serial);
+        }
+    }
+
+    @SuppressWarnings("unchecked") // Built from the route's own request type.
+    private void send(String body) {
+        if (out.ended()) {
+            return;
+        }
+        call.sendMessage((Q) new RequestBinder(route, request).bind(body, requestId));
+        call.halfClose();
+        if (!route.rpc.getType().serverSendsOneMessage()) {
+            probeLater();
+        }
+    }
+
+    private static ProblemDetails problem(Throwable failure) {
+        if (failure instanceof Refused refused) {
+            return JsonReplies.problem(refused.detail());
+        }
+        if (failure instanceof TimeoutException) {
+            return JsonReplies.problem(
+                    HttpStatus.REQUEST_TIMEOUT_408,
+                    ErrorCode.ERROR_CODE_DEADLINE_EXCEEDED,
+                    "body: incomplete (expected: all of it within " + BodyReader.SECONDS_MAX + " s)");
+        }
+        if (failure instanceof IOException
+                || failure instanceof HttpException
+                || failure instanceof CancellationException) {
+            return JsonReplies.problem(Problems.invalid("body: broken off (expected: as long as announced)")
+                    .detail());
+        }
+        LOG.error("Internal error while translating an HTTP request", failure);
+        return JsonReplies.problem(
+                HttpStatus.INTERNAL_SERVER_ERROR_500,
+                ErrorCode.ERROR_CODE_INTERNAL,
+                "internal error; see the server's log");
+    }
+
+    private void probeLater() {
+        request.getComponents()
+                .getScheduler()
+                .schedule(() -> serial.execute(this::probe), PROBE_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private void probe() {
+        if (out.ended()) {
+            return;
+        }
+        if (!out.started() && !route.isWatch()) {
+            // The task is silent; the client should not wait for the headers.
+            stream(TEXT, BufferUtil.EMPTY_BUFFER, false);
+        }
+        out.abortIfDisconnected();
+        probeLater();
+    }
+
+    @Override
+    public void onMessage(R reply) {
+        if (out.ended()) {
+            return;
+        }
+        try {
+            if (reply instanceof WatchResponse changes) {
+                String id = changes.getResumeToken().isEmpty() ? "" : "id: " + changes.getResumeToken() + "\n";
+                stream(EVENTS, JsonReplies.encode(id + "data: ", changes, "\n\n"), false)
+                        .thenRun(() -> call.request(1));
+            } else if (reply instanceof ReadOutputResponse chunk) {
+                if (!out.started()) {
+                    response.getHeaders().put("Surestate-Offset", chunk.getOffset());
+                }
+                stream(TEXT, chunk.getData().asReadOnlyByteBuffer(), false).thenRun(() -> call.request(1));
+            } else {
+                Representations.conflict(reply).ifPresentOrElse(this::fail, () -> answer(reply));
+            }
+        } catch (Refused exhausted) {
+            fail(JsonReplies.problem(exhausted.detail().toBuilder()
+                    .setOutcomeUnknown(!requestId.isEmpty())
+                    .build()));
+        }
+    }
+
+    private void answer(R reply) {
+        Optional<String> created = route.location.map(path -> path.apply(reply)).filter(path -> !path.isEmpty());
+        created.ifPresent(path -> response.getHeaders().put(HttpHeader.LOCATION, path));
+        JsonReplies.head(response, created.isPresent() ? HttpStatus.CREATED_201 : HttpStatus.OK_200, JsonReplies.JSON);
+        closed = true;
+        out.write(JsonReplies.encode("", route.reply.apply(reply), "\n"), true);
+    }
+
+    private CompletableFuture<Void> stream(String type, ByteBuffer chunk, boolean last) {
+        if (!out.started()) {
+            JsonReplies.head(response, HttpStatus.OK_200, type);
+            // By default nginx holds a response back until its buffer is full.
+            response.getHeaders().put("X-Accel-Buffering", "no");
+            // Also with "Connection: close", so that clients can detect a truncated body.
+            if (!last) {
+                response.getHeaders().put(HttpHeader.TRANSFER_ENCODING, "chunked");
+            }
+        }
+        return out.write(chunk, last);
+    }
+
+    @Override
+    public void onClose(Status status, Metadata trailers) {
+        closed = true;
+        if (out.ended()) {
+            return;
+        }
+        if (status.isOk()) {
+            stream(TEXT, BufferUtil.EMPTY_BUFFER, true);
+        } else if (admitted
+                && !requestId.isEmpty()
+                && Refused.attached(status, trailers).isEmpty()) {
+            fail(JsonReplies.problem(
+                    Refused.outcomeUnknown("commit: not confirmed: the call ended with " + status.getCode())
+                            .detail()));
+        } else {
+            fail(JsonReplies.problem(Refused.detailOf(status, trailers)));
+        }
+    }
+
+    private void fail(ProblemDetails problem) {
+        if (out.ended()) {
+            return;
+        }
+        if (!out.started()) {
+            out.problem(
+                    problem.getRetryable()
+                            ? problem.toBuilder().setRequestId(requestId).build()
+                            : problem);
+        } else if (route.isWatch()) {
+            out.write(JsonReplies.encode("event: problem\ndata: ", problem, "\n\n"), true);
+        } else {
+            out.abort();
+        }
+    }
+}

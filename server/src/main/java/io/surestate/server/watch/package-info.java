@@ -1,5 +1,0 @@
-/** The watch API: streams applied changes to clients. */
-@NullMarked
-package io.surestate.server.watch;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Bounds the memory of gRPC messages, before requests are parsed and until replies are sent. */
-@NullMarked
-package io.surestate.server.wire;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,77 @@
+package io.surestate.server.access.audit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.surestate.api.Tokens;
+import io.surestate.api.v1.AuditRecord;
+import io.surestate.api.v1.CancelJobRequest;
+import io.surestate.api.v1.ListAuditRecordsRequest;
+import io.surestate.server.api.Permission;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class AuditLogTest {
+    private static final long BYTES = 1 << 20;
+
+    @TempDir
+    Path directory;
+
+    private AuditLog open() {
+        return new AuditLog(directory, BYTES, "s1", System::currentTimeMillis);
+    }
+
+    private static AuditRecord.Builder by(String principal, Object target) {
+        return AuditRecord.newBuilder().setPrincipal(principal).setTarget(target.toString());
+    }
+
+    private static List<AuditRecord> search(AuditLog log, String principal) {
+        return log.search(ListAuditRecordsRequest.newBuilder()
+                .setUntilMillis(Long.MAX_VALUE)
+                .setPrincipal(principal)
+                .setLimit(2)
+                .build());
+    }
+
+    @Test
+    void aFloodOfRefusalsStaysInItsShare() throws IOException {
+        AuditLog log = open();
+        log.add(Category.ADMINISTRATION, by("admin", "kept"));
+        for (int i = 0; i < AuditLog.QUEUED_MAX + 7; i++) {
+            log.add(Category.REFUSED, by("flood", i));
+        }
+        assertThat(search(log, "admin")).extracting(AuditRecord::getTarget).containsExactly("kept");
+        assertThat(search(log, "flood")).extracting(AuditRecord::getTarget).containsExactly("19997", "19998", "19999");
+        assertThat(search(log, "")).extracting(AuditRecord::getReason).contains("7 audit records could not be written");
+        try (Stream<Path> files = Files.list(directory.resolve("refused"))) {
+            assertThat(files.mapToLong(file -> file.toFile().length()).sum()).isBetween(BYTES / 20, BYTES / 10);
+        }
+    }
+
+    @Test
+    void aTornRecordHidesNothingBeforeOrAfterIt() throws IOException {
+        AuditLog log = open();
+        log.add(Category.WORKLOAD, by("alice", "before"));
+        log.flush();
+        Files.write(directory.resolve("workload/000000000001"), new byte[] {0, 0, 100, 8}, StandardOpenOption.APPEND);
+        log = open();
+        log.add(Category.WORKLOAD, by("alice", "after"));
+        assertThat(search(log, "")).extracting(AuditRecord::getTarget).containsExactly("before", "after");
+    }
+
+    @Test
+    void recordsHoldNoTokensOrTerminalCodes() {
+        AuditLog log = open();
+        CallAudit call = new CallAudit(log, Permission.JOBS, "CancelJob", "10.0.0.1");
+        call.received(CancelJobRequest.newBuilder()
+                .setJob("\033[2J\n" + Tokens.generate())
+                .build());
+        call.abandoned();
+        assertThat(search(log, "")).extracting(AuditRecord::getTarget).containsExactly("?[2J?[secret]");
+    }
+}
