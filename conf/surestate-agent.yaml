@@ -1,4 +1,4 @@
-# Agent configuration. Setup: docs/configure.md. All keys: docs/reference/configuration.md.
+# Agent configuration. Setup: docs/start/configure.md. All keys: docs/reference/configuration.md.
 
 # The same on all servers and agents.
 clusterId: supernode-1
@@ -6,7 +6,7 @@ clusterId: supernode-1
 # Client addresses of the servers.
 servers: ["server-1:7300", "server-2:7300", "server-3:7300"]
 
-# From "ssctl cluster enrol", relative to this file. The certificate's name must be the node's (docs/tls.md).
+# From "ssctl cluster enrol", relative to this file. The certificate's name must be the node's (docs/operate/tls.md).
 tls: {ca: tls/ca.pem, cert: tls/agent.pem, key: tls/agent.key}
 
 # surestate-keeper.service names this directory too.
@@ -39,16 +39,16 @@ drivers:
   # Directories under which images and mount sources are allowed. Default: none.
   # images: [/images]
   # mounts: [/data]
-  # Enforce GPU shares with this CUDA MPS daemon (docs/isolation.md).
+  # Enforce GPU shares with this CUDA MPS daemon (docs/use/isolation.md).
   # mpsPipeDirectory: /run/nvidia-mps
 
-# Time between SIGTERM and SIGKILL (docs/jobs.md): the least for jobs that set none, and the most for any job.
+# Time between SIGTERM and SIGKILL (docs/use/jobs.md): the least for jobs that set none, and the most for any job.
 stopGrace: 5s
 stopGraceMax: 1h
 
-# How long the logs and files of ended tasks stay (docs/jobs.md).
+# How long the logs and files of ended tasks stay (docs/use/jobs.md).
 # retention: {age: 7d, logSize: 4Gi, fileSize: 50Gi}
 
-# Executables that report further devices (docs/hardware.md).
+# Executables that report further devices (docs/operate/hardware.md).
 # discovery:
 #   plugins: [/opt/site/qpus]

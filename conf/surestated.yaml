@@ -1,4 +1,4 @@
-# Server configuration. Setup: docs/configure.md. All keys: docs/reference/configuration.md.
+# Server configuration. Setup: docs/start/configure.md. All keys: docs/reference/configuration.md.
 # "ssctl cluster init" writes a ready file and the certificates; this one explains the common keys.
 # Before the first start of a new cluster:  surestated --config FILE --init
 # To join an existing cluster instead:      surestated --config FILE --init --join; start it; ssctl server add HOST:7300
@@ -18,10 +18,10 @@ servers:
 
 dataDir: /var/lib/surestate
 
-# Certificates for all three ports, relative to this file. They are reloaded when they change (docs/tls.md).
+# Certificates for all three ports, relative to this file. They are reloaded when they change (docs/operate/tls.md).
 tls: {ca: tls/ca.pem, cert: tls/server.pem, key: tls/server.key}
 
-# Every caller needs a token or a certificate (docs/security.md).
+# Every caller needs a token or a certificate (docs/operate/security.md).
 auth:
   # SHA-256 of the first admin token, the same on all servers.
   bootstrapTokenSha256: ""

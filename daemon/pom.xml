@@ -52,7 +52,7 @@
                     <exclude>io.surestate:surestate-bench</exclude>
                     <exclude>io.surestate:surestate-dist</exclude>
                   </excludes>
-                  <message>module boundary: see docs/architecture.md</message>
+                  <message>module boundary: see docs/develop/architecture.md</message>
                 </bannedDependencies>
               </rules>
             </configuration>

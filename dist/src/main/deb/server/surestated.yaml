@@ -1,4 +1,4 @@
-# Replace this file with one from "ssctl cluster init" or "ssctl cluster enrol": see docs/configure.md.
+# Replace this file with one from "ssctl cluster init" or "ssctl cluster enrol": see docs/start/configure.md.
 # As it is, it runs one server without TLS or authentication, open to every local user.
 clusterId: supernode-1
 serverId: s1

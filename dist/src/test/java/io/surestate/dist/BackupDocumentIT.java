@@ -29,12 +29,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs every step of docs/backup.md on three servers and a node. Each host is a directory of this machine; the test stands in for systemd,
+ * Runs every step of docs/operate/backup.md on three servers and a node. Each host is a directory of this machine; the test stands in for systemd,
  * the editor and the account {@code surestate}.
  */
 @Tag("packaging")
 class BackupDocumentIT {
-    private static final Document BACKUP = Document.of("docs/backup.md");
+    private static final Document BACKUP = Document.of("docs/operate/backup.md");
     private static final Pattern STEP = Pattern.compile("(?m)^(server-\\d|servers|nodes)# (.*)$");
     private static final List<String> SERVERS = List.of("server-1", "server-2", "server-3");
     private static final String NODE = "nodes";

@@ -91,7 +91,7 @@ class DevIT {
         Shell.Running dev = startDev(shell, "--port " + freePort(), "Ctrl-C");
         Matcher url = Pattern.compile("HTTP API +(\\S+)").matcher(dev.text());
         Matcher example = Pattern.compile("(?s)```python\n(.*?)```")
-                .matcher(Files.readString(Shell.source().resolve("docs/python.md")));
+                .matcher(Files.readString(Shell.source().resolve("docs/use/python.md")));
         assertThat(url.find() && example.find()).isTrue();
         Path program = Files.writeString(directory.resolve("example.py"), example.group(1));
         Shell.Result ran = shell.run(

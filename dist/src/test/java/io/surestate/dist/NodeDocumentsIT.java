@@ -30,13 +30,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("packaging")
 class NodeDocumentsIT {
     private static final Document JOBS = Document.of(
-            "docs/configure.md",
-            "docs/distributed.md",
-            "docs/jobs.md",
-            "docs/isolation.md",
-            "docs/hardware.md",
-            "docs/monitoring.md");
-    private static final Document NODES = Document.of("docs/nodes.md", "docs/recovery.md");
+            "docs/start/configure.md",
+            "docs/use/distributed.md",
+            "docs/use/jobs.md",
+            "docs/use/isolation.md",
+            "docs/operate/hardware.md",
+            "docs/operate/monitoring.md");
+    private static final Document NODES = Document.of("docs/operate/nodes.md", "docs/use/recovery.md");
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final int SECONDS_MAX = 120;
 

@@ -131,7 +131,9 @@ class PackagesIT {
     @Tag("packaging")
     void installedStartedRestartedUpgradedAndRemovedUnderRunningTasks() {
         boot();
-        Document.of("docs/install.md", "docs/configure.md").commands('#').forEach(command -> node(meant(command)));
+        Document.of("docs/start/install.md", "docs/start/configure.md")
+                .commands('#')
+                .forEach(command -> node(meant(command)));
         String said =
                 node("systemd-analyze verify surestated.service surestate-agent.service surestate-keeper.service");
         assertThat(said.lines().filter(line -> line.contains("surestate"))).isEmpty();

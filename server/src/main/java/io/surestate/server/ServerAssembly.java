@@ -107,7 +107,7 @@ public final class ServerAssembly implements AutoCloseable {
     public void start(ServiceManager manager) {
         if (config.exposed()) {
             LOG.warn(
-                    "Authentication is off: anybody who reaches {} or {} can run commands on every node. Configure tls and auth; see docs/tls.md",
+                    "Authentication is off: anybody who reaches {} or {} can run commands on every node. Configure tls and auth; see docs/operate/tls.md",
                     config.self().client(),
                     config.self().peer());
         }

@@ -33,7 +33,7 @@ import picocli.CommandLine.Mixin;
 public final class Status extends ClusterCommand {
 
     private static final String INSECURE =
-            "authentication is off: anybody who reaches a server can run commands on every node (see docs/tls.md)";
+            "authentication is off: anybody who reaches a server can run commands on every node (see docs/operate/tls.md)";
 
     @Mixin
     private final OutputOption output = new OutputOption();

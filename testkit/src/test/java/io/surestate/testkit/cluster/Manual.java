@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The examples of docs/distributed.md. */
+/** The examples of docs/use/distributed.md. */
 final class Manual {
     private Manual() {}
 
@@ -23,7 +23,8 @@ final class Manual {
     }
 
     private static String find(String pattern) throws IOException {
-        Matcher matcher = Pattern.compile(pattern).matcher(Files.readString(Repository.file("docs/distributed.md")));
+        Matcher matcher =
+                Pattern.compile(pattern).matcher(Files.readString(Repository.file("docs/use/distributed.md")));
         assertThat(matcher.find()).as("the manual contains " + pattern).isTrue();
         return matcher.group(1);
     }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Turns on TLS and authentication in a running cluster, in the order of docs/tls.md. */
+/** Turns on TLS and authentication in a running cluster, in the order of docs/operate/tls.md. */
 @Tag("security")
 class SecuringClusterTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);

@@ -22,7 +22,7 @@ final class SlurmOffer {
 
     /** Tries the options that the manual, the help or the released list names. */
     static Offer all(Set<String> released) throws IOException {
-        String manual = Files.readString(Repository.file("docs/slurm.md"));
+        String manual = Files.readString(Repository.file("docs/use/slurm.md"));
         Offer offer = new Offer();
         for (String command : COMMANDS) {
             String help = CommandOutput.of(SERVER, "slurm", command, "--help").out();

@@ -25,7 +25,7 @@ final class ConfigurationPage {
         page.block("""
         Files are YAML and are read at start. Unknown keys are errors. `--print-config` shows the values in effect.
         `a.b` is the key `b` in the section `a`; `a[].b` is a key of each item of the list `a`.
-        Durations look like `500ms` or `1h30m`, sizes like `4Mi`. [Set up a cluster](../configure.md) has examples.
+        Durations look like `500ms` or `1h30m`, sizes like `4Mi`. [Set up a cluster](../start/configure.md) has examples.
         """);
         section(page, "surestated.yaml", "server", ServerConfig.class);
         section(page, "surestate-agent.yaml", "node-agent", AgentConfig.class);

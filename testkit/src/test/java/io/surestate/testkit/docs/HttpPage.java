@@ -13,7 +13,7 @@ final class HttpPage {
         JsonNode api = ApiDocument.read();
         StringBuilder text = new StringBuilder(new Page("HTTP routes", "`/v1/openapi.json`").text());
         text.append(
-                "\nSee [HTTP API](../http.md) for the conventions.\n\n| Route | Purpose | Query | Body | Roles |\n|---|---|---|---|---|\n");
+                "\nSee [HTTP API](../use/http.md) for the conventions.\n\n| Route | Purpose | Query | Body | Roles |\n|---|---|---|---|---|\n");
         api.get("paths")
                 .forEachEntry((path, methods) -> methods.forEachEntry((method, operation) -> text.append("| ")
                         .append(String.join(

@@ -35,7 +35,7 @@ final class JobPage {
         page.block("""
         A job file is YAML or JSON of at most 1 MiB, without YAML aliases. Unknown keys are errors. Fields that
         Surestate writes, such as `uid` and `status`, are ignored on input. Zero or an empty string selects the default.
-        [Run jobs](../jobs.md) has examples.
+        [Run jobs](../use/jobs.md) has examples.
 
         | Type | Examples |
         |---|---|

@@ -34,11 +34,17 @@ class LinksTest {
 
     @Test
     void everyPageIsListed() throws IOException {
-        String lists = prose(Repository.file("README.md")) + prose(Repository.file("CONTRIBUTING.md"));
-        assertThat(lists)
-                .contains(manual().stream()
-                        .map(page -> "(" + Repository.file("").relativize(page) + ")")
-                        .toList());
+        List<Path> listed = new ArrayList<>();
+        for (String name : List.of("README.md", "docs/README.md", "CONTRIBUTING.md")) {
+            Path list = Repository.file(name);
+            // The README must lead to the index, and cannot stand in for it.
+            LINK.matcher(prose(list))
+                    .results()
+                    .map(link -> link.group(1))
+                    .filter(link -> !name.equals("README.md") || link.equals("docs/README.md"))
+                    .forEach(link -> listed.add(list.resolveSibling(link).normalize()));
+        }
+        assertThat(listed).containsAll(manual().stream().map(Path::normalize).toList());
     }
 
     @Test

@@ -11,7 +11,7 @@ final class MetricsPage {
 
     static String generate() throws IOException {
         Page page = new Page("Metrics reference", "Meters.java and NodeGauge.java");
-        page.block("See [Monitoring](../monitoring.md) for scraping and alerts.");
+        page.block("See [Monitoring](../operate/monitoring.md) for scraping and alerts.");
         page.block("## /metrics");
         page.block("""
         Every server exports these, and the usual `jvm_*` and `process_*` metrics. The backup metric needs `backup.dir`.

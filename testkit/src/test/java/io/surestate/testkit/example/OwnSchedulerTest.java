@@ -216,7 +216,7 @@ class OwnSchedulerTest {
 
     @Test
     void theDocumentationShowsTheProgramAsItIs() throws Exception {
-        String documentation = Files.readString(Repository.file("docs/embedding.md"));
+        String documentation = Files.readString(Repository.file("docs/use/embedding.md"));
         for (String program : List.of("OwnScheduler.java", "SentPlans.java", "FreeNode.java", "OwnReservation.java")) {
             String source =
                     Files.readString(Repository.file("testkit/src/test/java/io/surestate/testkit/example/" + program));

@@ -100,7 +100,7 @@ class HttpApiTest {
         agents.startFakeNodes("gpus", "1x8");
         awaitValue("/v1/status", "/nodesReady", "2");
         try {
-            String command = Files.readAllLines(Repository.file("docs/http.md")).stream()
+            String command = Files.readAllLines(Repository.file("docs/use/http.md")).stream()
                     .filter(line -> line.startsWith("curl -X POST"))
                     .findFirst()
                     .orElseThrow();

@@ -21,7 +21,7 @@ final class Nginx implements AutoCloseable {
     Nginx(ClusterLayout layout, Path directory) throws IOException {
         assumeTrue(Files.isExecutable(PROGRAM), "skipped: nginx is not installed (expected: .ci/packages)");
         TlsFiles site = layout.pki().issue("CN=proxy", TestPki.valid(), "127.0.0.1");
-        String manual = Files.readString(Repository.file("docs/http.md"));
+        String manual = Files.readString(Repository.file("docs/use/http.md"));
         String section = manual.split("```nginx", -1)[1]
                 .split("```", -1)[0]
                 .replace("a:7302", layout.config(0).http())
