@@ -28,7 +28,6 @@ import io.surestate.client.ViewListener;
 import io.surestate.testkit.cluster.Api;
 import io.surestate.testkit.cluster.ClusterLayout;
 import io.surestate.testkit.cluster.ProcessCluster;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,7 +44,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The documented example at work beside the default scheduler, and the documentation compared with it. */
+/** The documented example at work beside the default scheduler. */
 class OwnSchedulerTest {
     private static final Duration SOON = Duration.ofSeconds(90);
     private static final int NODES = 4;
@@ -212,17 +211,5 @@ class OwnSchedulerTest {
             assertThat(reservation.reserve("too-much", group(1, 7, 0), () -> {}))
                     .isEmpty();
         }
-    }
-
-    @Test
-    void theDocumentationShowsTheProgramAsItIs() throws Exception {
-        String documentation = Files.readString(Repository.file("docs/use/embedding.md"));
-        for (String program : List.of("OwnScheduler.java", "SentPlans.java", "FreeNode.java", "OwnReservation.java")) {
-            String source =
-                    Files.readString(Repository.file("testkit/src/test/java/io/surestate/testkit/example/" + program));
-            assertThat(documentation).contains("```java\n" + source.substring(source.indexOf("import ")) + "```\n");
-        }
-        String python = Files.readString(Repository.file("testkit/src/test/python/own_scheduler.py"));
-        assertThat(documentation).contains("```python\n" + python + "```\n");
     }
 }

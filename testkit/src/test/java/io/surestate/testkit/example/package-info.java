@@ -1,4 +1,4 @@
-/** Programs that show how Surestate is embedded; the documentation shows them word by word. */
+/** Programs that show how Surestate is embedded; the manual links them, and the distribution includes them. */
 @NullMarked
 package io.surestate.testkit.example;
 
