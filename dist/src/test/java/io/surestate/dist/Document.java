@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * What a document shows to be typed: a changed document is a changed test.
@@ -37,6 +38,14 @@ record Document(List<String> blocks) {
                 .flatMap(String::lines)
                 .filter(line -> line.startsWith(prompt + " "))
                 .map(line -> line.substring(2))
+                .toList();
+    }
+
+    /** What is shown below each of the {@link #commands}, in the same order. */
+    List<String> outputs(char prompt) {
+        Pattern command = Pattern.compile("(?m)^" + Pattern.quote(prompt + " ") + ".*\\n");
+        return blocks.stream()
+                .flatMap(block -> Stream.of(command.split(block, -1)).skip(1))
                 .toList();
     }
 
