@@ -134,8 +134,8 @@ public final class ClusterPicture {
             case ALLOCATION -> withAllocations(plus(event.getAllocation()));
             case ALLOCATION_RELEASED -> withAllocations(minus(event.getAllocationReleased()));
             case HOLD -> withHolds(changed(event.getHold()));
-            // Job events go to listeners only; unknown event types are ignored.
-            case JOB_EVENT, CHANGE_NOT_SET -> this;
+            // Job events and objects of resource kinds go to listeners only; unknown event types are ignored.
+            case JOB_EVENT, RESOURCE, RESOURCE_DELETED, CHANGE_NOT_SET -> this;
         };
     }
 

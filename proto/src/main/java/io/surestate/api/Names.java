@@ -89,7 +89,8 @@ public final class Names {
         return Optional.of(message(field, value, expected));
     }
 
-    private static String shown(String value) {
+    /** In quotes, shortened, and without control characters. */
+    public static String shown(String value) {
         if (value.isEmpty()) {
             return "empty";
         }

@@ -3,6 +3,7 @@ package io.surestate.server;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptor;
 import io.surestate.api.v1.AccessGrpc;
+import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.WhoAmIResponse;
 import io.surestate.manifest.oidc.HttpsProxy;
@@ -82,6 +83,15 @@ final class AccessAssembly implements Subsystem {
 
     HttpAccess http() {
         return control.map(HttpAccess::by).orElse(HttpAccess.OPEN);
+    }
+
+    /** A stored row for the bootstrap token could be evicted after its revocation, which would make it valid again. */
+    @Override
+    public Optional<String> problem(ConfigResource resource) {
+        return auth.flatMap(AuthConfig::bootstrapToken)
+                .filter(token -> token.getId().equals(resource.getToken().getId())
+                        && !resource.getToken().getSha256().isEmpty())
+                .map(token -> "is the bootstrap token of the configuration file (expected: another one)");
     }
 
     JobTokenKeys jobTokenKeys() {

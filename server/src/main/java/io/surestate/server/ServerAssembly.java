@@ -1,6 +1,7 @@
 package io.surestate.server;
 
 import io.grpc.MethodDescriptor;
+import io.surestate.api.v1.ConfigResource;
 import io.surestate.daemon.ServiceManager;
 import io.surestate.server.api.ApiContext;
 import io.surestate.server.api.LeaderCalls;
@@ -24,6 +25,7 @@ import io.surestate.server.subsystem.ledger.LedgerSubsystem;
 import io.surestate.server.subsystem.node.NodeSubsystem;
 import io.surestate.server.subsystem.queue.QueueSubsystem;
 import io.surestate.server.subsystem.request.RequestSubsystem;
+import io.surestate.server.subsystem.resource.ResourceSubsystem;
 import io.surestate.server.subsystem.watch.WatchSubsystem;
 import io.surestate.server.thread.ServerThreads;
 import io.surestate.server.transport.rest.Route;
@@ -71,6 +73,7 @@ public final class ServerAssembly implements AutoCloseable {
                 nodes,
                 new LedgerSubsystem(server),
                 new QueueSubsystem(server, core.scheduling()),
+                new ResourceSubsystem(server, this::problem),
                 new WatchSubsystem(server, core.watchFeed()),
                 new RequestSubsystem(server, core.commit(), memory),
                 new ClusterSubsystem(server, replication.replica()),
@@ -81,6 +84,12 @@ public final class ServerAssembly implements AutoCloseable {
         meters.bindControllers(core.controllers().busyNanos());
         meters.bindExposure(config.exposed());
         transport = new TransportAssembly(config, tls, server, replication, access, subsystems);
+    }
+
+    private Optional<String> problem(ConfigResource resource) {
+        return subsystems.stream()
+                .flatMap(subsystem -> subsystem.problem(resource).stream())
+                .findFirst();
     }
 
     private ServerContext context(StateMemoryLimit memory) {

@@ -8,13 +8,10 @@ import io.surestate.statemachine.cluster.HistoryHandler;
 import io.surestate.statemachine.cluster.InitClusterHandler;
 import io.surestate.statemachine.cluster.QueueSettingsHandler;
 import io.surestate.statemachine.cluster.RaiseFeatureLevelHandler;
-import io.surestate.statemachine.cluster.ReservationHandler;
 import io.surestate.statemachine.cluster.SetAcceleratorHandler;
 import io.surestate.statemachine.cluster.SetConsumableHandler;
 import io.surestate.statemachine.cluster.SetRulesHandler;
-import io.surestate.statemachine.cluster.TenantHandler;
 import io.surestate.statemachine.cluster.TickHandler;
-import io.surestate.statemachine.cluster.TokenHandler;
 import io.surestate.statemachine.decision.Caller;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
@@ -38,6 +35,10 @@ import io.surestate.statemachine.node.ReportTasksHandler;
 import io.surestate.statemachine.node.SuspectNodeHandler;
 import io.surestate.statemachine.request.AcknowledgeRequestsHandler;
 import io.surestate.statemachine.request.SealRequestHandler;
+import io.surestate.statemachine.resource.ReservationHandler;
+import io.surestate.statemachine.resource.ResourceHandler;
+import io.surestate.statemachine.resource.TenantHandler;
+import io.surestate.statemachine.resource.TokenHandler;
 
 /** One handler for each command. */
 final class StandardHandlers implements CommandHandlers {
@@ -58,6 +59,7 @@ final class StandardHandlers implements CommandHandlers {
     private final SetRulesHandler setRules = new SetRulesHandler();
     private final HistoryHandler history = new HistoryHandler();
     private final RaiseFeatureLevelHandler raiseFeatureLevel = new RaiseFeatureLevelHandler();
+    private final ResourceHandler resources = new ResourceHandler();
     private final TokenHandler tokens = new TokenHandler();
     private final TenantHandler tenants = new TenantHandler();
     private final ReservationHandler reservations = new ReservationHandler();
@@ -110,12 +112,14 @@ final class StandardHandlers implements CommandHandlers {
                 history.setLimits(txn, envelope.getSetHistoryLimits().getLimits());
             case DELETE_HISTORY -> history.delete(txn, envelope.getDeleteHistory());
             case COUNT_HISTORY -> history.count(txn, envelope.getCountHistory());
+            case PUT_RESOURCES -> resources.put(txn, caller, envelope.getPutResources());
+            case DELETE_RESOURCES -> resources.delete(txn, envelope.getDeleteResources());
             case CREATE_TOKEN -> tokens.create(txn, caller, envelope.getCreateToken());
             case REVOKE_TOKEN -> tokens.revoke(txn, caller, envelope.getRevokeToken());
             case PUT_TENANT -> tenants.put(txn, envelope.getPutTenant());
             case DELETE_TENANT -> tenants.delete(txn, envelope.getDeleteTenant().getName());
             case CREATE_RESERVATION ->
-                reservations.create(txn, envelope.getCreateReservation().getReservation());
+                reservations.create(txn, caller, envelope.getCreateReservation().getReservation());
             case DELETE_RESERVATION ->
                 reservations.delete(txn, envelope.getDeleteReservation().getName());
             case SET_QUEUE_SETTINGS ->

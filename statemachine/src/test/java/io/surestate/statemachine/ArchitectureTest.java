@@ -43,6 +43,7 @@ class ArchitectureTest {
                     "..statemachine.node",
                     "..statemachine.ledger",
                     "..statemachine.cluster",
+                    "..statemachine.resource",
                     "..statemachine.request")
             .should()
             .dependOnClassesThat()

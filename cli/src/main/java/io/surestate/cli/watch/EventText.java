@@ -1,6 +1,8 @@
 package io.surestate.cli.watch;
 
+import io.surestate.api.ConfigResources;
 import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.Hold;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEvent;
@@ -9,6 +11,7 @@ import io.surestate.api.v1.NodeStatus;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.WatchEvent;
 import io.surestate.cli.output.AllocationText;
+import io.surestate.cli.resource.ResourceFields;
 import io.surestate.manifest.dialect.EnumNames;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -17,6 +20,7 @@ import java.util.StringJoiner;
 /** Formats watch events. Caches recent job names, because task events carry only the job's uid. Not thread-safe. */
 final class EventText {
     private static final int NAMES_MAX = 10_000;
+    private static final Description UNKNOWN = new Description("?", "", "event type unknown to this ssctl");
 
     private final Map<String, String> jobNames = new LinkedHashMap<>() {
         private static final long serialVersionUID = 1L;
@@ -30,7 +34,7 @@ final class EventText {
     /**
      * A formatted event.
      *
-     * @param kind job, task, event, node, alloc or hold
+     * @param kind job, task, event, node, alloc, hold, or a resource kind
      * @param name the changed resource
      * @param what its new state
      */
@@ -49,8 +53,15 @@ final class EventText {
             case HOLD -> hold(event.getHold());
             case JOB_REMOVED -> new Description("job", jobName(event.getJobRemoved()), "moved to history");
             case NODE_REMOVED -> new Description("node", event.getNodeRemoved(), "removed");
-            case CHANGE_NOT_SET -> new Description("?", "", "event type unknown to this ssctl");
+            case RESOURCE -> resource(event.getResource(), ResourceFields.line(event.getResource()));
+            case RESOURCE_DELETED -> resource(event.getResourceDeleted(), "deleted");
+            case CHANGE_NOT_SET -> UNKNOWN;
         };
+    }
+
+    private static Description resource(ConfigResource resource, String what) {
+        String kind = ConfigResources.kind(resource);
+        return kind.isEmpty() ? UNKNOWN : new Description(kind, ConfigResources.name(resource), what);
     }
 
     private Description job(Job job) {

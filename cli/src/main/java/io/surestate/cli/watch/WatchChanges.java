@@ -16,8 +16,11 @@ import io.surestate.cli.output.Ages;
 import io.surestate.cli.output.OutputOption;
 import io.surestate.cli.output.Printer;
 import io.surestate.cli.output.Resource;
+import io.surestate.cli.resource.KindName;
 import io.surestate.client.WatchBatch;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -37,7 +40,8 @@ public final class WatchChanges extends ClusterCommand {
 
     @Option(
             names = "--jobs",
-            description = "Watch jobs with their tasks and events. If no kind is selected, all four are watched.")
+            description =
+                    "Watch jobs with their tasks and events. Without a selection, jobs, nodes, allocations and holds are watched.")
     private boolean jobs;
 
     @Option(names = "--nodes", description = "Watch nodes.")
@@ -48,6 +52,13 @@ public final class WatchChanges extends ClusterCommand {
 
     @Option(names = "--holds", description = "Watch holds.")
     private boolean holds;
+
+    @Option(
+            names = "--kind",
+            paramLabel = "KIND",
+            split = ",",
+            description = "Watch the objects of a kind that ssctl get shows, such as tenant.")
+    private List<String> kinds = new ArrayList<>();
 
     @Option(names = "--job", paramLabel = "JOB", description = "Only this job; name, uid or number.")
     private String job = "";
@@ -100,6 +111,7 @@ public final class WatchChanges extends ClusterCommand {
                 .setNodes(nodes)
                 .setAllocations(allocations)
                 .setHolds(holds)
+                .addAllResourceKinds(kinds.stream().map(KindName::of).toList())
                 .addAllLabelSelector(selector.conditions())
                 .setTenant(session.tenant())
                 .setNode(node);

@@ -3,6 +3,7 @@ package io.surestate.manifest.dialect;
 import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Message;
 import io.surestate.api.limits.FileLimits;
 import io.surestate.api.v1.Job;
@@ -58,6 +59,19 @@ public final class ManifestReader {
                 all.add(readOne(tokens, "", kind));
             }
             expectEnd(tokens);
+        }
+        return List.copyOf(all);
+    }
+
+    /** Reads each of the documents, which {@code ---} separates, as one message of this kind. Empty documents are skipped. */
+    public List<Message> readDocuments(String source, String text, Message kind) {
+        List<Message> all = new ArrayList<>();
+        try (Tokens tokens = new Tokens(source, text)) {
+            while (tokens.advance()) {
+                if (tokens.token().isStructStart() || !tokens.text().isEmpty()) {
+                    all.add(readOne(tokens, "", kind));
+                }
+            }
         }
         return List.copyOf(all);
     }
@@ -119,8 +133,14 @@ public final class ManifestReader {
             if (!seen.add(known.key())) {
                 throw tokens.at(here + ": given twice (expected: once)");
             }
+            Message.Builder holder = descend(into, known);
+            OneofDescriptor alternatives = known.field().getRealContainingOneof();
+            if (alternatives != null && holder.hasOneof(alternatives)) {
+                throw tokens.at(here + ": given beside "
+                        + holder.getOneofFieldDescriptor(alternatives).getJsonName() + " (expected: one of them)");
+            }
             tokens.advance();
-            readEntry(tokens, here, descend(into, known), known);
+            readEntry(tokens, here, holder, known);
         }
         if (into instanceof TaskGroup.Builder group && !seen.contains("count")) {
             group.setCount(1);

@@ -2,6 +2,9 @@ package io.surestate.api.limits;
 
 /** Limits of requests: messages, names, request ids and pages. */
 public interface ApiLimits {
+    /** Objects that one request puts or deletes. */
+    int RESOURCES_PER_REQUEST_MAX = 2_000;
+
     /** One gRPC message between clients, agents and servers, and one Raft message between servers. */
     int MESSAGE_BYTES_MAX = 16 << 20;
 

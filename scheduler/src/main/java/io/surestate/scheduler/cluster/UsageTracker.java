@@ -99,7 +99,7 @@ final class UsageTracker {
 
     void follow(ClusterState next, long now) {
         ClusterMeta meta = next.meta();
-        boolean recount = !next.policy().equals(state.policy())
+        boolean recount = !next.policy().isSameAs(state.policy())
                 || !meta.getAcceleratorsList().equals(state.meta().getAcceleratorsList());
         if (recount) {
             changedTenants.addAll(usage.tenants());

@@ -8,7 +8,7 @@ import io.surestate.scheduler.cluster.Bisection;
 import io.surestate.scheduler.cluster.ClusterQueue;
 import io.surestate.scheduler.cluster.QueueSnapshot;
 import io.surestate.scheduler.tenant.TenantUsage;
-import io.surestate.statemachine.state.Change;
+import io.surestate.statemachine.resource.ResourceKinds;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
@@ -86,7 +86,7 @@ public final class StartTrials {
                         .filter(device -> device.getName().equals(resource))
                         .forEach(device -> device.setAmount(max));
         }
-        queue.follow(snapshot.state().apply(new Change.TenantPut(tenant.build())), snapshot.clusterMillis());
+        queue.follow(snapshot.state().apply(ResourceKinds.TENANT.change(tenant.build())), snapshot.clusterMillis());
         boolean starts = starts(job);
         queue.follow(snapshot.state(), snapshot.clusterMillis());
         String text = "have an operator raise the maximum " + resource + " of tenant " + tenant.getName() + " to "

@@ -16,6 +16,7 @@ import io.surestate.scheduler.cluster.ClusterQueue;
 import io.surestate.scheduler.cluster.RandomWorkload;
 import io.surestate.scheduler.cluster.TestCluster;
 import io.surestate.scheduler.virtual.VirtualCluster;
+import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.PendingJob;
@@ -181,7 +182,7 @@ class ExplainerTest {
         state.job(job.getUid()).orElseThrow().tasks().stream()
                 .limit(job.getSpec().getGroups(0).getCount())
                 .forEach(task -> changes.add(new Change.TaskPut(task)));
-        suggestion.tenant().ifPresent(tenant -> changes.add(new Change.TenantPut(tenant)));
+        suggestion.tenant().ifPresent(tenant -> changes.add(ResourceKinds.TENANT.change(tenant)));
         return state.apply(changes);
     }
 

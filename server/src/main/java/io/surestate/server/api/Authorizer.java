@@ -32,6 +32,28 @@ public final class Authorizer {
         }
     }
 
+    /** For tokens: otherwise anybody could plant an admin token before the cluster is secured. */
+    public static void requireAuthentication() {
+        if (Callers.current().equals(Callers.ANONYMOUS)) {
+            throw Refused.of(
+                    ErrorCode.ERROR_CODE_ILLEGAL_STATE,
+                    "authentication: off (expected: an auth section in the server configuration, as ssctl cluster init writes)");
+        }
+    }
+
+    public static boolean isAuthenticatedAdmin() {
+        return Callers.current().getRole() == Role.ROLE_ADMIN
+                && !Callers.current().equals(Callers.ANONYMOUS);
+    }
+
+    /** For an answer that depends on the objects of all tenants. */
+    public static void requireAllTenants(String action) {
+        if (!tenantFilter("").isEmpty()) {
+            throw denied(action + ": " + Callers.current().getPrincipal()
+                    + " is bound to a tenant (expected: a cluster-wide role)");
+        }
+    }
+
     /** The tenant that a request acts on; empty asks for the caller's own, or else the default tenant. */
     public static String tenant(String requested) {
         return tenantName(within(Callers.current().getTenant(), requested));

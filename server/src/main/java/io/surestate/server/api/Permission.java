@@ -20,6 +20,7 @@ public enum Permission {
             Nodes/GetNode Nodes/ListNodes Nodes/ListTelemetry Nodes/ListRefusedAgents
             Ledger/ListAllocations Ledger/ListHolds Ledger/ListHistory
             Scheduling/ListTenants Scheduling/ListReservations Scheduling/GetQueue Scheduling/ExplainJob
+            Configuration/GetResource Configuration/ListResources Configuration/DiffResources
             Watch/WatchChanges ServerReflection/ServerReflectionInfo"""),
     OWN_REQUESTS("admin operator scheduler user", "Requests/GetOutcome Requests/AcknowledgeOutcomes"),
     JOBS("admin user", "Jobs/SubmitJob Jobs/CancelJob Jobs/ResizeJob Jobs/UpdateJob Jobs/ReadOutput Jobs/FetchFiles"),
@@ -31,6 +32,7 @@ public enum Permission {
             Nodes/FenceNode Nodes/CordonNode Nodes/UncordonNode Nodes/PlanNode Nodes/RemoveNode
             Cluster/AddServer Cluster/RemoveServer Cluster/Freeze Cluster/Unfreeze Cluster/SetAccelerator
             Cluster/SetCountable Cluster/SetRules Cluster/RaiseFeatureLevel Cluster/SetHistoryLimits
+            Configuration/ApplyResources Configuration/DeleteResources
             Scheduling/CreateTenant Scheduling/UpdateTenant Scheduling/DeleteTenant
             Scheduling/CreateReservation Scheduling/DeleteReservation Scheduling/SetQueueSettings"""),
     TOKENS("admin", "Access/CreateToken Access/ListTokens Access/RevokeToken"),

@@ -1,9 +1,11 @@
 package io.surestate.server.subsystem;
 
 import io.grpc.BindableService;
+import io.surestate.api.v1.ConfigResource;
 import io.surestate.server.controller.Controller;
 import io.surestate.server.transport.rest.Route;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * One capability of a server. {@code ServerAssembly} lists the subsystems, starts them in that order and closes them in
@@ -23,6 +25,11 @@ public interface Subsystem extends AutoCloseable {
     /** What it runs while this server leads, after the controllers of the core. */
     default List<Controller> controllers() {
         return List.of();
+    }
+
+    /** Why this server's configuration forbids an object that its kind has admitted. */
+    default Optional<String> problem(ConfigResource resource) {
+        return Optional.empty();
     }
 
     /** Registers its meters and starts its periodic work, before the ports open. */

@@ -47,6 +47,9 @@ public final class FeatureLevels {
     /** An array may succeed if any of its elements does. */
     public static final int ARRAY_SUCCEEDS_ON_ANY = 8;
 
+    /** Objects of every resource kind are put and deleted by the same commands, and record their revision. */
+    public static final int RESOURCE_KINDS = 8;
+
     /** Highest level whose entries this build applies; of new clusters. */
     public static final int NEWEST = 8;
 

@@ -1,8 +1,10 @@
 package io.surestate.statemachine.row;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import io.surestate.api.v1.ClusterMeta;
+import io.surestate.api.v1.ConfigResource.KindCase;
 import io.surestate.log.v1.RequestKey;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
@@ -11,7 +13,7 @@ import java.util.Optional;
 
 /** Names one row of live state: where it lies in the store and where its value is in a {@link ClusterState}. */
 sealed interface LiveRow {
-    /** Tables in the order in which they are loaded. */
+    /** Tables in the order in which they are loaded. Those of the resource kinds follow, by their numbers in {@code ConfigResource}. */
     int META = 1;
 
     int JOB = 2;
@@ -20,9 +22,6 @@ sealed interface LiveRow {
     int ALLOCATION = 5;
     int OUTCOME = 6;
     int HOLD = 7;
-    int TOKEN = 8;
-    int TENANT = 9;
-    int RESERVATION = 10;
 
     ByteString key();
 
@@ -101,39 +100,15 @@ sealed interface LiveRow {
         }
     }
 
-    record TokenRow(String id) implements LiveRow {
+    record ResourceRow(KindCase kind, String name) implements LiveRow {
         @Override
         public ByteString key() {
-            return new KeyWriter(TOKEN).text(id).done();
+            return new KeyWriter(kind.getNumber()).text(name).done();
         }
 
         @Override
         public Optional<? extends MessageLite> in(ClusterState state) {
-            return state.token(id);
-        }
-    }
-
-    record TenantRow(String name) implements LiveRow {
-        @Override
-        public ByteString key() {
-            return new KeyWriter(TENANT).text(name).done();
-        }
-
-        @Override
-        public Optional<? extends MessageLite> in(ClusterState state) {
-            return state.policy().tenant(name);
-        }
-    }
-
-    record ReservationRow(String name) implements LiveRow {
-        @Override
-        public ByteString key() {
-            return new KeyWriter(RESERVATION).text(name).done();
-        }
-
-        @Override
-        public Optional<? extends MessageLite> in(ClusterState state) {
-            return state.policy().reservation(name);
+            return Optional.ofNullable(state.resources().of(kind, Message.class).get(name));
         }
     }
 

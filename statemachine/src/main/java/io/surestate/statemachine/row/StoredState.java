@@ -3,16 +3,14 @@ package io.surestate.statemachine.row;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.surestate.api.limits.LogLimits;
-import io.surestate.api.v1.AdvanceReservation;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.Hold;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.Task;
-import io.surestate.api.v1.Tenant;
-import io.surestate.api.v1.Token;
 import io.surestate.log.v1.RequestOutcome;
+import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.StateLoader;
 import io.surestate.statemachine.store.Family;
@@ -72,11 +70,11 @@ public record StoredState(ClusterState state, TreeMap<Long, ByteString> digests,
                 case LiveRow.NODE -> loader.add(Node.parseFrom(value));
                 case LiveRow.ALLOCATION -> loader.add(Allocation.parseFrom(value));
                 case LiveRow.HOLD -> loader.add(Hold.parseFrom(value));
-                case LiveRow.TOKEN -> loader.add(Token.parseFrom(value));
-                case LiveRow.TENANT -> loader.add(Tenant.parseFrom(value));
-                case LiveRow.RESERVATION -> loader.add(AdvanceReservation.parseFrom(value));
                 case LiveRow.OUTCOME -> loader.add(RequestOutcome.parseFrom(value));
-                default -> throw new CorruptStateException("table " + key.byteAt(0));
+                default ->
+                    loader.add(ResourceKinds.ofTable(Byte.toUnsignedInt(key.byteAt(0)))
+                            .orElseThrow(() -> new CorruptStateException("table " + key.byteAt(0)))
+                            .load(value));
             }
         } catch (InvalidProtocolBufferException unreadable) {
             throw new CorruptStateException(unreadable);

@@ -131,33 +131,13 @@ final class TouchedRows implements Change.Visitor<Integer> {
     }
 
     @Override
-    public Integer token(Change.TokenPut change) {
-        return touch(new LiveRow.TokenRow(change.token().getId()));
+    public Integer resource(Change.ResourcePut change) {
+        return touch(new LiveRow.ResourceRow(change.kind(), change.name()));
     }
 
     @Override
-    public Integer tokenRemoved(Change.TokenRemoved change) {
-        return touch(new LiveRow.TokenRow(change.id()));
-    }
-
-    @Override
-    public Integer tenant(Change.TenantPut change) {
-        return touch(new LiveRow.TenantRow(change.tenant().getName()));
-    }
-
-    @Override
-    public Integer tenantRemoved(Change.TenantRemoved change) {
-        return touch(new LiveRow.TenantRow(change.name()));
-    }
-
-    @Override
-    public Integer reservation(Change.ReservationPut change) {
-        return touch(new LiveRow.ReservationRow(change.reservation().getName()));
-    }
-
-    @Override
-    public Integer reservationRemoved(Change.ReservationRemoved change) {
-        return touch(new LiveRow.ReservationRow(change.name()));
+    public Integer resourceDeleted(Change.ResourceDeleted change) {
+        return touch(new LiveRow.ResourceRow(change.kind(), change.name()));
     }
 
     @Override

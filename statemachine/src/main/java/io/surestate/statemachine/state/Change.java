@@ -1,16 +1,15 @@
 package io.surestate.statemachine.state;
 
 import com.google.protobuf.ByteString;
-import io.surestate.api.v1.AdvanceReservation;
+import com.google.protobuf.Message;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.ClusterMeta;
+import io.surestate.api.v1.ConfigResource.KindCase;
 import io.surestate.api.v1.Hold;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEvent;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.Task;
-import io.surestate.api.v1.Tenant;
-import io.surestate.api.v1.Token;
 import io.surestate.log.v1.RequestKey;
 import io.surestate.log.v1.RequestOutcome;
 import java.util.List;
@@ -43,17 +42,9 @@ public sealed interface Change {
 
         R holdRemoved(HoldRemoved change);
 
-        R token(TokenPut change);
+        R resource(ResourcePut change);
 
-        R tokenRemoved(TokenRemoved change);
-
-        R tenant(TenantPut change);
-
-        R tenantRemoved(TenantRemoved change);
-
-        R reservation(ReservationPut change);
-
-        R reservationRemoved(ReservationRemoved change);
+        R resourceDeleted(ResourceDeleted change);
 
         R outcome(OutcomePut change);
 
@@ -179,46 +170,19 @@ public sealed interface Change {
         }
     }
 
-    /** A token is new or revoked. */
-    record TokenPut(Token token) implements Change {
+    /** An object of a resource kind is new or changed. */
+    record ResourcePut(KindCase kind, String name, Message object) implements Change {
         @Override
         public <R> R accept(Visitor<R> visitor) {
-            return visitor.token(this);
+            return visitor.resource(this);
         }
     }
 
-    record TokenRemoved(String id) implements Change {
+    /** An object of a resource kind is deleted; carries its last version. */
+    record ResourceDeleted(KindCase kind, String name, Message object) implements Change {
         @Override
         public <R> R accept(Visitor<R> visitor) {
-            return visitor.tokenRemoved(this);
-        }
-    }
-
-    record TenantPut(Tenant tenant) implements Change {
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.tenant(this);
-        }
-    }
-
-    record TenantRemoved(String name) implements Change {
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.tenantRemoved(this);
-        }
-    }
-
-    record ReservationPut(AdvanceReservation reservation) implements Change {
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.reservation(this);
-        }
-    }
-
-    record ReservationRemoved(String name) implements Change {
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.reservationRemoved(this);
+            return visitor.resourceDeleted(this);
         }
     }
 

@@ -2,6 +2,7 @@ package io.surestate.statemachine.state;
 
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.ClusterMeta;
+import io.surestate.api.v1.ConfigResource.KindCase;
 import io.surestate.api.v1.Hold;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Token;
@@ -12,7 +13,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedSet;
-import org.pcollections.TreePMap;
 
 /** The live cluster state at one revision. Immutable. */
 public final class ClusterState {
@@ -24,8 +24,7 @@ public final class ClusterState {
             NodeTable.EMPTY,
             HoldTable.EMPTY,
             RequestTable.EMPTY,
-            TreePMap.empty(),
-            SchedulingPolicy.EMPTY);
+            ResourceTable.EMPTY);
 
     private final long revision;
     private final long term;
@@ -34,8 +33,7 @@ public final class ClusterState {
     private final NodeTable nodes;
     private final HoldTable holds;
     private final RequestTable requests;
-    private final TreePMap<String, Token> tokens;
-    private final SchedulingPolicy policy;
+    private final ResourceTable resources;
 
     ClusterState(
             long revision,
@@ -45,8 +43,7 @@ public final class ClusterState {
             NodeTable nodes,
             HoldTable holds,
             RequestTable requests,
-            TreePMap<String, Token> tokens,
-            SchedulingPolicy policy) {
+            ResourceTable resources) {
         this.revision = revision;
         this.term = term;
         this.meta = meta;
@@ -54,8 +51,7 @@ public final class ClusterState {
         this.nodes = nodes;
         this.holds = holds;
         this.requests = requests;
-        this.tokens = tokens;
-        this.policy = policy;
+        this.resources = resources;
     }
 
     /** Before the first entry. */
@@ -285,19 +281,24 @@ public final class ClusterState {
         return requests.countOf(key).bytes();
     }
 
+    /** The objects of all resource kinds. */
+    public ResourceTable resources() {
+        return resources;
+    }
+
     /** A stored token, or the revocation of another credential. */
     public Optional<Token> token(String id) {
-        return Optional.ofNullable(tokens.get(id));
+        return Optional.ofNullable(resources.of(KindCase.TOKEN, Token.class).get(id));
     }
 
     /** By id. */
     public Collection<Token> tokens() {
-        return tokens.values();
+        return resources.of(KindCase.TOKEN, Token.class).values();
     }
 
     /** Tenants and advance reservations. */
     public SchedulingPolicy policy() {
-        return policy;
+        return new SchedulingPolicy(resources);
     }
 
     /** True only if no node and no allocation differs; cheap, for states derived from one another. */
@@ -322,7 +323,13 @@ public final class ClusterState {
     public long heapBytes() {
         long tasks = (long) jobs.tasks() * HeapSize.TASK_BYTES;
         long allocations = HeapSize.ofAllocations(Math.max(jobs.tasks(), nodes.allocations()));
-        return jobs.bytes() + tasks + allocations + nodes.bytes() + holds.bytes() + requests.bytes();
+        return jobs.bytes()
+                + tasks
+                + allocations
+                + nodes.bytes()
+                + holds.bytes()
+                + requests.bytes()
+                + resources.heapBytes();
     }
 
     /** The part of {@link #heapBytes} that outcomes of requests take. */
@@ -333,7 +340,7 @@ public final class ClusterState {
     /** The same state at a later revision. */
     public ClusterState at(long newRevision, long newTerm) {
         Invariants.check(newRevision > revision, "revisions grow: %d after %d", newRevision, revision);
-        return new ClusterState(newRevision, newTerm, meta, jobs, nodes, holds, requests, tokens, policy);
+        return new ClusterState(newRevision, newTerm, meta, jobs, nodes, holds, requests, resources);
     }
 
     public ClusterState apply(Change change) {
@@ -366,35 +373,26 @@ public final class ClusterState {
 
     ClusterState with(ClusterMeta changed) {
         NodeTable counting = nodes.counting(changed.getCountablesList());
-        return new ClusterState(revision, term, changed, jobs, counting, holds, requests, tokens, policy);
+        return new ClusterState(revision, term, changed, jobs, counting, holds, requests, resources);
     }
 
     ClusterState with(JobTable changed) {
-        return new ClusterState(revision, term, meta, changed, nodes, holds, requests, tokens, policy);
+        return new ClusterState(revision, term, meta, changed, nodes, holds, requests, resources);
     }
 
     ClusterState with(NodeTable changed) {
-        return new ClusterState(revision, term, meta, jobs, changed, holds, requests, tokens, policy);
+        return new ClusterState(revision, term, meta, jobs, changed, holds, requests, resources);
     }
 
     ClusterState with(HoldTable changed) {
-        return new ClusterState(revision, term, meta, jobs, nodes, changed, requests, tokens, policy);
+        return new ClusterState(revision, term, meta, jobs, nodes, changed, requests, resources);
     }
 
     ClusterState with(RequestTable changed) {
-        return new ClusterState(revision, term, meta, jobs, nodes, holds, changed, tokens, policy);
+        return new ClusterState(revision, term, meta, jobs, nodes, holds, changed, resources);
     }
 
-    ClusterState with(SchedulingPolicy changed) {
-        return new ClusterState(revision, term, meta, jobs, nodes, holds, requests, tokens, changed);
-    }
-
-    ClusterState withToken(Token token) {
-        return new ClusterState(
-                revision, term, meta, jobs, nodes, holds, requests, tokens.plus(token.getId(), token), policy);
-    }
-
-    ClusterState withoutToken(String id) {
-        return new ClusterState(revision, term, meta, jobs, nodes, holds, requests, tokens.minus(id), policy);
+    ClusterState with(ResourceTable changed) {
+        return new ClusterState(revision, term, meta, jobs, nodes, holds, requests, changed);
     }
 }

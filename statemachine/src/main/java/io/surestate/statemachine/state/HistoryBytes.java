@@ -86,32 +86,12 @@ public final class HistoryBytes implements Change.Visitor<Long> {
     }
 
     @Override
-    public Long token(Change.TokenPut change) {
+    public Long resource(Change.ResourcePut change) {
         return 0L;
     }
 
     @Override
-    public Long tokenRemoved(Change.TokenRemoved change) {
-        return 0L;
-    }
-
-    @Override
-    public Long tenant(Change.TenantPut change) {
-        return 0L;
-    }
-
-    @Override
-    public Long tenantRemoved(Change.TenantRemoved change) {
-        return 0L;
-    }
-
-    @Override
-    public Long reservation(Change.ReservationPut change) {
-        return 0L;
-    }
-
-    @Override
-    public Long reservationRemoved(Change.ReservationRemoved change) {
+    public Long resourceDeleted(Change.ResourceDeleted change) {
         return 0L;
     }
 

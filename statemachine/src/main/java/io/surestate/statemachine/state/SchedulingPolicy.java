@@ -1,54 +1,35 @@
 package io.surestate.statemachine.state;
 
 import io.surestate.api.v1.AdvanceReservation;
+import io.surestate.api.v1.ConfigResource.KindCase;
 import io.surestate.api.v1.Tenant;
 import java.util.Collection;
 import java.util.Optional;
-import org.pcollections.TreePMap;
 
-/** The tenants and advance reservations that operators created. Immutable; a change makes another instance. */
+/** The tenants and advance reservations of a state. */
 public final class SchedulingPolicy {
-    static final SchedulingPolicy EMPTY = new SchedulingPolicy(TreePMap.empty(), TreePMap.empty());
+    private final ResourceTable table;
 
-    private final TreePMap<String, Tenant> tenants;
-    private final TreePMap<String, AdvanceReservation> reservations;
-
-    private SchedulingPolicy(TreePMap<String, Tenant> tenants, TreePMap<String, AdvanceReservation> reservations) {
-        this.tenants = tenants;
-        this.reservations = reservations;
+    SchedulingPolicy(ResourceTable table) {
+        this.table = table;
     }
 
     public Optional<Tenant> tenant(String name) {
-        return Optional.ofNullable(tenants.get(name));
+        return Optional.ofNullable(table.of(KindCase.TENANT, Tenant.class).get(name));
     }
 
     /** By name. */
     public Collection<Tenant> tenants() {
-        return tenants.values();
-    }
-
-    public Optional<AdvanceReservation> reservation(String name) {
-        return Optional.ofNullable(reservations.get(name));
+        return table.of(KindCase.TENANT, Tenant.class).values();
     }
 
     /** By name. */
     public Collection<AdvanceReservation> reservations() {
-        return reservations.values();
+        return table.of(KindCase.RESERVATION, AdvanceReservation.class).values();
     }
 
-    SchedulingPolicy with(Tenant tenant) {
-        return new SchedulingPolicy(tenants.plus(tenant.getName(), tenant), reservations);
-    }
-
-    SchedulingPolicy withoutTenant(String name) {
-        return new SchedulingPolicy(tenants.minus(name), reservations);
-    }
-
-    SchedulingPolicy with(AdvanceReservation reservation) {
-        return new SchedulingPolicy(tenants, reservations.plus(reservation.getName(), reservation));
-    }
-
-    SchedulingPolicy withoutReservation(String name) {
-        return new SchedulingPolicy(tenants, reservations.minus(name));
+    /** True only if no tenant and no reservation differs; cheap, for states derived from one another. */
+    public boolean isSameAs(SchedulingPolicy other) {
+        return table.shares(KindCase.TENANT, other.table) && table.shares(KindCase.RESERVATION, other.table);
     }
 }

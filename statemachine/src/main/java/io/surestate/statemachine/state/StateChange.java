@@ -88,33 +88,13 @@ record StateChange(ClusterState state) implements Change.Visitor<ClusterState> {
     }
 
     @Override
-    public ClusterState token(Change.TokenPut change) {
-        return state.withToken(change.token());
+    public ClusterState resource(Change.ResourcePut change) {
+        return state.with(state.resources().with(change.kind(), change.name(), change.object()));
     }
 
     @Override
-    public ClusterState tokenRemoved(Change.TokenRemoved change) {
-        return state.withoutToken(change.id());
-    }
-
-    @Override
-    public ClusterState tenant(Change.TenantPut change) {
-        return state.with(state.policy().with(change.tenant()));
-    }
-
-    @Override
-    public ClusterState tenantRemoved(Change.TenantRemoved change) {
-        return state.with(state.policy().withoutTenant(change.name()));
-    }
-
-    @Override
-    public ClusterState reservation(Change.ReservationPut change) {
-        return state.with(state.policy().with(change.reservation()));
-    }
-
-    @Override
-    public ClusterState reservationRemoved(Change.ReservationRemoved change) {
-        return state.with(state.policy().withoutReservation(change.name()));
+    public ClusterState resourceDeleted(Change.ResourceDeleted change) {
+        return state.with(state.resources().without(change.kind(), change.name()));
     }
 
     @Override

@@ -1,19 +1,15 @@
 package io.surestate.statemachine.state;
 
-import io.surestate.api.v1.AdvanceReservation;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.Hold;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.Task;
-import io.surestate.api.v1.Tenant;
-import io.surestate.api.v1.Token;
 import io.surestate.log.v1.RequestOutcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
-import org.pcollections.TreePMap;
 
 /** Builds a state from stored entities, jobs before tasks and nodes before allocations. Used by one thread, once. */
 public final class StateLoader {
@@ -23,8 +19,7 @@ public final class StateLoader {
     private ClusterMeta meta = ClusterMeta.getDefaultInstance();
     private NodeTable nodes = NodeTable.EMPTY;
     private HoldTable holds = HoldTable.EMPTY;
-    private TreePMap<String, Token> tokens = TreePMap.empty();
-    private SchedulingPolicy policy = SchedulingPolicy.EMPTY;
+    private ResourceTable resources = ResourceTable.EMPTY;
     private final List<RequestOutcome> outcomes = new ArrayList<>();
 
     public void add(ClusterMeta stored) {
@@ -55,16 +50,8 @@ public final class StateLoader {
         holds = holds.with(hold);
     }
 
-    public void add(Token token) {
-        tokens = tokens.plus(token.getId(), token);
-    }
-
-    public void add(Tenant tenant) {
-        policy = policy.with(tenant);
-    }
-
-    public void add(AdvanceReservation reservation) {
-        policy = policy.with(reservation);
+    public void add(Change.ResourcePut stored) {
+        resources = resources.with(stored.kind(), stored.name(), stored.object());
     }
 
     public void add(RequestOutcome outcome) {
@@ -77,6 +64,6 @@ public final class StateLoader {
             table = table.with(JobEntry.loaded(job, tasks.getOrDefault(job.getUid(), List.of()))
                     .withSpares(spares.getOrDefault(job.getUid(), 0)));
         }
-        return new ClusterState(revision, term, meta, table, nodes, holds, RequestTable.of(outcomes), tokens, policy);
+        return new ClusterState(revision, term, meta, table, nodes, holds, RequestTable.of(outcomes), resources);
     }
 }

@@ -27,6 +27,7 @@ final class Words {
     static String of(Outcome outcome) {
         return switch (outcome.getResultCase()) {
             case TENANT -> "tenant " + outcome.getTenant().getName();
+            case RESOURCES -> "resources " + outcome.getResources().getActionsList();
             case TOKEN -> "token " + outcome.getToken().getId();
             case REJECTED -> outcome.getRejected().getCode().name().replace("ERROR_CODE_", "");
             case ACCEPTED -> "accepted";

@@ -107,8 +107,8 @@ public final class WatchReplay {
             case NODE_REMOVED -> nodes.remove(event.getNodeRemoved());
             case ALLOCATION_RELEASED ->
                 allocations.remove(event.getAllocationReleased().getId());
-            case JOB_EVENT, CHANGE_NOT_SET -> {
-                // A line of a job's story; nothing of the present state.
+            case JOB_EVENT, RESOURCE, RESOURCE_DELETED, CHANGE_NOT_SET -> {
+                // Not part of the replayed state.
             }
         }
     }

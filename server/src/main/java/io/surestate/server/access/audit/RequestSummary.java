@@ -2,12 +2,19 @@ package io.surestate.server.access.audit;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.surestate.api.ConfigResources;
+import io.surestate.api.v1.ApplyResourcesRequest;
+import io.surestate.api.v1.DeleteResourcesRequest;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** What the audit log keeps of a request: never commands, scripts or variables, which may hold secrets. */
 record RequestSummary(String tenant, String target) {
     static final RequestSummary NONE = new RequestSummary("", "");
+
+    private static final int OBJECTS_NAMED_MAX = 5;
 
     private static final List<List<String>> TENANTS =
             paths("tenant header.tenant job.tenant start.tenant filter.tenant");
@@ -16,8 +23,24 @@ record RequestSummary(String tenant, String target) {
 
     static RequestSummary of(Message request) {
         boolean dryRun = value(request, List.of("header", "validate_only")).equals(true);
-        return new RequestSummary(
-                first(request, TENANTS), first(request, TARGETS) + (dryRun ? " (validate only)" : ""));
+        return new RequestSummary(first(request, TENANTS), target(request) + (dryRun ? " (validate only)" : ""));
+    }
+
+    private static String target(Message request) {
+        if (request instanceof ApplyResourcesRequest apply) {
+            return listed(
+                    apply.getResourcesList(),
+                    resource -> ConfigResources.kind(resource).isEmpty() ? "" : ConfigResources.path(resource));
+        }
+        if (request instanceof DeleteResourcesRequest delete) {
+            return listed(delete.getResourcesList(), reference -> reference.getKind() + "/" + reference.getName());
+        }
+        return first(request, TARGETS);
+    }
+
+    private static <T> String listed(List<T> objects, Function<T, String> path) {
+        return objects.stream().limit(OBJECTS_NAMED_MAX).map(path).collect(Collectors.joining(" "))
+                + (objects.size() > OBJECTS_NAMED_MAX ? " and " + (objects.size() - OBJECTS_NAMED_MAX) + " more" : "");
     }
 
     private static List<List<String>> paths(String names) {

@@ -7,7 +7,6 @@ import io.surestate.api.limits.AccessLimits;
 import io.surestate.api.v1.AccessGrpc;
 import io.surestate.api.v1.CreateTokenRequest;
 import io.surestate.api.v1.CreateTokenResponse;
-import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.ListAuditRecordsRequest;
 import io.surestate.api.v1.ListAuditRecordsResponse;
@@ -30,7 +29,6 @@ import io.surestate.server.api.Problems;
 import io.surestate.server.api.Reads;
 import io.surestate.server.api.Replies;
 import io.surestate.server.api.request.Mutations;
-import io.surestate.server.error.Refused;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -65,7 +63,7 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
     @Override
     public void createToken(CreateTokenRequest request, StreamObserver<CreateTokenResponse> caller) {
         Replies.mutation(request, caller, () -> {
-            requireAuthentication();
+            Authorizer.requireAuthentication();
             return mutations.submit(new Mutations.Mutation<>(
                     AccessGrpc.getCreateTokenMethod(),
                     request,
@@ -101,7 +99,7 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
     @Override
     public void listTokens(ListTokensRequest request, StreamObserver<ListTokensResponse> caller) {
         Replies.read(caller, () -> {
-            requireAuthentication();
+            Authorizer.requireAuthentication();
             return reads.view(ReadOptions.getDefaultInstance()).thenApply(view -> {
                 Map<String, Token> tokens = new TreeMap<>();
                 Stream.concat(bootstrap.stream(), view.state().tokens().stream())
@@ -118,7 +116,7 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
     @Override
     public void revokeToken(RevokeTokenRequest request, StreamObserver<RevokeTokenResponse> caller) {
         Replies.mutation(request, caller, () -> {
-            requireAuthentication();
+            Authorizer.requireAuthentication();
             return mutations.submit(new Mutations.Mutation<>(
                     AccessGrpc.getRevokeTokenMethod(),
                     request,
@@ -168,17 +166,8 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
     @Override
     public void listAuditRecords(ListAuditRecordsRequest request, StreamObserver<ListAuditRecordsResponse> caller) {
         Replies.read(caller, () -> {
-            requireAuthentication();
+            Authorizer.requireAuthentication();
             return audit.list(request);
         });
-    }
-
-    /** Otherwise anybody could plant an admin token before the cluster is secured. */
-    private static void requireAuthentication() {
-        if (Callers.current().equals(Callers.ANONYMOUS)) {
-            throw Refused.of(
-                    ErrorCode.ERROR_CODE_ILLEGAL_STATE,
-                    "authentication: off (expected: an auth section in the server configuration, as ssctl cluster init writes)");
-        }
     }
 }

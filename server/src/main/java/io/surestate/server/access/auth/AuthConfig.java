@@ -77,7 +77,7 @@ public record AuthConfig(
         return Quantity.bytes("auth.auditSize", auditSize);
     }
 
-    Optional<Token> bootstrapToken() {
+    public Optional<Token> bootstrapToken() {
         return Optional.of(bootstrapTokenSha256)
                 .filter(hash -> !hash.isEmpty())
                 .map(hash -> Token.newBuilder()

@@ -137,6 +137,7 @@ public final class GroupCommit {
                     CREATE_RESERVATION,
                     DELETE_RESERVATION,
                     SET_QUEUE_SETTINGS,
+                    PUT_RESOURCES,
                     SEAL_REQUEST,
                     ACKNOWLEDGE_REQUESTS -> true;
             case INIT_CLUSTER,
@@ -154,6 +155,7 @@ public final class GroupCommit {
                     CORDON_NODE,
                     UNCORDON_NODE,
                     REVOKE_TOKEN,
+                    DELETE_RESOURCES,
                     COMMAND_NOT_SET -> false;
         };
     }

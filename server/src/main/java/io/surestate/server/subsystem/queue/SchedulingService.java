@@ -35,7 +35,6 @@ import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.PutTenant;
 import io.surestate.log.v1.SetQueueSettings;
 import io.surestate.scheduler.calendar.Window;
-import io.surestate.scheduler.tenant.TenantTree;
 import io.surestate.server.api.ApiContext;
 import io.surestate.server.api.Authorizer;
 import io.surestate.server.api.Callers;
@@ -49,6 +48,7 @@ import io.surestate.server.subsystem.job.JobAdmission;
 import io.surestate.server.subsystem.job.batch.JobScope;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.resource.ResourceKinds;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -134,7 +134,8 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
                         request.getHeader(),
                         Envelope.newBuilder()
                                 .setCreateReservation(CreateReservation.newBuilder()
-                                        .setReservation(PolicyAdmission.reservation(request.getReservation()))),
+                                        .setReservation(
+                                                Problems.admit(ResourceKinds.RESERVATION, request.getReservation()))),
                         done -> CreateReservationResponse.newBuilder()
                                 .setRevision(done.revision())
                                 .build()));
@@ -172,19 +173,11 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
         });
     }
 
-    /** A reservation affects all tenants, but a caller of one tenant does not learn the names of the others. */
     private static AdvanceReservation shown(StateView view, AdvanceReservation reservation, String own) {
-        AdvanceReservation.Builder shown = reservation.toBuilder();
+        AdvanceReservation.Builder shown =
+                ResourceKinds.RESERVATION.visible(view.state(), reservation, own).orElseThrow().toBuilder();
         Window.notEndedAt(reservation, System.currentTimeMillis())
                 .ifPresent(window -> shown.setNextStartMillis(window.start()));
-        if (!own.isEmpty()) {
-            shown.clearTenants()
-                    .addAllTenants(new TenantTree(view.state().policy().tenants())
-                            .path(own).stream()
-                                    .filter(reservation.getTenantsList()::contains)
-                                    .sorted()
-                                    .toList());
-        }
         return shown.build();
     }
 

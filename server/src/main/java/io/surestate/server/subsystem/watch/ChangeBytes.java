@@ -83,33 +83,13 @@ final class ChangeBytes implements Change.Visitor<Integer> {
     }
 
     @Override
-    public Integer token(Change.TokenPut change) {
-        return change.token().getSerializedSize();
+    public Integer resource(Change.ResourcePut change) {
+        return change.object().getSerializedSize();
     }
 
     @Override
-    public Integer tokenRemoved(Change.TokenRemoved change) {
-        return change.id().length();
-    }
-
-    @Override
-    public Integer tenant(Change.TenantPut change) {
-        return change.tenant().getSerializedSize();
-    }
-
-    @Override
-    public Integer tenantRemoved(Change.TenantRemoved change) {
-        return change.name().length();
-    }
-
-    @Override
-    public Integer reservation(Change.ReservationPut change) {
-        return change.reservation().getSerializedSize();
-    }
-
-    @Override
-    public Integer reservationRemoved(Change.ReservationRemoved change) {
-        return change.name().length();
+    public Integer resourceDeleted(Change.ResourceDeleted change) {
+        return change.object().getSerializedSize();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.surestate.server.subsystem.watch;
 
 import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.Hold;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEvent;
@@ -27,7 +28,7 @@ final class WatchEvents {
         return new Flattened<>(changes.iterator(), change -> change.accept(translation));
     }
 
-    /** Everything there is: nodes with their allocations, then holds, then jobs with their tasks. */
+    /** Everything there is: objects of resource kinds, then nodes with their allocations, then holds, then jobs with their tasks. */
     static Iterator<WatchEvent> of(StateView view, WatchScope scope) {
         ClusterState state = view.state();
         Iterator<WatchEvent> nodes = new Flattened<>(nodes(state, scope).iterator(), entry -> ofNode(entry, scope));
@@ -36,7 +37,9 @@ final class WatchEvents {
                 .map(WatchEvents::event)
                 .iterator();
         Iterator<WatchEvent> jobs = new Flattened<>(jobs(state, scope).iterator(), entry -> ofJob(entry, scope));
-        return new Flattened<>(List.of(nodes, holds, jobs).iterator(), part -> part);
+        Iterator<WatchEvent> resources =
+                scope.resources().in(state).map(WatchEvents::event).iterator();
+        return new Flattened<>(List.of(resources, nodes, holds, jobs).iterator(), part -> part);
     }
 
     private static Collection<NodeEntry> nodes(ClusterState state, WatchScope scope) {
@@ -88,6 +91,10 @@ final class WatchEvents {
 
     private static WatchEvent event(Allocation allocation) {
         return WatchEvent.newBuilder().setAllocation(allocation).build();
+    }
+
+    private static WatchEvent event(ConfigResource resource) {
+        return WatchEvent.newBuilder().setResource(resource).build();
     }
 
     private static WatchEvent event(Hold hold) {
@@ -180,33 +187,19 @@ final class WatchEvents {
         }
 
         @Override
-        public Iterator<WatchEvent> token(Change.TokenPut change) {
-            return nothing();
+        public Iterator<WatchEvent> resource(Change.ResourcePut change) {
+            return scope.shown(change.kind(), change.object()).map(WatchEvents::event).stream()
+                    .iterator();
         }
 
         @Override
-        public Iterator<WatchEvent> tokenRemoved(Change.TokenRemoved change) {
-            return nothing();
-        }
-
-        @Override
-        public Iterator<WatchEvent> tenant(Change.TenantPut change) {
-            return nothing();
-        }
-
-        @Override
-        public Iterator<WatchEvent> tenantRemoved(Change.TenantRemoved change) {
-            return nothing();
-        }
-
-        @Override
-        public Iterator<WatchEvent> reservation(Change.ReservationPut change) {
-            return nothing();
-        }
-
-        @Override
-        public Iterator<WatchEvent> reservationRemoved(Change.ReservationRemoved change) {
-            return nothing();
+        public Iterator<WatchEvent> resourceDeleted(Change.ResourceDeleted change) {
+            return scope
+                    .shown(change.kind(), change.object())
+                    .map(last ->
+                            WatchEvent.newBuilder().setResourceDeleted(last).build())
+                    .stream()
+                    .iterator();
         }
 
         @Override

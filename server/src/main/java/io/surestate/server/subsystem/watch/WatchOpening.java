@@ -7,6 +7,7 @@ import io.surestate.api.v1.WatchRequest;
 import io.surestate.server.api.Problems;
 import io.surestate.server.api.Reads;
 import io.surestate.server.api.RestoreGuard;
+import io.surestate.server.api.VisibleResources;
 import io.surestate.server.error.Refused;
 import io.surestate.server.replication.apply.Views;
 import io.surestate.server.subsystem.job.batch.JobScope;
@@ -31,22 +32,22 @@ public final class WatchOpening {
 
     /** Fails with {@link Refused}, now or later. */
     public CompletableFuture<Watcher> watcher(WatchRequest request) {
-        return watcher(request, request.getFilter().getTenant());
+        return watcher(request, request.getFilter().getTenant(), VisibleResources.NONE);
     }
 
     /** Limits jobs, allocations and holds to a tenant; empty = all. */
-    CompletableFuture<Watcher> watcher(WatchRequest request, String tenant) {
+    CompletableFuture<Watcher> watcher(WatchRequest request, String tenant, VisibleResources resources) {
         checkStart(request);
         String job = request.getFilter().getJobUid();
         if (JobNumbers.isNumber(job)) {
             return reads.view(ReadOptions.getDefaultInstance()).thenCompose(view -> {
                 WatchRequest.Builder byUid = request.toBuilder();
                 byUid.getFilterBuilder().setJobUid(JobScope.uid(view, job));
-                return watcher(byUid.build(), tenant);
+                return watcher(byUid.build(), tenant, resources);
             });
         }
-        WatchScope scope =
-                WatchScope.of(request.getFilter(), new JobsByUid(views::newest)).within(tenant);
+        WatchScope scope = WatchScope.of(request.getFilter(), new JobsByUid(views::newest))
+                .within(tenant, resources, () -> views.newest().state());
         if (request.getInitialList()) {
             return reads.view(ReadOptions.getDefaultInstance())
                     .thenApply(view -> Watcher.listing(feed, scope, initialised(view)));

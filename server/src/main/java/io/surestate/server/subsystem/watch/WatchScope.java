@@ -1,8 +1,11 @@
 package io.surestate.server.subsystem.watch;
 
+import com.google.protobuf.Message;
 import io.surestate.api.LabelSelector;
 import io.surestate.api.Names;
 import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.ConfigResource;
+import io.surestate.api.v1.ConfigResource.KindCase;
 import io.surestate.api.v1.Hold;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEvent;
@@ -10,7 +13,11 @@ import io.surestate.api.v1.Node;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.WatchFilter;
 import io.surestate.server.api.Problems;
+import io.surestate.server.api.VisibleResources;
+import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.Ids;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Evaluates a watch filter; all set fields must match. Tasks and events do not name their tenant, so it is looked up by
@@ -22,13 +29,26 @@ final class WatchScope {
     private final String tenant;
     private final LabelSelector labels;
     private final boolean everyKind;
+    private final VisibleResources resources;
+    private final Supplier<ClusterState> newest;
 
-    private WatchScope(WatchFilter filter, JobsByUid jobsByUid, String tenant) {
+    private WatchScope(
+            WatchFilter filter,
+            JobsByUid jobsByUid,
+            String tenant,
+            VisibleResources resources,
+            Supplier<ClusterState> newest) {
+        this.resources = resources;
+        this.newest = newest;
         this.tenant = tenant;
         this.filter = filter;
         this.labels = LabelSelector.of(filter.getLabelSelectorList());
         this.jobsByUid = jobsByUid;
-        this.everyKind = !filter.getJobs() && !filter.getNodes() && !filter.getAllocations() && !filter.getHolds();
+        this.everyKind = !filter.getJobs()
+                && !filter.getNodes()
+                && !filter.getAllocations()
+                && !filter.getHolds()
+                && filter.getResourceKindsCount() == 0;
     }
 
     /** Refuses a filter that can never match: an invalid name, or contradictory fields. */
@@ -44,18 +64,19 @@ final class WatchScope {
         if (!job.isEmpty() && !Ids.madeUpTo(job, Long.MAX_VALUE)) {
             throw Problems.invalid(Names.message("filter.jobUid", job, "uid of a job, not its name"));
         }
-        WatchScope scope = new WatchScope(filter, jobsByUid, filter.getTenant());
+        WatchScope scope =
+                new WatchScope(filter, jobsByUid, filter.getTenant(), VisibleResources.NONE, ClusterState::empty);
         scope.requireSomething();
         return scope;
     }
 
     /** Unlike the tenant of the filter, this one does not exclude nodes. */
-    WatchScope within(String visibleTenant) {
-        return new WatchScope(filter, jobsByUid, visibleTenant);
+    WatchScope within(String visibleTenant, VisibleResources visible, Supplier<ClusterState> state) {
+        return new WatchScope(filter, jobsByUid, visibleTenant, visible, state);
     }
 
     private void requireSomething() {
-        if (jobs() || allocations() || nodes() || holds()) {
+        if (jobs() || allocations() || nodes() || holds() || filter.getResourceKindsCount() > 0) {
             return;
         }
         String kind = filter.getNodes() ? "nodes" : "holds";
@@ -127,6 +148,15 @@ final class WatchScope {
 
     boolean passes(Hold hold) {
         return holds() && ofTenant(hold.getTenant());
+    }
+
+    /** The object as the watcher may see it; empty = it does not pass. */
+    Optional<ConfigResource> shown(KindCase kind, Message object) {
+        return resources.shown(newest.get(), kind, object);
+    }
+
+    VisibleResources resources() {
+        return resources;
     }
 
     /** A node that may pass; empty = any. */

@@ -10,6 +10,7 @@ import io.surestate.api.v1.WatchResponse;
 import io.surestate.server.api.Authorizer;
 import io.surestate.server.api.Replies;
 import io.surestate.server.api.RequestDeadline;
+import io.surestate.server.api.VisibleResources;
 import io.surestate.server.error.Refused;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -77,7 +78,9 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
         WatchStream stream = new WatchStream(
                 (ServerCallStreamObserver<WatchResponse>) caller, executor, monotonicNanos, this::forget);
         try {
-            opening.watcher(request, Authorizer.tenantFilter(request.getFilter().getTenant()))
+            VisibleResources resources = VisibleResources.of(
+                    "filter.resourceKinds", request.getFilter().getResourceKindsList());
+            opening.watcher(request, Authorizer.tenantFilter(request.getFilter().getTenant()), resources)
                     .copy()
                     .orTimeout(RequestDeadline.WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS)
                     .whenComplete((watcher, failure) -> {

@@ -38,6 +38,7 @@ public final class WatchSubsystem implements Subsystem {
                                 "filter.node",
                                 "filter.job_uid",
                                 "filter.label_selector",
+                                "filter.resource_kinds",
                                 "initial_list",
                                 "from_revision",
                                 "resume_token"));

@@ -8,7 +8,7 @@ import io.surestate.api.v1.AuthMethod;
 import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.Token;
 import io.surestate.server.api.Permission;
-import io.surestate.statemachine.state.Change;
+import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.Map;
 import java.util.Optional;
@@ -24,7 +24,7 @@ class AuthenticatorTest {
             .setName("alice")
             .setExpiresMillis(2_000)
             .build();
-    private ClusterState state = ClusterState.empty().apply(new Change.TokenPut(row));
+    private ClusterState state = ClusterState.empty().apply(ResourceKinds.TOKEN.change(row));
     private CompletableFuture<?> quorum = CompletableFuture.completedFuture("");
     private long nanos;
     private long wallMillis = 1_000;
@@ -80,7 +80,7 @@ class AuthenticatorTest {
     @Test
     void anEvictedTokenStaysRevoked() {
         Identity alice = identify().join();
-        state = state.apply(new Change.TokenRemoved(row.getId()));
+        state = state.apply(ResourceKinds.TOKEN.deletion(row));
         assertThat(authenticator.lapsed(alice).orElseThrow()).hasMessageContaining("revoked");
     }
 

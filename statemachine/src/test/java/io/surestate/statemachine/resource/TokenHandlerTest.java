@@ -1,4 +1,4 @@
-package io.surestate.statemachine.cluster;
+package io.surestate.statemachine.resource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,7 +14,6 @@ import io.surestate.statemachine.Decision;
 import io.surestate.statemachine.decision.ApplyContext;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.fixture.TestCluster;
-import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.ClusterState;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -86,7 +85,7 @@ class TokenHandlerTest {
         raise();
         ClusterState state = cluster.state();
         for (int i = 0; i < AccessLimits.TOKENS_MAX; i++) {
-            state = state.apply(new Change.TokenPut(token("t" + i)));
+            state = state.apply(ResourceKinds.TOKEN.change(token("t" + i)));
         }
         state = decide(
                         state,

@@ -1,4 +1,4 @@
-package io.surestate.statemachine.cluster;
+package io.surestate.statemachine.resource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -120,7 +120,7 @@ class TenantHandlerTest {
                         .getMessage())
                 .contains("at most 8 levels");
         assertThat(delete("t0").getRejected().getMessage()).contains("delete t1 first");
-        assertThat(cluster.state().policy()).isSameAs(before);
+        assertThat(cluster.state().policy().isSameAs(before)).isTrue();
     }
 
     @Test

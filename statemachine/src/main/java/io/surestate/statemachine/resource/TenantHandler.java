@@ -1,4 +1,4 @@
-package io.surestate.statemachine.cluster;
+package io.surestate.statemachine.resource;
 
 import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.ErrorCode;
@@ -11,9 +11,10 @@ import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.SchedulingPolicy;
+import java.util.List;
 import java.util.Optional;
 
-/** Creates, updates and deletes tenants. The leader has checked names and ranges. */
+/** The commands of {@code ssctl tenant}, which change single fields. The leader has checked names and ranges. */
 public final class TenantHandler {
     public Outcome put(StateTransaction txn, PutTenant command) {
         if (!txn.hasLevel(FeatureLevels.TENANTS)) {
@@ -42,13 +43,16 @@ public final class TenantHandler {
                         update)
                 .setRevision(txn.index())
                 .build();
-        Optional<String> problem = TenantRules.unknownDevices(
-                        update, txn.state().meta())
-                .or(() -> new TenantRules(policy, tenant).problem());
+        Change change = ResourceKinds.TENANT.change(tenant);
+        Optional<String> problem = new TenantRules(
+                        ResourceKinds.TENANT.in(txn.state().apply(change)),
+                        txn.state().meta())
+                .violation(List.of(tenant), changed -> List.of(update.getGuaranteed(), update.getMax()))
+                .map(TenantRules.Violation::problem);
         if (problem.isPresent()) {
             return Outcomes.rejected(ErrorCode.ERROR_CODE_INVALID_ARGUMENT, problem.get());
         }
-        txn.add(new Change.TenantPut(tenant));
+        txn.add(change);
         return Outcome.newBuilder().setTenant(tenant).build();
     }
 
@@ -75,21 +79,15 @@ public final class TenantHandler {
         if (!txn.hasLevel(FeatureLevels.TENANTS)) {
             return Outcomes.needsLevel(txn.state().meta(), FeatureLevels.TENANTS);
         }
-        SchedulingPolicy policy = txn.state().policy();
-        if (policy.tenant(name).isEmpty()) {
+        Optional<Tenant> tenant = txn.state().policy().tenant(name);
+        if (tenant.isEmpty()) {
             return notFound(name);
         }
-        Optional<Tenant> child = policy.tenants().stream()
-                .filter(tenant -> tenant.getParent().equals(name))
-                .findFirst();
-        if (child.isPresent()) {
-            return Outcomes.rejected(
-                    ErrorCode.ERROR_CODE_ILLEGAL_STATE,
-                    "tenant",
-                    name,
-                    "one without children; move or delete " + child.get().getName() + " first");
+        Optional<Outcome> refusal = ResourceKinds.TENANT.checkDelete(txn.state(), tenant.get());
+        if (refusal.isPresent()) {
+            return refusal.get();
         }
-        txn.add(new Change.TenantRemoved(name));
+        ResourceKinds.TENANT.delete(txn, tenant.get());
         return Outcomes.accepted();
     }
 

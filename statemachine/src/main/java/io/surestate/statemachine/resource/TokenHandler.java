@@ -1,4 +1,4 @@
-package io.surestate.statemachine.cluster;
+package io.surestate.statemachine.resource;
 
 import io.surestate.api.limits.AccessLimits;
 import io.surestate.api.v1.ErrorCode;
@@ -10,8 +10,6 @@ import io.surestate.statemachine.decision.Caller;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
-import io.surestate.statemachine.state.Change;
-import java.util.Comparator;
 import java.util.Optional;
 
 /** Stores and revokes tokens. Time never deletes one, so a wrong clock cannot destroy a credential. */
@@ -47,26 +45,19 @@ public final class TokenHandler {
     }
 
     private static Outcome insert(StateTransaction txn, Caller caller, Token.Builder token, int limit) {
-        if (txn.state().tokens().size() >= limit) {
-            // A row without a hash revokes an external credential, which would be valid again without it.
-            Optional<Token> evicted = txn.state().tokens().stream()
-                    .filter(old -> old.getRevoked() && !old.getSha256().isEmpty())
-                    .min(Comparator.comparingLong(Token::getCreatedMillis));
-            if (evicted.isEmpty()) {
-                return Outcomes.rejected(
-                        ErrorCode.ERROR_CODE_ILLEGAL_STATE,
-                        "tokens",
-                        Integer.toString(txn.state().tokens().size()),
-                        "fewer than " + limit + "; revoke expired or unused ones");
-            }
-            txn.add(new Change.TokenRemoved(evicted.get().getId()));
+        if (txn.state().tokens().size() >= limit && !TokenKind.evictRevoked(txn)) {
+            return Outcomes.rejected(
+                    ErrorCode.ERROR_CODE_ILLEGAL_STATE,
+                    "tokens",
+                    Integer.toString(txn.state().tokens().size()),
+                    "fewer than " + limit + "; revoke expired or unused ones");
         }
         return put(txn, token.setCreatedMillis(txn.timestampMillis()).setCreatedBy(caller.principal()));
     }
 
     private static Outcome put(StateTransaction txn, Token.Builder token) {
-        txn.add(new Change.TokenPut(token.build()));
-        return Outcome.newBuilder().setToken(token.clearSha256()).build();
+        Token stored = ResourceKinds.TOKEN.put(txn, token.build());
+        return Outcome.newBuilder().setToken(stored.toBuilder().clearSha256()).build();
     }
 
     private static Outcome unsupported(StateTransaction txn) {

@@ -1,0 +1,54 @@
+package io.surestate.cli.resource;
+
+import io.surestate.api.v1.ApplyResourcesRequest;
+import io.surestate.api.v1.ConfigurationGrpc;
+import io.surestate.cli.CliContext;
+import io.surestate.cli.ExitCode;
+import io.surestate.cli.connect.ClusterCommand;
+import io.surestate.cli.connect.Connection;
+import io.surestate.cli.connect.Session;
+import io.surestate.cli.input.RequestIdOption;
+import io.surestate.cli.output.OutputOption;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Creates and replaces objects ({@code ssctl apply}). */
+@Command(
+        description = "Create or replace the objects in files, such as tenants and reservations: all of them, or none.",
+        footer = {
+            "",
+            "Examples:",
+            "  ssctl apply -f cluster/",
+            "  echo 'tenant: {name: vision, weight: 2}' | ssctl apply -f -"
+        })
+public final class ResourceApply extends ClusterCommand {
+    @Option(
+            names = {"-f", "--file"},
+            paramLabel = "PATH",
+            required = true,
+            description = ResourceFiles.OPTION)
+    private List<String> files = new ArrayList<>();
+
+    @Mixin
+    private final OutputOption output = new OutputOption();
+
+    @Mixin
+    private final RequestIdOption mutation = new RequestIdOption();
+
+    public ResourceApply(CliContext context, Connection connection) {
+        super(context, connection);
+    }
+
+    @Override
+    protected int execute(Session session) {
+        ApplyResourcesRequest.Builder request =
+                ApplyResourcesRequest.newBuilder().addAllResources(ResourceFiles.read(files, context.in()));
+        request.setHeader(session.header(mutation.requestId()));
+        ResourceResults.print(
+                printer(output), session.call(ConfigurationGrpc.getApplyResourcesMethod(), request.build()));
+        return ExitCode.DONE;
+    }
+}

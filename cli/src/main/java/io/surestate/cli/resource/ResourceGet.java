@@ -1,0 +1,106 @@
+package io.surestate.cli.resource;
+
+import io.surestate.api.ConfigResources;
+import io.surestate.api.v1.ConfigResource;
+import io.surestate.api.v1.ConfigurationGrpc;
+import io.surestate.api.v1.GetResourceRequest;
+import io.surestate.api.v1.ListResourcesRequest;
+import io.surestate.api.v1.ResourceRef;
+import io.surestate.cli.CliContext;
+import io.surestate.cli.CliException;
+import io.surestate.cli.ExitCode;
+import io.surestate.cli.connect.ClusterCommand;
+import io.surestate.cli.connect.Connection;
+import io.surestate.cli.connect.Session;
+import io.surestate.cli.output.OutputOption;
+import io.surestate.cli.output.Resource;
+import io.surestate.cli.output.Table;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** Shows objects ({@code ssctl get}). */
+@Command(
+        description = "Show objects, such as tenants and reservations. ssctl apply reads what -o yaml prints.",
+        footer = {
+            "",
+            "Examples:",
+            "  ssctl get tenants",
+            "  ssctl get tenant vision -o yaml",
+            "  ssctl get -o yaml > cluster.yaml"
+        })
+public final class ResourceGet extends ClusterCommand {
+    private static final int FIELDS_CHARS_MAX = 120;
+
+    @Parameters(
+            paramLabel = "KIND NAME",
+            arity = "0..*",
+            description = "A kind, with or without names, or each object as KIND/NAME. Default: all that you may read.")
+    private List<String> words = new ArrayList<>();
+
+    @Mixin
+    private final OutputOption output = new OutputOption();
+
+    public ResourceGet(CliContext context, Connection connection) {
+        super(context, connection);
+    }
+
+    @Override
+    protected int execute(Session session) {
+        List<ResourceRef> named = ObjectNames.references(words);
+        List<ConfigResource> found = named.isEmpty()
+                ? list(session)
+                : named.stream().map(reference -> get(session, reference)).toList();
+        if (named.size() == 1) {
+            printer(output)
+                    .one(
+                            Resource.of(ConfigResources.path(found.get(0)), found.get(0)),
+                            () -> table(found, Integer.MAX_VALUE));
+        } else {
+            printer(output).messages("resources", found, ConfigResources::path, () -> table(found, FIELDS_CHARS_MAX));
+        }
+        return ExitCode.DONE;
+    }
+
+    private List<ConfigResource> list(Session session) {
+        ListResourcesRequest request = ListResourcesRequest.newBuilder()
+                .addAllKinds(words.stream().map(KindName::of).toList())
+                .build();
+        return known(session.call(ConfigurationGrpc.getListResourcesMethod(), request)
+                .getResourcesList());
+    }
+
+    private ConfigResource get(Session session, ResourceRef reference) {
+        GetResourceRequest request = GetResourceRequest.newBuilder()
+                .setKind(reference.getKind())
+                .setName(reference.getName())
+                .build();
+        return known(List.of(session.call(ConfigurationGrpc.getGetResourceMethod(), request)
+                        .getResource()))
+                .get(0);
+    }
+
+    /** A file without them would look complete. */
+    private static List<ConfigResource> known(List<ConfigResource> resources) {
+        if (resources.stream().map(ConfigResources::kind).anyMatch(String::isEmpty)) {
+            throw CliException.usage(
+                    "KIND: the cluster has objects of a kind that this ssctl does not know (expected: a newer ssctl, or one of "
+                            + String.join(", ", ConfigResources.kinds()) + ")");
+        }
+        return resources;
+    }
+
+    private static String table(List<ConfigResource> resources, int charsMax) {
+        Table table = new Table("KIND", "NAME", "FIELDS");
+        for (ConfigResource resource : resources) {
+            String fields = ResourceFields.line(resource);
+            table.row(
+                    ConfigResources.kind(resource),
+                    ConfigResources.name(resource),
+                    fields.length() > charsMax ? fields.substring(0, charsMax) + "..." : fields);
+        }
+        return table.toString();
+    }
+}

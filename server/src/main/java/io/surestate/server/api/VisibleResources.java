@@ -1,0 +1,72 @@
+package io.surestate.server.api;
+
+import com.google.protobuf.Message;
+import io.surestate.api.ConfigResources;
+import io.surestate.api.Names;
+import io.surestate.api.v1.ConfigResource;
+import io.surestate.api.v1.ConfigResource.KindCase;
+import io.surestate.statemachine.resource.ResourceKind;
+import io.surestate.statemachine.resource.ResourceKinds;
+import io.surestate.statemachine.state.ClusterState;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The objects of some resource kinds, as one caller may see them.
+ *
+ * @param tenant to which the caller is bound; empty = none
+ */
+public record VisibleResources(List<ResourceKind<?>> kinds, String tenant) {
+    public static final VisibleResources NONE = new VisibleResources(List.of(), "");
+
+    /** For the current caller; refuses a kind that does not exist or that it may not read. */
+    public static VisibleResources of(String field, List<String> names) {
+        List<ResourceKind<?>> named = names.stream()
+                .distinct()
+                .<ResourceKind<?>>map(name -> kind(field, name))
+                .toList();
+        return new VisibleResources(
+                ResourceKinds.ALL.stream().filter(named::contains).toList(), Authorizer.tenantFilter(""));
+    }
+
+    /** All kinds that the current caller may read. */
+    public static VisibleResources all() {
+        return new VisibleResources(
+                ResourceKinds.ALL.stream()
+                        .filter(kind -> !kind.isAdminOnly() || Authorizer.isAuthenticatedAdmin())
+                        .toList(),
+                Authorizer.tenantFilter(""));
+    }
+
+    /** Refuses a kind that does not exist, or that is closed to the current caller. */
+    public static ResourceKind<?> kind(String field, String name) {
+        ResourceKind<?> kind = ResourceKinds.named(name)
+                .orElseThrow(
+                        () -> Problems.invalid(Names.message(field, name, String.join(", ", ConfigResources.kinds()))));
+        if (kind.isAdminOnly()) {
+            Authorizer.requireAuthentication();
+            Authorizer.requireRole(Callers.current(), Permission.TOKENS, "kind " + name);
+        }
+        return kind;
+    }
+
+    /** By kind, then by name. */
+    public Stream<ConfigResource> in(ClusterState state) {
+        return kinds.stream()
+                .flatMap(kind ->
+                        kind.in(state).values().stream().flatMap(object -> shown(state, kind, object).stream()));
+    }
+
+    /** Empty = the object is of another kind, or hidden from the caller. */
+    public Optional<ConfigResource> shown(ClusterState state, KindCase id, Message object) {
+        return kinds.stream().filter(kind -> kind.id() == id).findFirst().flatMap(kind -> shown(state, kind, object));
+    }
+
+    private <T extends Message> Optional<ConfigResource> shown(
+            ClusterState state, ResourceKind<T> kind, Message object) {
+        return kind.visible(state, kind.cast(object), tenant)
+                .map(visible -> kind.wrap(kind.withRevision(visible, kind.revision(visible)))
+                        .build());
+    }
+}

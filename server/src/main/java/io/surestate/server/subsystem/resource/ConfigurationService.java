@@ -1,0 +1,155 @@
+package io.surestate.server.subsystem.resource;
+
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
+import io.grpc.stub.StreamObserver;
+import io.surestate.api.ConfigResources;
+import io.surestate.api.Names;
+import io.surestate.api.Tokens;
+import io.surestate.api.v1.ApplyResourcesRequest;
+import io.surestate.api.v1.ChangeResourcesResponse;
+import io.surestate.api.v1.ConfigResource;
+import io.surestate.api.v1.ConfigurationGrpc;
+import io.surestate.api.v1.DeleteResourcesRequest;
+import io.surestate.api.v1.DiffResourcesRequest;
+import io.surestate.api.v1.DiffResourcesResponse;
+import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.GetResourceRequest;
+import io.surestate.api.v1.GetResourceResponse;
+import io.surestate.api.v1.ListResourcesRequest;
+import io.surestate.api.v1.ListResourcesResponse;
+import io.surestate.api.v1.RequestHeader;
+import io.surestate.api.v1.ResourceRef;
+import io.surestate.log.v1.DeleteResources;
+import io.surestate.log.v1.Envelope;
+import io.surestate.log.v1.PutResources;
+import io.surestate.server.api.Authorizer;
+import io.surestate.server.api.Callers;
+import io.surestate.server.api.Problems;
+import io.surestate.server.api.Reads;
+import io.surestate.server.api.Replies;
+import io.surestate.server.api.VisibleResources;
+import io.surestate.server.api.request.Mutations;
+import io.surestate.server.error.Refused;
+import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.resource.ResourceKind;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** The Configuration gRPC service. Any server reads; changes go to the leader. */
+final class ConfigurationService extends ConfigurationGrpc.ConfigurationImplBase {
+    private final Mutations mutations;
+    private final Reads reads;
+    private final ResourceAdmission admission;
+
+    ConfigurationService(Mutations mutations, Reads reads, ResourceAdmission admission) {
+        this.mutations = mutations;
+        this.reads = reads;
+        this.admission = admission;
+    }
+
+    @Override
+    public void applyResources(ApplyResourcesRequest request, StreamObserver<ChangeResourcesResponse> caller) {
+        Replies.mutation(request, caller, () -> {
+            List<ConfigResource> admitted = admission.admit(request.getResourcesList());
+            return change(
+                    ConfigurationGrpc.getApplyResourcesMethod(),
+                    request,
+                    request.getHeader(),
+                    Envelope.newBuilder()
+                            .setPutResources(PutResources.newBuilder().addAllResources(admitted)),
+                    admitted.stream()
+                            .map(resource -> ResourceRef.newBuilder()
+                                    .setKind(ConfigResources.kind(resource))
+                                    .setName(ConfigResources.name(resource))
+                                    .build())
+                            .toList());
+        });
+    }
+
+    @Override
+    public void deleteResources(DeleteResourcesRequest request, StreamObserver<ChangeResourcesResponse> caller) {
+        Replies.mutation(request, caller, () -> {
+            List<ResourceRef> references = ResourceAdmission.references(request.getResourcesList());
+            DeleteResources.Builder command = DeleteResources.newBuilder()
+                    .addAllResources(references)
+                    .setIgnoreMissing(request.getIgnoreMissing());
+            return change(
+                    ConfigurationGrpc.getDeleteResourcesMethod(),
+                    request,
+                    request.getHeader(),
+                    Envelope.newBuilder().setDeleteResources(command),
+                    references);
+        });
+    }
+
+    private <Q extends Message> CompletableFuture<ChangeResourcesResponse> change(
+            MethodDescriptor<Q, ChangeResourcesResponse> method,
+            Q request,
+            RequestHeader header,
+            Envelope.Builder command,
+            List<ResourceRef> objects) {
+        return mutations.submit(new Mutations.Mutation<>(
+                method,
+                request,
+                Authorizer.tenant(header.getTenant()),
+                command,
+                view -> Problems.belowLevel(view, FeatureLevels.RESOURCE_KINDS),
+                done -> {
+                    ChangeResourcesResponse.Builder response =
+                            ChangeResourcesResponse.newBuilder().setRevision(done.revision());
+                    for (int i = 0; i < objects.size(); i++) {
+                        response.addResultsBuilder()
+                                .setKind(objects.get(i).getKind())
+                                .setName(objects.get(i).getName())
+                                .setAction(done.outcome().getResources().getActions(i));
+                    }
+                    return response.build();
+                }));
+    }
+
+    @Override
+    public void diffResources(DiffResourcesRequest request, StreamObserver<DiffResourcesResponse> caller) {
+        Replies.read(caller, () -> {
+            Authorizer.requireAllTenants("Configuration/DiffResources");
+            List<ConfigResource> admitted = admission.admit(request.getResourcesList());
+            return reads.view(request.getRead()).thenApply(Callers.bound(view -> ResourceDiffs.of(view, admitted)));
+        });
+    }
+
+    @Override
+    public void getResource(GetResourceRequest request, StreamObserver<GetResourceResponse> caller) {
+        Replies.read(caller, () -> {
+            VisibleResources visible = VisibleResources.of("kind", List.of(request.getKind()));
+            ResourceKind<?> kind = visible.kinds().get(0);
+            return reads.view(request.getRead())
+                    .thenApply(view -> GetResourceResponse.newBuilder()
+                            .setResource(Optional.ofNullable(
+                                            kind.in(view.state()).get(request.getName()))
+                                    .flatMap(object -> visible.shown(view.state(), kind.id(), object))
+                                    .orElseThrow(() -> Refused.of(
+                                            ErrorCode.ERROR_CODE_NOT_FOUND,
+                                            Tokens.redact(Names.message(
+                                                    kind.name(),
+                                                    request.getName(),
+                                                    "one that ssctl get " + kind.name() + " shows")))))
+                            .setRevision(view.revision())
+                            .build());
+        });
+    }
+
+    @Override
+    public void listResources(ListResourcesRequest request, StreamObserver<ListResourcesResponse> caller) {
+        Replies.read(caller, () -> {
+            VisibleResources visible = request.getKindsCount() == 0
+                    ? VisibleResources.all()
+                    : VisibleResources.of("kinds", request.getKindsList());
+            return reads.view(request.getRead())
+                    .thenApply(view -> ListResourcesResponse.newBuilder()
+                            .addAllResources(visible.in(view.state()).toList())
+                            .setRevision(view.revision())
+                            .build());
+        });
+    }
+}

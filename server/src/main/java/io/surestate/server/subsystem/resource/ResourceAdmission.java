@@ -1,0 +1,77 @@
+package io.surestate.server.subsystem.resource;
+
+import com.google.protobuf.Message;
+import com.google.protobuf.UnknownFieldSet;
+import io.surestate.api.ConfigResources;
+import io.surestate.api.Names;
+import io.surestate.api.Tokens;
+import io.surestate.api.limits.ApiLimits;
+import io.surestate.api.v1.ConfigResource;
+import io.surestate.api.v1.ResourceRef;
+import io.surestate.server.api.Problems;
+import io.surestate.server.api.VisibleResources;
+import io.surestate.statemachine.resource.InvalidResourceException;
+import io.surestate.statemachine.resource.ResourceKind;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Validates the objects and references of one request, and that the current caller may touch their kinds. */
+final class ResourceAdmission {
+    private final Function<ConfigResource, Optional<String>> problems;
+
+    /** @param problems why this server's configuration forbids an object */
+    ResourceAdmission(Function<ConfigResource, Optional<String>> problems) {
+        this.problems = problems;
+    }
+
+    List<ConfigResource> admit(List<ConfigResource> resources) {
+        Problems.range("resources", resources.size(), 1, ApiLimits.RESOURCES_PER_REQUEST_MAX);
+        List<ConfigResource> admitted = resources.stream()
+                .map(resource -> admit(VisibleResources.kind("kind", ConfigResources.kind(resource)), resource))
+                .toList();
+        once(admitted.stream().map(ConfigResources::path));
+        return admitted;
+    }
+
+    private <T extends Message> ConfigResource admit(ResourceKind<T> kind, ConfigResource resource) {
+        String path = Tokens.redact(Names.shown(ConfigResources.path(resource)));
+        ConfigResource.Builder admitted;
+        try {
+            admitted = kind.wrap(kind.admit(kind.cast(ConfigResources.object(resource))));
+        } catch (InvalidResourceException invalid) {
+            throw Problems.invalid(path + ": " + invalid.getMessage());
+        }
+        if (resource.hasExpectedRevision()) {
+            Problems.range(path + ": expectedRevision", resource.getExpectedRevision(), 0, Long.MAX_VALUE);
+            admitted.setExpectedRevision(resource.getExpectedRevision());
+        }
+        Problems.require(problems.apply(admitted.build())
+                .map(problem -> ConfigResources.path(admitted.build()) + ": " + problem));
+        return admitted.build();
+    }
+
+    static List<ResourceRef> references(List<ResourceRef> references) {
+        Problems.range("resources", references.size(), 1, ApiLimits.RESOURCES_PER_REQUEST_MAX);
+        for (ResourceRef reference : references) {
+            VisibleResources.kind("kind", reference.getKind());
+            Problems.range("name (characters)", reference.getName().length(), 1, ApiLimits.NAME_CHARS_MAX);
+        }
+        once(references.stream().map(reference -> reference.getKind() + "/" + reference.getName()));
+        return references.stream()
+                .map(reference -> reference.toBuilder()
+                        .setUnknownFields(UnknownFieldSet.getDefaultInstance())
+                        .build())
+                .toList();
+    }
+
+    private static void once(Stream<String> paths) {
+        Set<String> seen = new HashSet<>();
+        paths.filter(path -> !seen.add(path)).findFirst().ifPresent(path -> {
+            throw Problems.invalid(Tokens.redact(Names.shown(path)) + ": given twice (expected: once)");
+        });
+    }
+}

@@ -1,0 +1,60 @@
+package io.surestate.server.subsystem.resource;
+
+import io.surestate.api.v1.ConfigResource;
+import io.surestate.api.v1.DiffResourcesResponse;
+import io.surestate.api.v1.ResourceDiff;
+import io.surestate.log.v1.Outcome;
+import io.surestate.log.v1.PutResources;
+import io.surestate.server.api.Callers;
+import io.surestate.server.api.VisibleResources;
+import io.surestate.server.error.Refused;
+import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.decision.ApplyContext;
+import io.surestate.statemachine.decision.Caller;
+import io.surestate.statemachine.decision.StateTransaction;
+import io.surestate.statemachine.resource.ResourceHandler;
+import io.surestate.statemachine.resource.ResourceKind;
+import io.surestate.statemachine.resource.ResourceKinds;
+import io.surestate.statemachine.state.Change;
+import io.surestate.statemachine.state.ClusterState;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds what a put would change, by deciding it on a view. */
+final class ResourceDiffs {
+    private ResourceDiffs() {}
+
+    /** For the current caller; refuses what the put would refuse. */
+    static DiffResourcesResponse of(StateView view, List<ConfigResource> admitted) {
+        ClusterState before = view.state();
+        long now = System.currentTimeMillis();
+        StateTransaction txn = new StateTransaction(
+                before,
+                new ApplyContext(
+                        view.revision() + 1, view.term(), now - before.meta().getWallOffsetMillis(), now, 0));
+        Outcome outcome = new ResourceHandler()
+                .put(
+                        txn,
+                        new Caller("", Callers.current().getPrincipal()),
+                        PutResources.newBuilder().addAllResources(admitted).build());
+        if (outcome.hasRejected()) {
+            throw Refused.of(
+                    outcome.getRejected().getCode(), outcome.getRejected().getMessage());
+        }
+        VisibleResources visible = VisibleResources.all();
+        DiffResourcesResponse.Builder response =
+                DiffResourcesResponse.newBuilder().setRevision(view.revision());
+        for (Change change : txn.changes()) {
+            if (change instanceof Change.ResourcePut put) {
+                ResourceKind<?> kind =
+                        ResourceKinds.ofTable(put.kind().getNumber()).orElseThrow();
+                ResourceDiff.Builder diff = response.addDiffsBuilder();
+                Optional.ofNullable(kind.in(before).get(put.name()))
+                        .flatMap(object -> visible.shown(before, put.kind(), object))
+                        .ifPresent(diff::setBefore);
+                visible.shown(txn.state(), put.kind(), put.object()).ifPresent(diff::setAfter);
+            }
+        }
+        return response.build();
+    }
+}

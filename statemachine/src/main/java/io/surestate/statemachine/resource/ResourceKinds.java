@@ -1,0 +1,30 @@
+package io.surestate.statemachine.resource;
+
+import io.surestate.api.v1.ConfigResource;
+import java.util.List;
+import java.util.Optional;
+
+/** The list of resource kinds. It is part of the state machine, since every server must apply every kind, however it is configured. */
+public final class ResourceKinds {
+    public static final TokenKind TOKEN = new TokenKind();
+    public static final TenantKind TENANT = new TenantKind();
+    public static final ReservationKind RESERVATION = new ReservationKind();
+
+    /** By name. */
+    public static final List<ResourceKind<?>> ALL = List.of(RESERVATION, TENANT, TOKEN);
+
+    private ResourceKinds() {}
+
+    public static Optional<ResourceKind<?>> named(String name) {
+        return ALL.stream().filter(kind -> kind.name().equals(name)).findFirst();
+    }
+
+    /** By its number in {@code ConfigResource}. */
+    public static Optional<ResourceKind<?>> ofTable(int table) {
+        return ALL.stream().filter(kind -> kind.id().getNumber() == table).findFirst();
+    }
+
+    public static Optional<ResourceKind<?>> of(ConfigResource resource) {
+        return ofTable(resource.getKindCase().getNumber());
+    }
+}
