@@ -69,6 +69,11 @@ public final class Proposals {
     public Controller controller() {
         return new Controller() {
             @Override
+            public String name() {
+                return "Proposals";
+            }
+
+            @Override
             public void begin(long newTerm) {
                 Proposals.this.begin(newTerm);
             }

@@ -27,6 +27,7 @@ public final class RepairAssembly {
     public static long repair(ServerConfig config) {
         Path directory = config.dataDir().toAbsolutePath();
         requireOwner(directory);
+        requireData(directory, config.serverId());
         Optional<ServerTls> tls =
                 Optional.ofNullable(config.tls()).map(files -> ServerTls.load(files, config.serverId()));
         try (DataDir dataDir = DataDir.open(config, FirstStart.REFUSED);
@@ -43,6 +44,13 @@ public final class RepairAssembly {
             throw new ConfigException(String.valueOf(noSnapshot.getMessage()));
         } catch (IOException | UncheckedIOException diskFailure) {
             throw new ConfigException(Diagnosis.explain(diskFailure, directory));
+        }
+    }
+
+    private static void requireData(Path directory, String serverId) {
+        if (!Files.exists(directory.resolve("identity"))) {
+            throw new ConfigException("dataDir: " + directory + " holds no server's data (expected: the directory that "
+                    + serverId + " used). " + DataDir.wayBack(serverId));
         }
     }
 

@@ -35,7 +35,7 @@ final class StorageRecovery {
             if (log.leadsFrom(usable, damaged)) {
                 log.repair(usable);
             } else {
-                fetch();
+                fetch("damaged, and");
             }
         }
         SnapshotInfo newest = snapshots.getLatestSnapshot();
@@ -45,18 +45,19 @@ final class StorageRecovery {
     }
 
     /** Snapshots share most files by hard links, so one damaged file often ruins both. Term and vote are intact: the server stays a voter. */
-    void fetch() throws IOException {
+    void fetch(String finding) throws IOException {
         List<Voter> voters = voters();
         if (voters.size() < 2) {
             throw new LogStoppedException(
-                    "dataDir: damaged, and no other server is known to repair it from"
-                            + " (expected: surestated restore with a backup; or, if this server was joining, an empty directory and --join)");
+                    "dataDir: " + finding + " no other server is known to repair it from"
+                            + " (expected: if it is damaged, surestated restore with a backup; or, if this server was joining, an empty directory and --join)");
         }
         Path directory = snapshots.newDirectory();
         SnapshotPosition position = peers.fetch(voters, directory)
                 .orElseThrow(
                         () -> new LogStoppedException(
-                                "dataDir: damaged, and no other server gave a snapshot (expected: a quorum of the other servers; then try again)"));
+                                "dataDir: " + finding
+                                        + " no other server gave a snapshot (expected: a quorum of the other servers; then try again)"));
         Directories.syncAll(directory);
         snapshots.publish(directory, position);
     }

@@ -19,7 +19,7 @@ public final class StorageRepair {
         SnapshotStore snapshots = new SnapshotStore(settings.directory());
         snapshots.open();
         LogFiles log = new LogFiles(logDirectory, settings.reachedFile());
-        new StorageRecovery(snapshots, log, logDirectory, source).fetch();
+        new StorageRecovery(snapshots, log, logDirectory, source).fetch("left unchanged, because");
         log.discard();
         return snapshots.newestIndex();
     }
