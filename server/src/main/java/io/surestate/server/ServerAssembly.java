@@ -14,6 +14,7 @@ import io.surestate.server.config.ServerConfig;
 import io.surestate.server.config.ServerTls;
 import io.surestate.server.datadir.DataDir;
 import io.surestate.server.datadir.FirstStart;
+import io.surestate.server.datadir.LogAssembly;
 import io.surestate.server.metrics.Meters;
 import io.surestate.server.replication.log.ReplicatedLog;
 import io.surestate.server.subsystem.ServerContext;
@@ -26,6 +27,7 @@ import io.surestate.server.subsystem.node.NodeSubsystem;
 import io.surestate.server.subsystem.queue.QueueSubsystem;
 import io.surestate.server.subsystem.request.RequestSubsystem;
 import io.surestate.server.subsystem.resource.ResourceSubsystem;
+import io.surestate.server.subsystem.settings.SettingsSubsystem;
 import io.surestate.server.subsystem.watch.WatchSubsystem;
 import io.surestate.server.thread.ServerThreads;
 import io.surestate.server.transport.rest.Route;
@@ -74,6 +76,7 @@ public final class ServerAssembly implements AutoCloseable {
                 new LedgerSubsystem(server),
                 new QueueSubsystem(server, core.scheduling()),
                 new ResourceSubsystem(server, this::problem),
+                settings(server),
                 new WatchSubsystem(server, core.watchFeed()),
                 new RequestSubsystem(server, core.commit(), memory),
                 new ClusterSubsystem(server, replication.replica()),
@@ -84,6 +87,14 @@ public final class ServerAssembly implements AutoCloseable {
         meters.bindControllers(core.controllers().busyNanos());
         meters.bindExposure(config.exposed());
         transport = new TransportAssembly(config, tls, server, replication, access, subsystems);
+    }
+
+    private Subsystem settings(ServerContext server) {
+        List<String> ids = config.servers().stream()
+                .map(entry -> String.valueOf(entry.id()))
+                .toList();
+        return new SettingsSubsystem(
+                server, LogAssembly.initCluster(config).getSettings(), ids, config.electionTimeout());
     }
 
     private Optional<String> problem(ConfigResource resource) {

@@ -111,6 +111,7 @@ final class UsageTracker {
         if (recount
                 || !meta.getCountablesList().equals(state.meta().getCountablesList())
                 || !meta.getRulesList().equals(state.meta().getRulesList())
+                || !meta.getSettings().equals(state.meta().getSettings())
                 || !meta.getQueueSettings().equals(state.meta().getQueueSettings())
                 || meta.getWallOffsetMillis() != state.meta().getWallOffsetMillis()) {
             inventoryChanged();

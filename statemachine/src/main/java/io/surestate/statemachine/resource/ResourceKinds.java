@@ -9,9 +9,10 @@ public final class ResourceKinds {
     public static final TokenKind TOKEN = new TokenKind();
     public static final TenantKind TENANT = new TenantKind();
     public static final ReservationKind RESERVATION = new ReservationKind();
+    public static final SettingsKind SETTINGS = new SettingsKind();
 
     /** By name. */
-    public static final List<ResourceKind<?>> ALL = List.of(RESERVATION, TENANT, TOKEN);
+    public static final List<ResourceKind<?>> ALL = List.of(RESERVATION, SETTINGS, TENANT, TOKEN);
 
     private ResourceKinds() {}
 

@@ -121,6 +121,26 @@ class ResourceCommandsTest {
     }
 
     @Test
+    void settingsChangeOnTheRunningClusterAndOutlastItsConfigurationFile() throws IOException {
+        assertThat(ssctl("get settings")).contains("lease=8s");
+        assertThat(run("apply -f " + write("s.yaml", "settings: {lease: 2s}")).err())
+                .contains("5 times electionTimeout");
+        assertThat(run("apply -f " + write("s.yaml", "settings: {heartbeat: 0s}"))
+                        .err())
+                .contains("heartbeat: 0 ms");
+        assertThat(run("delete settings cluster").err()).contains("cannot be deleted");
+
+        assertThat(ssctl("apply -f " + write("s.yaml", "settings: {lease: 3s, reserveAfter: 1m}")))
+                .isEqualTo("settings/cluster updated\n");
+        await().atMost(SOON).until(() -> !ssctl("get settings").contains("pending"));
+        cluster.restart(0);
+        assertThat(ssctl("apply -f " + files)).isEqualTo("settings/cluster unchanged\n");
+        try (Api api = Api.of(cluster.layout())) {
+            assertThat(api.status().getMeta().getSettings().getLeaseMillis()).isEqualTo(3_000);
+        }
+    }
+
+    @Test
     void httpServesTheSameObjects() throws Exception {
         assertThat(http("POST", "resources:apply", "{\"resources\": [{\"tenant\": {\"name\": \"a\"}}]}"))
                 .contains("CREATED");

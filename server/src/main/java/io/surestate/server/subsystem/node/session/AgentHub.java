@@ -24,6 +24,8 @@ import io.surestate.server.replication.commit.CommandOutcome;
 import io.surestate.server.replication.log.ReadIndexRounds;
 import io.surestate.server.subsystem.node.telemetry.TelemetryCache;
 import io.surestate.statemachine.node.Leases;
+import io.surestate.statemachine.resource.ResourceKinds;
+import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -74,6 +76,8 @@ public final class AgentHub implements Controller {
 
     private long beganNanos;
     private boolean leading;
+    /** The interval that the open sessions were given. */
+    private long heartbeatMillis;
 
     private record Beat(AgentSession session, long sequence) {}
 
@@ -109,14 +113,28 @@ public final class AgentHub implements Controller {
     @Override
     public void begin(long term) {
         leading = true;
+        followHeartbeatSetting();
         beganNanos = monotonicNanos.getAsLong();
         desiredStates.begin();
     }
 
     @Override
     public void poll() {
+        followHeartbeatSetting();
         confirmBeats();
         desiredStates.poll();
+    }
+
+    /** Agents learn the interval when they register, so a new one ends their streams, as a new leader does. */
+    private void followHeartbeatSetting() {
+        if (heartbeatMillis != settings().getHeartbeatMillis()) {
+            heartbeatMillis = settings().getHeartbeatMillis();
+            Refused changed =
+                    Refused.of(ErrorCode.ERROR_CODE_UNAVAILABLE, "heartbeat: changed (expected: a new registration)");
+            List.copyOf(sessions.values()).forEach(session -> drop(session, changed));
+            heardNanos.clear();
+            beganNanos = monotonicNanos.getAsLong();
+        }
     }
 
     @Override
@@ -198,7 +216,7 @@ public final class AgentHub implements Controller {
 
     /** How long a live agent may stay silent. */
     long silenceNanos() {
-        return settings().getHeartbeatMillis() * NodeLimits.HEARTBEATS_MISSED_MAX * NANOS_PER_MILLI;
+        return heartbeatMillis * NodeLimits.HEARTBEATS_MISSED_MAX * NANOS_PER_MILLI;
     }
 
     Settings settings() {
@@ -216,6 +234,7 @@ public final class AgentHub implements Controller {
             return;
         }
         refusedAgents.taken(hello.getNodeName());
+        followHeartbeatSetting();
         AgentSession before = sessions.get(hello.getNodeName());
         if (before != null) {
             drop(before, Refused.of(ErrorCode.ERROR_CODE_STALE_EPOCH, "stream: replaced by a newer one"));
@@ -228,7 +247,7 @@ public final class AgentHub implements Controller {
         if (suspicions.contains(session.node())) {
             session.withholdLease();
         }
-        session.welcome(settings().getHeartbeatMillis(), self);
+        session.welcome(heartbeatMillis, self);
         desiredStates.send(session);
     }
 
@@ -313,7 +332,8 @@ public final class AgentHub implements Controller {
     }
 
     private long leaseMillis() {
-        return Leases.grantMillis(views.newest().state().meta(), clock.millis());
+        ClusterState state = views.newest().state();
+        return Leases.grantMillis(state.meta(), clock.millis()) - ResourceKinds.SETTINGS.pendingReductionMillis(state);
     }
 
     private void clear(AgentSession session) {
