@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -82,6 +83,28 @@ class LaunchersTest {
                         .flatMap(line -> List.of(line.split(" ")).stream()))
                 .filteredOn(argument -> argument.matches("-XX:\\+Use\\w+GC"))
                 .containsExactly(collector);
+    }
+
+    /** Otherwise the first file that Java opens takes the descriptor. */
+    @ParameterizedTest
+    @CsvSource({"sh,0", "sh,1", "sh,2", "sh,0 1 2", "bash,0 1 2"})
+    void opensTheNullDeviceOnClosedStandardDescriptors(String shell, String closed) throws IOException {
+        Files.writeString(home.resolve("bin/java"), """
+                #!/bin/sh
+                found=$(for fd in 0 1 2; do readlink /proc/$$/fd/$fd || echo closed; done)
+                cat >descriptors <<END
+                $found
+                END
+                """);
+        Files.createFile(home.resolve("file"));
+
+        new Shell(home, Map.of("JAVA_HOME", home.toString()))
+                .run(shell + " bin/ssctl status <file >file 2>file " + closed.replaceAll("[012]", "$0>&-"), 60);
+
+        assertThat(Files.readAllLines(home.resolve("descriptors")))
+                .containsExactlyElementsOf(Stream.of("0", "1", "2")
+                        .map(fd -> closed.contains(fd) ? "/dev/null" : home + "/file")
+                        .toList());
     }
 
     @Test

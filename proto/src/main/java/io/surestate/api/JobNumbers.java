@@ -18,7 +18,14 @@ public final class JobNumbers {
     private static final Pattern UID = Pattern.compile("([0-7]?[0-9a-f]{1,15})-([0-9a-f]{1,6})(_[0-9]+|)");
     private static final Pattern NUMBER = Pattern.compile("([0-9]{1,18})(_[0-9]+|)");
 
+    private static final Pattern INDEX_PADDING = Pattern.compile("(?<=_)0+(?=[0-9])");
+
     private JobNumbers() {}
+
+    /** Drops the zeros with which {@code %3a} pads an array index: {@code 17_007} is {@code 17_7}. */
+    public static String unpadded(String id) {
+        return INDEX_PADDING.matcher(id).replaceFirst("");
+    }
 
     /** The number of {@code UID} or {@code UID_INDEX}; other text is returned unchanged. */
     public static String of(String uid) {
@@ -44,8 +51,9 @@ public final class JobNumbers {
                 .mapToObj(ordinal -> uid(number - ordinal * ORDINAL_FACTOR, ordinal));
     }
 
-    /** The oldest uid with this number, which servers take for any other; other text, such as a job's name, is returned unchanged. */
-    public static String toUid(String id) {
+    /** The oldest uid with this number, which servers take for any other; other text, such as a job's name, is only {@link #unpadded}. */
+    public static String toUid(String padded) {
+        String id = unpadded(padded);
         Matcher matcher = NUMBER.matcher(id);
         if (!matcher.matches()) {
             return id;

@@ -1,5 +1,6 @@
 package io.surestate.cli.batch;
 
+import io.surestate.api.Names;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -11,6 +12,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The umask and soft limits that sbatch and srun pass on. Without {@code /proc}, there are none.
@@ -44,6 +46,22 @@ public record CallerLimits(Optional<String> umask, Map<String, String> soft) {
     /** Login hosts allow a few megabytes, with which RDMA fails. */
     private static final String ONLY_ON_REQUEST = "MEMLOCK";
 
+    private static final String UMASK_VARIABLE = "SLURM_UMASK";
+    private static final String UMASK = "0?[0-7]{1,3}";
+
+    /** Warns of a malformed {@code SLURM_UMASK}, in the environment or in {@code --export}. */
+    static void checkUmask(SlurmOptions options, Submitter submitter) {
+        String prefix = UMASK_VARIABLE + "=";
+        Stream.concat(
+                        Stream.of(submitter.environment().getOrDefault(UMASK_VARIABLE, "")),
+                        options.list("export").stream()
+                                .filter(item -> item.startsWith(prefix))
+                                .map(item -> item.substring(prefix.length())))
+                .filter(mask -> !mask.isEmpty() && !mask.matches(UMASK))
+                .forEach(mask -> submitter.warn(
+                        "ignored: " + Names.message(UMASK_VARIABLE, mask, "an octal number up to 0777")));
+    }
+
     public static CallerLimits read(Map<String, String> environment) {
         return parse(proc("status"), proc("limits"), environment);
     }
@@ -64,7 +82,7 @@ public record CallerLimits(Optional<String> umask, Map<String, String> soft) {
         find("([0-9]+|unlimited)$", environment.getOrDefault("SURESTATE_CALLER_NOFILE", ""))
                 .ifPresent(value -> soft.put("NOFILE", value));
         return new CallerLimits(
-                find("(0?[0-7]{1,3})$", environment.getOrDefault("SLURM_UMASK", ""))
+                find("(" + UMASK + ")$", environment.getOrDefault(UMASK_VARIABLE, ""))
                         .or(() -> find("Umask:\\s*([0-7]+)", status)),
                 soft);
     }
@@ -87,7 +105,7 @@ public record CallerLimits(Optional<String> umask, Map<String, String> soft) {
                 .collect(Collectors.joining(","));
     }
 
-    private static List<String> names(String option, String text) {
+    static List<String> names(String option, String text) {
         List<String> names = Values.list(text.toUpperCase(Locale.ROOT).replace("RLIMIT_", ""));
         if (!names.stream().allMatch(name -> name.matches("ALL|NONE") || LABELS.containsKey(name))) {
             throw Values.bad(option, text, "ALL, NONE, or some of " + String.join(",", LABELS.keySet()));

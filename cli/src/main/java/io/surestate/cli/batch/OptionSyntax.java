@@ -6,9 +6,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * Parses options as getopt_long does for Slurm's commands. picocli differs where scripts depend on it: it takes the
@@ -17,6 +17,8 @@ import java.util.stream.Collectors;
 public final class OptionSyntax {
     private static final Pattern DECLARATION = Pattern.compile("([\\w|-]+)([=?+]?)");
     private final Map<String, Declared> byName = new TreeMap<>();
+
+    private final Set<String> refused;
 
     private record Declared(String name, boolean needsValue, boolean takesValue, boolean addsUp) {}
 
@@ -27,7 +29,13 @@ public final class OptionSyntax {
      *     required value, {@code ?} for an optional one, or {@code +} for a list to which each repetition adds
      */
     public OptionSyntax(String declarations) {
-        DECLARATION.matcher(declarations).results().forEach(match -> {
+        this(declarations, "");
+    }
+
+    /** @param refusedDeclarations options that are parsed only to be refused, and so are never suggested */
+    OptionSyntax(String declarations, String refusedDeclarations) {
+        refused = refusedDeclarations.isEmpty() ? Set.of() : new OptionSyntax(refusedDeclarations).byName.keySet();
+        DECLARATION.matcher(declarations + " " + refusedDeclarations).results().forEach(match -> {
             List<String> names = List.of(match.group(1).split("\\|", -1));
             Declared option = new Declared(
                     names.get(0),
@@ -125,12 +133,16 @@ public final class OptionSyntax {
         if (matches.size() == 1) {
             return matches.get(0);
         }
-        if (!matches.isEmpty()) {
-            throw CliException.usage(where + typed + ": ambiguous (expected: "
-                    + matches.stream().map(match -> "--" + match.name()).collect(Collectors.joining(", ")) + ")");
+        List<String> usable = matches.stream()
+                .map(match -> "--" + match.name())
+                .filter(name -> !refused.contains(name))
+                .toList();
+        if (!usable.isEmpty()) {
+            throw CliException.usage(where + typed + ": ambiguous (expected: " + String.join(", ", usable) + ")");
         }
         throw CliException.usage(where + typed + ": unknown option ("
                 + NearestKey.within(typed.length() / 3, typed, byName.keySet())
+                        .filter(nearest -> !refused.contains(nearest))
                         .map(nearest -> "did you mean " + nearest + "?")
                         .orElse("expected: one that --help lists")
                 + ")");

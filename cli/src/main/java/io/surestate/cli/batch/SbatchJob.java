@@ -89,7 +89,7 @@ public final class SbatchJob {
                         (key, value) -> spec.addAnnotationsBuilder().setKey(key).setValue(value));
         TaskGroup.Builder group = resources(share, nodes);
         if (options.get("exclusive")
-                .filter(with -> !with.matches("user|mcs|topo"))
+                .filter(with -> !with.matches("(?i)user|mcs|topo"))
                 .isPresent()) {
             AllDevices.request(group, cluster, submitter);
         }

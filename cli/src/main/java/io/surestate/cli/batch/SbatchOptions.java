@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The options of sbatch and srun, and their precedence. */
 public final class SbatchOptions {
@@ -17,12 +18,14 @@ public final class SbatchOptions {
     job-name|J= comment= chdir|workdir|D= output|o= error|e= open-mode= export= signal= test-only quiet|Q verbose|v
     input|i= propagate? nodefile|F= tres-per-task= stop-grace=
     """;
-    public static final OptionSyntax SBATCH =
-            new OptionSyntax(SHARED + UnsupportedOptions.IGNORED_BY_SBATCH + UnsupportedOptions.REFUSED_BY_SBATCH
-                    + "array|a= requeue no-requeue wrap= parsable wait|W wait-all-nodes= ignore-pbs");
+    public static final OptionSyntax SBATCH = new OptionSyntax(
+            SHARED + UnsupportedOptions.IGNORED_BY_SBATCH
+                    + "array|a= requeue no-requeue wrap= parsable wait|W wait-all-nodes= ignore-pbs",
+            UnsupportedOptions.REFUSED_BY_SBATCH);
     public static final OptionSyntax SRUN = new OptionSyntax(
-            SHARED + UnsupportedOptions.IGNORED_BY_SRUN + UnsupportedOptions.REFUSED_BY_SRUN
-                    + "label|l unbuffered|u kill-on-bad-exit|K? wait|W= overcommit|O overlap exact whole jobid= relative|r= mpi= pty preserve-env|E");
+            SHARED + UnsupportedOptions.IGNORED_BY_SRUN
+                    + "label|l unbuffered|u kill-on-bad-exit|K? wait|W= overcommit|O overlap exact whole jobid= relative|r= mpi= pty preserve-env|E",
+            UnsupportedOptions.REFUSED_BY_SRUN);
     /** The options of srun that are read from variables. Those that describe the job are read where they are used. */
     private static final Map<String, String> SRUN_VARIABLES = Map.of(
             "SLURM_OPEN_MODE",
@@ -103,10 +106,15 @@ public final class SbatchOptions {
             }
             all.putAll(line);
         }
-        all.conflicts().forEach(submitter::warn);
-        override(all, variables(submitter.environment()));
+        SlurmOptions variables = variables(submitter.environment());
+        Stream.of(all, variables, commandLine)
+                .flatMap(source -> source.conflicts().stream())
+                .distinct()
+                .forEach(submitter::warn);
+        override(all, variables);
         override(all, commandLine);
         respell(all);
+        checkValues(all, submitter);
         UnsupportedOptions.check(
                 all, UnsupportedOptions.IGNORED_BY_SBATCH, UnsupportedOptions.REFUSED_BY_SBATCH, submitter);
         return all;
@@ -143,9 +151,16 @@ public final class SbatchOptions {
     /** Adds what variables say to the command line of srun, and checks the result. */
     public static void completeForSrun(SlurmOptions options, Submitter submitter) {
         options.addDefaults(submitter.environment(), SRUN_VARIABLES);
+        options.conflicts().forEach(submitter::warn);
         respell(options);
+        checkValues(options, submitter);
         UnsupportedOptions.check(
                 options, UnsupportedOptions.IGNORED_BY_SRUN, UnsupportedOptions.REFUSED_BY_SRUN, submitter);
+    }
+
+    private static void checkValues(SlurmOptions options, Submitter submitter) {
+        OptionValues.check(options);
+        CallerLimits.checkUmask(options, submitter);
     }
 
     /** Replaces the options that are other spellings of supported ones. */

@@ -23,7 +23,8 @@ final class UnsupportedOptions {
     private static final String REFUSED = """
     container= container-id= container-image= container-mounts= container-workdir= container-name= container-env=
     container-writable container-remap-root container-mount-home no-container-mount-home uid= gid= bb= bbf=
-    gpus-per-socket= tres-bind= x11?
+    container-save= container-readonly container-entrypoint no-container-entrypoint container-entrypoint-log
+    no-container-remap-root gpus-per-socket= tres-bind= x11?
     """;
     static final String REFUSED_BY_SBATCH = REFUSED + "export-file= ";
     static final String REFUSED_BY_SRUN = REFUSED + "immediate|I? task-prolog= task-epilog= bcast? ";
@@ -52,10 +53,10 @@ final class UnsupportedOptions {
         if (!options.get("distribution").orElse("").matches("(?i)(block|\\*|pack|nopack|)([:,].*)?")) {
             options.refuse("distribution", "block, since ranks fill one node after another");
         }
-        boolean nearest = options.list("gpu-bind").stream().anyMatch(binding -> binding.endsWith("closest"));
+        boolean nearest = options.list("gpu-bind").contains("closest");
         if (!nearest
                 && options.get("gpu-bind")
-                        .filter(text -> !text.endsWith("none")
+                        .filter(text -> !text.matches("(verbose,)?none")
                                 && Gres.boundPerTask(text).isEmpty())
                         .isPresent()) {
             options.refuse("gpu-bind", "none, per_task:N or single:1");

@@ -1,6 +1,7 @@
 package io.surestate.cli.slurm;
 
 import io.surestate.api.IndexSet;
+import io.surestate.api.JobNumbers;
 import io.surestate.api.v1.ArrayStatus;
 import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.Job;
@@ -12,6 +13,7 @@ import io.surestate.cli.batch.Values;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -22,6 +24,9 @@ import java.util.stream.Stream;
 /** Selects jobs by the ids and filters that squeue, sacct, scancel and scontrol share. */
 final class JobSelection {
     private static final Pattern ELEMENTS = Pattern.compile("([0-9]+)_\\[([0-9,:-]+)(?:%[0-9]+)?]");
+    /** A number with an optional index or component, and an optional step. */
+    private static final Pattern SLURM_ID = Pattern.compile("[0-9]+([_+][0-9]+)?(\\.\\w+)?");
+
     private final ClusterQueries cluster;
     private final SlurmOptions options;
 
@@ -55,19 +60,37 @@ final class JobSelection {
         return CliException.refused("NOT_FOUND: Invalid job id specified: " + id);
     }
 
-    /** The jobs with these ids, and the elements of those that are arrays. */
+    /** The jobs with these ids, and the elements of those that are arrays. Unknown numbers and uids are left out. */
     List<Job> byId(List<String> ids, boolean finishedElements) {
+        return withElements(ids.stream().flatMap(id -> find(id).stream()), finishedElements);
+    }
+
+    /** As {@link #byId}, but if there is only one id, its job must exist. */
+    List<Job> require(List<String> ids, boolean finishedElements) {
+        return ids.size() == 1
+                ? withElements(
+                        Stream.of(cluster.find(ids.get(0)).orElseThrow(() -> invalidId(ids.get(0)))), finishedElements)
+                : byId(ids, finishedElements);
+    }
+
+    private List<Job> withElements(Stream<GetJobResponse> found, boolean finishedElements) {
         Map<String, Job> jobs = new LinkedHashMap<>();
-        ids.stream()
-                .flatMap(id -> cluster.find(id).stream())
-                .map(GetJobResponse::getJob)
-                .forEach(job -> {
-                    jobs.put(job.getUid(), job);
-                    if (isArray(job)) {
-                        elementJobs(job, finishedElements).forEach(element -> jobs.put(element.getUid(), element));
-                    }
-                });
+        found.map(GetJobResponse::getJob).forEach(job -> {
+            jobs.put(job.getUid(), job);
+            if (isArray(job)) {
+                elementJobs(job, finishedElements).forEach(element -> jobs.put(element.getUid(), element));
+            }
+        });
         return List.copyOf(jobs.values());
+    }
+
+    /** A word that is no id may be a job's name; otherwise it is a usage error. */
+    private Optional<GetJobResponse> find(String id) {
+        Optional<GetJobResponse> job = cluster.find(id);
+        if (job.isEmpty() && !SLURM_ID.matcher(JobNumbers.of(id)).matches()) {
+            throw Values.bad("job", id, "an id such as 17 or 17_3, or the name that ssctl shows");
+        }
+        return job;
     }
 
     /** The live jobs and, on request, those that have finished since then. */

@@ -82,7 +82,7 @@ final class Sacct extends SlurmCommand {
 
     private List<JobRecord> select(SlurmOptions options, ClusterQueries cluster) {
         TimeWindow window = TimeWindow.of(options, context.time().instant().atZone(ZoneId.systemDefault()));
-        if (window.missesEndedJobs() && !options.has("endtime")) {
+        if (window.missesEndedJobs(options)) {
             context.err()
                     .println("sacct: warning: -s looks at one instant; for jobs that have ended, give both -S and -E");
         }

@@ -117,7 +117,7 @@ final class Scontrol extends SlurmCommand {
     private void showJobs(Session session, String ids, SlurmOptions options) {
         JobSelection selection = new JobSelection(new ClusterQueries(session, context.environment()), options);
         List<Job> jobs =
-                ids.isEmpty() ? selection.since(0, false) : selection.byId(JobSelection.ids(List.of(ids)), true);
+                ids.isEmpty() ? selection.since(0, false) : selection.require(JobSelection.ids(List.of(ids)), true);
         if (jobs.isEmpty()) {
             if (!ids.isEmpty()) {
                 throw JobSelection.invalidId(ids);

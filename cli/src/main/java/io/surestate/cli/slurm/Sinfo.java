@@ -30,6 +30,13 @@ final class Sinfo extends SlurmCommand {
     private static final OptionSyntax SYNTAX = new OptionSyntax(
             "Node|N long|l summarize|s list-reasons|R nodes|n= states|t= partition|p= noheader|h format|o= Format|O= sort|S= all|a exact|e local noconvert");
 
+    /** Slurm's node states. No node has some of them, but scripts filter by them. */
+    private static final List<String> STATES = Values.list("""
+            all, allocated, blocked, cloud, completing, down, drained, draining, drng, failing, future, futr, idle,
+            invalid, maintenance, mixed, no_respond, npc, perfctrs, planned, power_down, power_up, powered_down,
+            powering_down, powering_up, reboot_issued, reboot_requested, reserved, resv, unknown
+            """);
+
     Sinfo(CliContext context, Connection connection) {
         super(context, connection);
     }
@@ -62,7 +69,7 @@ final class Sinfo extends SlurmCommand {
 
     private List<NodeLists.Entry> select(SlurmOptions options) {
         Set<String> names = Set.copyOf(options.hosts("nodes"));
-        List<String> states = Values.list(options.get("states").orElse("all").toLowerCase(Locale.ROOT));
+        List<String> states = options.get("states", Sinfo::states).orElse(List.of("all"));
         try (Session session = connection.open()) {
             return NodeLists.all(session).stream()
                     .filter(entry ->
@@ -72,6 +79,17 @@ final class Sinfo extends SlurmCommand {
                             .anyMatch(all -> Stream.of(all.split("&", -1)).allMatch(state -> isIn(entry, state))))
                     .toList();
         }
+    }
+
+    /** Alternatives, each of which is states joined by {@code &}. A state may be shortened. */
+    private static List<String> states(String option, String text) {
+        String lowerCase = text.toLowerCase(Locale.ROOT);
+        for (String word : Values.list(lowerCase.replace('&', ','))) {
+            if (STATES.stream().noneMatch(state -> state.startsWith(word))) {
+                throw Values.bad(option, word, "all, or states such as idle, mixed, allocated, drain or down");
+            }
+        }
+        return Values.list(lowerCase);
     }
 
     private static boolean isIn(NodeLists.Entry node, String state) {

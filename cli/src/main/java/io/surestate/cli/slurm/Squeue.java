@@ -79,10 +79,7 @@ final class Squeue extends SlurmCommand {
             JobSelection selection = new JobSelection(cluster, options);
             List<Job> jobs = ids.isEmpty()
                     ? selection.since(now - FINISHED_AGE_MAX.toMillis(), finishedToo)
-                    : selection.byId(ids, finishedToo);
-            if (ids.size() == 1 && jobs.isEmpty()) {
-                throw JobSelection.invalidId(ids.get(0));
-            }
+                    : selection.require(ids, finishedToo);
             if (options.has("start")) {
                 addExpectedStarts(session, expectedStarts);
             }

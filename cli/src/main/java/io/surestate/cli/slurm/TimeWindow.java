@@ -41,9 +41,10 @@ record TimeWindow(long startMillis, long endMillis, List<SlurmState> states) {
         return window;
     }
 
-    /** Whether it asks for jobs that ended at one instant, which is rarely meant. */
-    boolean missesEndedJobs() {
-        return endMillis - startMillis <= REST_OF_SECOND && states.stream().anyMatch(SlurmState::isFinal);
+    /** Whether it asks for jobs that have ended, while the defaults leave only one instant or nothing of the past. */
+    boolean missesEndedJobs(SlurmOptions options) {
+        boolean coversNoPast = options.has("starttime") ? !options.has("endtime") : !options.has("jobs");
+        return coversNoPast && states.stream().anyMatch(SlurmState::isFinal);
     }
 
     boolean contains(JobRun run) {

@@ -178,7 +178,7 @@ public final class Step {
     }
 
     private boolean isMpi(StepPlan plan) throws IOException {
-        if (options.list("mpi").contains("none")) {
+        if (options.get("mpi").filter("none"::equalsIgnoreCase).isPresent()) {
             return false;
         }
         if (MpiProgram.isLinked(options.operands().get(0), job.variable("PATH"), plan.directory())) {

@@ -251,6 +251,33 @@ class SbatchJobTest implements SbatchJob.ClusterFacts {
     }
 
     @Test
+    void warnsOfAUmaskThatIsNotOctal() {
+        environment.put("SLURM_UMASK", "027");
+        translate("");
+        assertThat(warnings).isEmpty();
+
+        translate("", "--export=ALL,SLURM_UMASK=8");
+        environment.put("SLURM_UMASK", "999");
+        translate("");
+        assertThat(warnings).hasSize(2).allMatch(warning -> warning.contains("SLURM_UMASK"));
+    }
+
+    @Test
+    void warnsOfVariablesThatExcludeEachOther() {
+        environment.putAll(Map.of("SBATCH_MEM_PER_NODE", "1G", "SBATCH_MEM_PER_CPU", "1G"));
+        translate("");
+        assertThat(warnings).containsExactly("--mem is ignored, because --mem-per-cpu excludes it");
+    }
+
+    @Test
+    void aDependencyMayHaveAPaddedIndex() {
+        assertThat(translate("", "-d", "afterok:010_007:10_000:sweep_070")
+                        .getDependencies()
+                        .getAfterOkList())
+                .containsExactly(JobNumbers.toUid("10") + "_7", JobNumbers.toUid("10") + "_0", "sweep_70");
+    }
+
+    @Test
     void warnsOfOptionsOfTheScriptThatExcludeEachOther() {
         translate("#SBATCH --mem-per-cpu=1G", "--mem=3G");
         assertThat(warnings).isEmpty();
@@ -259,7 +286,13 @@ class SbatchJobTest implements SbatchJob.ClusterFacts {
     }
 
     @ParameterizedTest
-    @CsvSource({"--exclusive,true", "--exclusive --gpus=1,true", "--exclusive=user,false", "--mem=0,false"})
+    @CsvSource({
+        "--exclusive,true",
+        "--exclusive --gpus=1,true",
+        "--exclusive=user,false",
+        "--exclusive=MCS,false",
+        "--mem=0,false"
+    })
     void exclusiveAsksForAllDevices(String options, boolean all) {
         TaskGroup group = translate("#SBATCH " + options).getGroups(0);
 

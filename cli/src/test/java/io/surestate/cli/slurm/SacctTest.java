@@ -134,6 +134,23 @@ class SacctTest {
         assertThat(run("-S @9 -E @8").err()).contains("--starttime");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "-s F -E now,true",
+        "-s F -E now+1hour,true",
+        "-s F -S @10,true",
+        "-s F -S @10 -E @70,false",
+        "-s F -S @10 -E @10,false",
+        "-s F -j 31 -E @70,false",
+        "-s R -E now,false"
+    })
+    void warnsIfTheDefaultWindowMissesEndedJobs(String options, boolean warns) {
+        CommandRun run = run(options);
+
+        assertThat(run.code()).as(run.err()).isZero();
+        assertThat(run.err().contains("give both -S and -E")).isEqualTo(warns);
+    }
+
     @Test
     void aJobThatRanTwiceIsShownWithItsLastRun() {
         firstRunEnds(JobEventKind.JOB_EVENT_KIND_NODE_LOST, "");

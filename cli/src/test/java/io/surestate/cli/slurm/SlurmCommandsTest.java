@@ -3,6 +3,7 @@ package io.surestate.cli.slurm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.IndexSet;
+import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
@@ -106,11 +107,66 @@ class SlurmCommandsTest {
         "srun --container-image=ubuntu true,--container-image",
         "srun --task-prolog=setup true,--task-prolog",
         "srun --jobid=31 -n4 true,--ntasks",
+        "sbatch --exclusive=usr,user",
+        "sbatch --wait-all-nodes=yes,0 or 1",
+        "sbatch --gpu-bind=nonone,per_task",
+        "srun --test-only --exclusive=usr true,user",
+        "srun --test-only --mpi=non true,pmix",
+        "srun --test-only --kill-on-bad-exit=no true,0 or 1",
+        "srun --test-only --open-mode=add true,append",
+        "srun --test-only --propagate=STAK true,STACK",
+        "srun --container-save=x true,ssctl job run --image",
+        "sinfo -t idel,idle",
         "sbatch nowhere.sh,no such file"
     })
     void refusesWhatItCannotDo(String line, String advice) {
         assertThat(run(line).err()).contains("USAGE", advice);
         assertThat(cluster.cancelled).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"--container-imag3=x", "--task-prologue=x", "--cont"})
+    void suggestsNoOptionThatItWouldRefuse(String typo) {
+        assertThat(run("srun " + typo + " true").err())
+                .contains("USAGE")
+                .doesNotContain("--container-image", "--task-prolog?");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"sinfo -t IDLE", "sinfo -t dr", "sinfo -t maint", "sbatch --exclusive=USER", "sbatch --exclusive=1"})
+    void takesEveryValueThatMeansSomething(String line) {
+        assertThat(run(line).code()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"sbatch,", "srun,true"})
+    void warnsOfOptionsOnTheCommandLineThatExcludeEachOther(String command, String program) {
+        assertThat(run(command + " --test-only --mem=1G --mem-per-cpu=1G" + (program == null ? "" : " " + program))
+                        .err())
+                .containsOnlyOnce("--mem is ignored, because --mem-per-cpu excludes it");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "sacct -j abc,2",
+        "'squeue -j abc,31',2",
+        "sacct -j 99,0",
+        "sacct -j 99_3.0,0",
+        "squeue -j abc,1",
+        "scontrol show job abc,1"
+    })
+    void anIdThatIsNeitherANumberNorAKnownNameIsAnError(String line, int code) {
+        cluster.jobs.add(Samples.running());
+        cluster.refusals.add(FakeCluster.refusal(ErrorCode.ERROR_CODE_NOT_FOUND, "no such job"));
+
+        assertThat(run(line).code()).isEqualTo(code);
+    }
+
+    @Test
+    void sacctTakesTheNameOfAJob() {
+        cluster.jobs.add(Samples.running());
+
+        assertThat(run("sacct -nP -o JobID -j count-up").out().strip()).isEqualTo("31");
     }
 
     @Test

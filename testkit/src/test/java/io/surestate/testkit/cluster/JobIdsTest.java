@@ -116,6 +116,9 @@ class JobIdsTest {
         Job array = submit(
                 "vision", "sweep", spec -> spec.setHeld(true).getArrayBuilder().setIndices("0-9"));
         assertThat(api.job(number(array) + "_7").getJob().getName()).isEqualTo("sweep_7");
+        assertThat(api.job(number(array) + "_007").getJob().getName()).isEqualTo("sweep_7");
+        assertThat(api.cancel("sweep_000").getJob().getName()).isEqualTo("sweep_0");
+        assertThatThrownBy(() -> api.job(number(array) + "_070")).hasMessageContaining("name, uid or number");
         assertThat(uidOf(number(array) + "_[0-9%2]")).isEqualTo(array.getUid());
         assertThatThrownBy(() -> api.cancel(number(array) + "_[0-3]")).hasMessageContaining("one element");
         assertThat(api.cancel(number(array) + "_7").getJob().getName()).isEqualTo("sweep_7");

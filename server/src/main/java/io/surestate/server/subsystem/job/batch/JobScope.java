@@ -49,12 +49,13 @@ public record JobScope(String tenant, boolean anyTenant) {
     /** The job; an {@link ElementRange} stands for its array. Throws {@link Refused} if there is none. */
     public Job require(StateView view, String id) {
         return find(view, ElementRange.parse(id).map(ElementRange::array).orElse(id))
-                .orElseThrow(() ->
-                        ambiguity(view, id).orElseGet(() -> notFound(id, "name or uid of a job of tenant " + tenant)));
+                .orElseThrow(() -> ambiguity(view, id)
+                        .orElseGet(() -> notFound(id, "name, uid or number of a job of tenant " + tenant)));
     }
 
     /** The job, unless there is none or the id is {@link #ambiguity ambiguous}. */
-    public Optional<Job> find(StateView view, String id) {
+    public Optional<Job> find(StateView view, String padded) {
+        String id = JobNumbers.unpadded(padded);
         String head = head(id);
         String index = id.substring(head.length());
         JobResolver own = new JobResolver(view, tenant);
@@ -97,7 +98,9 @@ public record JobScope(String tenant, boolean anyTenant) {
     }
 
     private static String head(String id) {
-        return ElementName.parse(id).map(ElementName::array).orElse(id);
+        return ElementName.parse(JobNumbers.unpadded(id))
+                .map(ElementName::array)
+                .orElse(id);
     }
 
     private boolean isVisible(Job job) {
