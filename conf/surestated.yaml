@@ -35,7 +35,7 @@ http: "server-1:7302"
 # A shorter timeout gives faster failover and more needless elections.
 # electionTimeout: 1s
 
-# Fixed when the cluster is created; later edits have no effect.
+# Read only when the cluster is created. Later, change them with ssctl apply.
 # lease: 20s
 # leaseMargin: 2s
 # heartbeat: 1s

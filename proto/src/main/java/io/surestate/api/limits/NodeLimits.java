@@ -42,6 +42,9 @@ public interface NodeLimits {
 
     long LEASE_MILLIS_MIN = 2_000;
 
+    /** Election timeouts that a lease must outlast; a shorter one would end tasks each time a leader dies. */
+    int LEASE_ELECTIONS_MIN = 5;
+
     long LEASE_MILLIS_MAX = 3_600_000;
 
     long LEASE_MILLIS_DEFAULT = 20_000;

@@ -32,16 +32,16 @@ import org.jspecify.annotations.Nullable;
  * @param http Listen address for the HTTP API, the console, metrics and health checks, as {@code host:port}. Default: {@code 127.0.0.1:7302}.
  * @param electionTimeout A follower starts an election after one to two times this without a leader; 100ms to 1m.
  *     Default: {@code 1s}.
- * @param lease Duration of a node's lease; 2s to 1h, and at least five times {@code electionTimeout}. Fixed at cluster
- *     creation. Default: {@code 20s}.
- * @param leaseMargin Extra wait after the lease before a node is declared lost; 100ms to 1m. Fixed at cluster creation.
+ * @param lease Duration of a node's lease; 2s to 1h, and at least five times {@code electionTimeout}. Only for a new
+ *     cluster; later use {@code ssctl apply}. Default: {@code 20s}.
+ * @param leaseMargin Extra wait after the lease before a node is declared lost; 100ms to 1m. Only for a new cluster; later use {@code ssctl apply}.
  *     Default: {@code 2s}.
- * @param heartbeat Interval of agent heartbeats; 100ms to 1m, and at most {@code lease}. Fixed at cluster creation.
+ * @param heartbeat Interval of agent heartbeats; 100ms to 1m, and at most {@code lease}. Only for a new cluster; later use {@code ssctl apply}.
  *     Default: {@code 1s}.
- * @param reserveAfter How long a job waits for a backfill reservation where time limits give it no start; 1s to 30d. Fixed at cluster
- *     creation. Default: {@code 5m}.
+ * @param reserveAfter How long a job waits for a backfill reservation where time limits give it no start; 1s to 30d. Only for a new
+ *     cluster; later use {@code ssctl apply}. Default: {@code 5m}.
  * @param holdDown How long a device must stay healthy after its second fault, doubling with each further one; 1s to 1d.
- *     Fixed at cluster creation. Default: {@code 1h}.
+ *     Only for a new cluster; later use {@code ssctl apply}. Default: {@code 1h}.
  * @param snapshotEveryEntries Log entries that trigger a snapshot, at least 100. Command count, log size and age
  *     trigger one too. Default: {@code 100000}.
  * @param logSegment Size of one log file; 64Ki to 1Gi, capped at 1/32 of the heap. Larger files slow down starts.
@@ -75,8 +75,6 @@ public record ServerConfig(
         AuthConfig auth) {
     private static final String HTTP_DEFAULT = "127.0.0.1:7302";
     public static final Duration ELECTION_TIMEOUT_DEFAULT = Duration.ofSeconds(1);
-    /** A shorter lease would end tasks each time a leader dies. */
-    private static final int LEASE_ELECTIONS_MIN = 5;
 
     private static final String LOG_SEGMENT_DEFAULT = "4Mi";
     private static final long LOG_SEGMENT_BYTES_MIN = 64 << 10;
@@ -167,9 +165,9 @@ public record ServerConfig(
         hostPort("http", http);
         range("electionTimeout", electionTimeout, 100, 60_000);
         range("lease", lease, NodeLimits.LEASE_MILLIS_MIN, NodeLimits.LEASE_MILLIS_MAX);
-        if (lease.compareTo(electionTimeout.multipliedBy(LEASE_ELECTIONS_MIN)) < 0) {
+        if (lease.compareTo(electionTimeout.multipliedBy(NodeLimits.LEASE_ELECTIONS_MIN)) < 0) {
             throw new IllegalArgumentException("lease: " + lease.toMillis() + "ms (expected: at least "
-                    + LEASE_ELECTIONS_MIN + " times electionTimeout, so that it outlasts an election)");
+                    + NodeLimits.LEASE_ELECTIONS_MIN + " times electionTimeout, so that it outlasts an election)");
         }
         range("leaseMargin", leaseMargin, 100, 60_000);
         range("heartbeat", heartbeat, 100, 60_000);

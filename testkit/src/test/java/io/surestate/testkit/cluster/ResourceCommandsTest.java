@@ -11,6 +11,7 @@ import io.surestate.api.v1.WatchGrpc;
 import io.surestate.api.v1.WatchRequest;
 import io.surestate.api.v1.WatchResponse;
 import io.surestate.testkit.compat.CommandOutput;
+import io.surestate.testkit.example.Repository;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -96,6 +98,19 @@ class ResourceCommandsTest {
         assertThat(ssctl("delete -f " + files)).isEqualTo("tenant/vision deleted\ntenant/research deleted\n");
         assertThat(run("get tenant/vision").err()).contains("NOT_FOUND");
         assertThat(ssctl("delete tenant vision --ignore-missing")).isEqualTo("tenant/vision unchanged\n");
+    }
+
+    @Test
+    void theFirstExampleOfTheManualAndItsDefaultsAreTrue() throws IOException {
+        List<String> examples = Pattern.compile("```yaml\\n((?:tenant|settings):.*?)```", Pattern.DOTALL)
+                .matcher(Files.readString(Repository.file("docs/operate/resources.md")))
+                .results()
+                .map(block -> block.group(1))
+                .toList();
+        assertThat(ssctl("apply -f " + write("teams.yaml", examples.get(0))))
+                .isEqualTo("tenant/research created\ntenant/vision created\n");
+        ssctl("apply -f " + write("settings.yaml", "settings: {}"));
+        assertThat(ssctl("diff -f " + write("settings.yaml", examples.get(1)))).isEmpty();
     }
 
     @Test

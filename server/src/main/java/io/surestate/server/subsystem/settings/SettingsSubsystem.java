@@ -1,5 +1,6 @@
 package io.surestate.server.subsystem.settings;
 
+import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.ReadOptions;
 import io.surestate.api.v1.Settings;
@@ -27,8 +28,6 @@ public record SettingsSubsystem(
         implements Subsystem {
     private static final Logger LOG = LoggerFactory.getLogger(SettingsSubsystem.class);
     private static final long RETRY_MILLIS = 1_000;
-    /** A shorter lease would end tasks each time a leader dies. */
-    private static final int LEASE_ELECTIONS_MIN = 5;
 
     @Override
     public List<Controller> controllers() {
@@ -37,11 +36,11 @@ public record SettingsSubsystem(
 
     @Override
     public Optional<String> problem(ConfigResource resource) {
-        long leaseMin = LEASE_ELECTIONS_MIN * electionTimeout.toMillis();
+        long leaseMin = NodeLimits.LEASE_ELECTIONS_MIN * electionTimeout.toMillis();
         return resource.hasSettings() && resource.getSettings().getLeaseMillis() < leaseMin
                 ? Optional.of("lease: "
                         + Quantity.formatDuration(resource.getSettings().getLeaseMillis()) + " (expected: at least "
-                        + Quantity.formatDuration(leaseMin) + ", " + LEASE_ELECTIONS_MIN
+                        + Quantity.formatDuration(leaseMin) + ", " + NodeLimits.LEASE_ELECTIONS_MIN
                         + " times electionTimeout, so that it outlasts an election)")
                 : Optional.empty();
     }
