@@ -2,8 +2,8 @@ package io.surestate.cli.job;
 
 import io.surestate.api.v1.Job;
 import io.surestate.cli.CliException;
-import io.surestate.cli.batch.Script;
-import io.surestate.cli.batch.Submitter;
+import io.surestate.cli.slurm.batch.Script;
+import io.surestate.cli.slurm.batch.Submitter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;

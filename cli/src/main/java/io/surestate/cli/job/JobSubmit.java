@@ -5,7 +5,7 @@ import io.surestate.api.v1.RequestHeader;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.CliException;
 import io.surestate.cli.ExitCode;
-import io.surestate.cli.batch.Submitter;
+import io.surestate.cli.slurm.batch.Submitter;
 import io.surestate.cli.connect.ClusterCommand;
 import io.surestate.cli.connect.Connection;
 import io.surestate.cli.connect.Session;

@@ -2,8 +2,8 @@ package io.surestate.cli.job;
 
 import io.surestate.api.v1.Job;
 import io.surestate.cli.CliException;
-import io.surestate.cli.batch.Submitter;
-import io.surestate.cli.batch.Values;
+import io.surestate.cli.slurm.batch.Submitter;
+import io.surestate.cli.slurm.batch.Values;
 import io.surestate.manifest.kubernetes.ImportOptions;
 import io.surestate.manifest.kubernetes.KubernetesImport;
 import io.surestate.manifest.kubernetes.RegistryImage;

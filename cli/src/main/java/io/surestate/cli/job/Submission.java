@@ -10,7 +10,7 @@ import io.surestate.api.v1.SchedulingGrpc;
 import io.surestate.api.v1.SubmitJobRequest;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.ExitCode;
-import io.surestate.cli.batch.Submitter;
+import io.surestate.cli.slurm.batch.Submitter;
 import io.surestate.cli.connect.Session;
 import io.surestate.cli.output.Ages;
 import io.surestate.cli.output.OutputFormat;

@@ -1,6 +1,6 @@
 package io.surestate.cli.slurm;
 
-import io.surestate.cli.batch.SlurmOptions;
+import io.surestate.cli.slurm.batch.SlurmOptions;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.function.Function;

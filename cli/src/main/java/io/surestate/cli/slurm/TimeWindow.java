@@ -1,8 +1,8 @@
 package io.surestate.cli.slurm;
 
-import io.surestate.cli.batch.SlurmOptions;
-import io.surestate.cli.batch.Times;
-import io.surestate.cli.batch.Values;
+import io.surestate.cli.slurm.batch.SlurmOptions;
+import io.surestate.cli.slurm.batch.Times;
+import io.surestate.cli.slurm.batch.Values;
 import java.time.ZonedDateTime;
 import java.time.temporal.ChronoUnit;
 import java.util.List;

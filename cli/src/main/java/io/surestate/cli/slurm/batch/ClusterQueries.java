@@ -1,0 +1,192 @@
+package io.surestate.cli.slurm.batch;
+
+import io.surestate.api.JobNumbers;
+import io.surestate.api.Roles;
+import io.surestate.api.v1.AccessGrpc;
+import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.GetJobRequest;
+import io.surestate.api.v1.GetJobResponse;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobEvent;
+import io.surestate.api.v1.JobFilter;
+import io.surestate.api.v1.JobsGrpc;
+import io.surestate.api.v1.LedgerGrpc;
+import io.surestate.api.v1.ListHistoryRequest;
+import io.surestate.api.v1.ListHistoryResponse;
+import io.surestate.api.v1.ListJobEventsRequest;
+import io.surestate.api.v1.ListJobEventsResponse;
+import io.surestate.api.v1.ListJobsRequest;
+import io.surestate.api.v1.ListJobsResponse;
+import io.surestate.api.v1.NodeSpec;
+import io.surestate.api.v1.NodeUsage;
+import io.surestate.api.v1.WhoAmIRequest;
+import io.surestate.cli.connect.Session;
+import io.surestate.cli.node.NodeLists;
+import io.surestate.client.SurestateException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+
+/** Looks up jobs and nodes by Slurm's ids, names and users. Not thread-safe. */
+public final class ClusterQueries implements SbatchJob.ClusterFacts {
+    private static final int SEARCHED_JOBS_MAX = 20_000;
+
+    private final Session session;
+    /** By job uid; filled when an id is not found in the caller's own tenant. */
+    private final Map<String, String> tenants = new HashMap<>();
+
+    private final String localUser;
+    private final Map<String, NodeSpec> hardware = new HashMap<>();
+    private List<NodeLists.Entry> nodeList = List.of();
+    private String principal = "";
+
+    public ClusterQueries(Session session, Map<String, String> environment) {
+        this.session = session;
+        this.localUser = environment.getOrDefault("USER", Roles.ANONYMOUS);
+    }
+
+    public static String nameOf(Job job) {
+        return SbatchJob.annotation(job, SbatchJob.JOB_NAME)
+                .orElse(job.hasElement() ? job.getElement().getArrayName() : job.getName());
+    }
+
+    /** The principal or, without authentication, the account that called sbatch. */
+    public static String userOf(Job job) {
+        return isAnonymous(job)
+                ? SbatchJob.annotation(job, SbatchJob.USER).orElse(Roles.ANONYMOUS)
+                : job.getPrincipal();
+    }
+
+    private static boolean isAnonymous(Job job) {
+        return job.getPrincipal().isEmpty() || job.getPrincipal().equals(Roles.ANONYMOUS);
+    }
+
+    public boolean isMine(Job job) {
+        if (isAnonymous(job)) {
+            return userOf(job).equals(localUser);
+        }
+        if (principal.isEmpty()) {
+            principal = session.call(AccessGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance())
+                    .getIdentity()
+                    .getPrincipal();
+        }
+        return job.getPrincipal().equals(principal);
+    }
+
+    /** The name of the local account stands for the caller, whose principal may differ. */
+    public boolean belongsTo(Job job, String user) {
+        return user.equals(localUser) ? isMine(job) : userOf(job).equals(user);
+    }
+
+    /** Finds a job by number, name or uid. As in lists, a number may mean a job of any tenant that the caller reads. */
+    public Optional<GetJobResponse> find(String id) {
+        String uid = JobNumbers.toUid(id);
+        return find(session.tenant(), uid).or(() -> tenantOf(uid).flatMap(tenant -> find(tenant, uid)));
+    }
+
+    private Optional<String> tenantOf(String uid) {
+        if (!session.tenant().isEmpty()) {
+            return Optional.empty();
+        }
+        if (tenants.isEmpty()) {
+            jobs("", true).limit(SEARCHED_JOBS_MAX).forEach(job -> tenants.put(job.getUid(), job.getTenant()));
+        }
+        return Optional.ofNullable(tenants.get(uid.replaceFirst("_[0-9]+$", "")));
+    }
+
+    public Optional<GetJobResponse> find(String tenant, String uid) {
+        try {
+            return Optional.of(session.call(
+                    JobsGrpc.getGetJobMethod(),
+                    GetJobRequest.newBuilder().setTenant(tenant).setJob(uid).build()));
+        } catch (SurestateException refused) {
+            if (refused.code() == ErrorCode.ERROR_CODE_NOT_FOUND) {
+                return Optional.empty();
+            }
+            throw refused;
+        }
+    }
+
+    /** Live jobs, then finished ones, newest first. Pages are fetched as the stream is consumed. */
+    public Stream<Job> jobs(String namePrefix, boolean finishedToo) {
+        ListJobsRequest.Builder request = ListJobsRequest.newBuilder()
+                .setFilter(JobFilter.newBuilder().setTenant(session.tenant()).setNamePrefix(namePrefix))
+                .setIncludeFinished(finishedToo);
+        return StreamSupport.stream(
+                        session.pages(
+                                        JobsGrpc.getListJobsMethod(),
+                                        page -> request.setPage(page).build(),
+                                        ListJobsResponse::getPage)
+                                .spliterator(),
+                        false)
+                .flatMap(page -> page.getJobsList().stream());
+    }
+
+    public List<JobEvent> events(Job job) {
+        List<JobEvent> events = new ArrayList<>();
+        ListJobEventsRequest.Builder request =
+                ListJobEventsRequest.newBuilder().setTenant(job.getTenant()).setJob(job.getUid());
+        session.pages(
+                        JobsGrpc.getListJobEventsMethod(),
+                        page -> request.setPage(page).build(),
+                        ListJobEventsResponse::getPage)
+                .forEach(page -> events.addAll(page.getEventsList()));
+        return events;
+    }
+
+    /** Those of all attempts, each once. */
+    public List<Allocation> allocations(Job job) {
+        Map<String, Allocation> byId = new LinkedHashMap<>();
+        ListHistoryRequest.Builder request = ListHistoryRequest.newBuilder().setJobUid(job.getUid());
+        session.pages(
+                        LedgerGrpc.getListHistoryMethod(),
+                        page -> request.setPage(page).build(),
+                        ListHistoryResponse::getPage)
+                .forEach(page -> page.getChangesList().forEach(change -> byId.put(change.getId(), change)));
+        return List.copyOf(byId.values());
+    }
+
+    @Override
+    public Map<String, NodeUsage> nodes() {
+        return nodeList().stream()
+                .collect(Collectors.toMap(entry -> entry.node().getName(), NodeLists.Entry::usage));
+    }
+
+    @Override
+    public Map<String, NodeSpec> hardware() {
+        if (hardware.isEmpty()) {
+            nodeList()
+                    .forEach(entry ->
+                            hardware.put(entry.node().getName(), entry.node().getSpec()));
+        }
+        return Collections.unmodifiableMap(hardware);
+    }
+
+    private List<NodeLists.Entry> nodeList() {
+        if (nodeList.isEmpty()) {
+            nodeList = NodeLists.all(session);
+        }
+        return nodeList;
+    }
+
+    @Override
+    public int featureLevel() {
+        return session.status().getMeta().getFeatureLevel();
+    }
+
+    @Override
+    public List<String> jobsNamed(String name) {
+        return jobs("", false)
+                .filter(job -> !job.hasElement() && nameOf(job).equals(name) && isMine(job))
+                .map(Job::getUid)
+                .toList();
+    }
+}

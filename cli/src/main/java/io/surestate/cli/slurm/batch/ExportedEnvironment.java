@@ -1,0 +1,114 @@
+package io.surestate.cli.slurm.batch;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.surestate.api.Names;
+import io.surestate.api.Tokens;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Chooses the submitter's variables that are stored in a job, where everyone who can read the job sees them. */
+public final class ExportedEnvironment {
+    /** What describes the submitter's session, account or connection to the cluster. */
+    private static final Pattern LOCAL = Pattern.compile(
+            "(SURESTATE|SSCTL|SLURMD?|SSH|XDG_SESSION)_.*|_|PWD|OLDPWD|SHLVL|HOSTNAME|HOME|USER|LOGNAME|TMPDIR|DISPLAY|XDG_RUNTIME_DIR|DBUS_SESSION_BUS_ADDRESS|KRB5CCNAME|LS_COLORS|.*_VISIBLE_DEVICES");
+    /** What the agent gave to the job from which this one is submitted. */
+    private static final Pattern OF_PARENT_JOB = Pattern.compile(
+            "(OMPI|PRTE)_MCA_(plm.*|ras|.*_hostfile)|(HYDRA|CUDA_MPS|PET)_.*|MASTER_(ADDR|PORT)|(LOCAL_|NODE_|GROUP_)?(RANK|WORLD_SIZE)|JAX_(COORDINATOR_ADDRESS|LOCAL_DEVICE_IDS)|JOB_COMPLETION_INDEX");
+
+    private static final Pattern SECRET_NAME =
+            Pattern.compile("(?i).*(TOKEN|PASSWORD|PASSWD|PASSPHRASE|_PASS|_PWD|_PAT|_JWT|_KEY|APIKEY|SECRET)");
+    private static final Pattern URL_WITH_PASSWORD = Pattern.compile("://[^/\\s:@]*+:[^/\\s@]++@");
+    private static final Pattern SURESTATE_TOKEN = Pattern.compile("ss[tj]_\\p{XDigit}{16}");
+    private static final Pattern BASH_FUNCTION = Pattern.compile("BASH_FUNC_(\\w+)(?:%%|\\(\\))");
+
+    private ExportedEnvironment() {}
+
+    /** @param export the items of {@code --export}; none = ALL */
+    static Map<String, String> of(List<String> export, Submitter submitter) {
+        Map<String, String> chosen = new TreeMap<>();
+        Set<String> withheld = new TreeSet<>();
+        boolean inJob = submitter.environment().containsKey("SURESTATE_JOB_UID");
+        if (exportsAll(export)) {
+            withFunctions(submitter.environment()).forEach((name, value) -> {
+                Matcher function = BASH_FUNCTION.matcher(name);
+                // surestate-batch restores exported functions, such as module.
+                String stored = function.matches() ? "SLURM_BASH_FUNC_" + function.group(1) : name;
+                if (LOCAL.matcher(name).matches()
+                        || (inJob && OF_PARENT_JOB.matcher(name).matches())
+                        || Names.envNameProblem("", stored).isPresent()
+                        || isCredential(value, submitter)) {
+                    return;
+                }
+                if (SECRET_NAME.matcher(name).matches()
+                        || URL_WITH_PASSWORD.matcher(value).find()
+                        || !Tokens.redact(value).equals(value)) {
+                    withheld.add(name);
+                } else {
+                    chosen.put(stored, value);
+                }
+            });
+        }
+        named(export, submitter.environment())
+                .forEach((name, value) -> chosen.put(name, checked("--export", name, value, submitter)));
+        withheld.removeAll(chosen.keySet());
+        if (!withheld.isEmpty()) {
+            submitter.warn(
+                    "likely secrets were not exported, because everyone who can read the job would see them; to export them, use sbatch --export=ALL,"
+                            + String.join(",", withheld));
+        }
+        return chosen;
+    }
+
+    /** Adds the exported Bash functions that the launcher of ssctl saved. */
+    public static Map<String, String> withFunctions(Map<String, String> environment) {
+        Map<String, String> all = new TreeMap<>(environment);
+        String saved = new String(
+                Base64.getMimeDecoder()
+                        .decode(Objects.requireNonNullElse(all.remove("SURESTATE_CALLER_FUNCTIONS"), "")),
+                UTF_8);
+        all.putAll(named(List.of(saved.split("\0", -1)), Map.of()));
+        return all;
+    }
+
+    public static boolean exportsAll(List<String> export) {
+        return export.isEmpty() || export.stream().anyMatch("ALL"::equalsIgnoreCase);
+    }
+
+    /** The {@code NAME} and {@code NAME=VALUE} items of {@code --export}. */
+    public static Map<String, String> named(List<String> export, Map<String, String> environment) {
+        Map<String, String> named = new TreeMap<>();
+        for (String item : export) {
+            String[] parts = item.split("=", 2);
+            String value = parts.length == 2 ? parts[1] : environment.get(item);
+            if (value != null) {
+                named.put(parts[0], value);
+            }
+        }
+        return named;
+    }
+
+    /** Returns the value, unless it holds a token for the cluster. */
+    public static String checked(String option, String name, String value, Submitter submitter) {
+        if (isCredential(value, submitter)) {
+            throw Values.bad(
+                    option,
+                    name,
+                    "no Surestate token, because everyone who can read the job would see it; use a token file");
+        }
+        return value;
+    }
+
+    private static boolean isCredential(String value, Submitter submitter) {
+        String own = submitter.environment().getOrDefault("SSCTL_TOKEN", "").strip();
+        return (!own.isEmpty() && value.contains(own))
+                || SURESTATE_TOKEN.matcher(value).find();
+    }
+}

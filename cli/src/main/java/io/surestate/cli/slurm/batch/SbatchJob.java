@@ -1,0 +1,260 @@
+package io.surestate.cli.slurm.batch;
+
+import io.surestate.api.limits.JobLimits;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.JobType;
+import io.surestate.api.v1.Label;
+import io.surestate.api.v1.LeaseEnd;
+import io.surestate.api.v1.NodeSpec;
+import io.surestate.api.v1.NodeUsage;
+import io.surestate.api.v1.TaskGroup;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Translates an sbatch script to a job with one task per node. Each task runs the agent's {@code surestate-batch},
+ * which runs the script on the first node.
+ */
+public final class SbatchJob {
+    public static final String JOB_NAME = "slurm/job-name";
+    public static final String TASKS = "slurm/ntasks";
+    public static final String COMMENT = "slurm/comment";
+    public static final String COMMAND = "slurm/command";
+    public static final String USER = "slurm/user";
+    /** An option that only srun sets: it sends the script's standard input. */
+    public static final String STREAMED_INPUT = "streamed-input";
+
+    private static final long MEMORY_PER_CPU_DEFAULT = 1L << 30;
+    /** Leaves room for srun, which is a Java process. */
+    private static final long MEMORY_MIN = 256L << 20;
+
+    private final Script script;
+    private final SlurmOptions options;
+    private final Submitter submitter;
+    private final ClusterFacts cluster;
+
+    /** What a translation needs to know of the cluster. */
+    public interface ClusterFacts {
+        /** The capacity of each node, by name. */
+        Map<String, NodeUsage> nodes();
+
+        /** By name. */
+        Map<String, NodeSpec> hardware();
+
+        int featureLevel();
+
+        /** The uids of the submitter's live jobs with this Slurm name. */
+        List<String> jobsNamed(String name);
+    }
+
+    public SbatchJob(Script script, SlurmOptions options, Submitter submitter, ClusterFacts cluster) {
+        this.script = script;
+        this.options = options;
+        this.submitter = submitter;
+        this.cluster = cluster;
+    }
+
+    public static Optional<String> annotation(Job job, String key) {
+        return job.getSpec().getAnnotationsList().stream()
+                .filter(note -> note.getKey().equals(key))
+                .map(Label::getValue)
+                .findFirst();
+    }
+
+    /** Slurm's name for the job: any text, and not unique. */
+    public String name() {
+        return options.get("job-name").orElse(script.fileName());
+    }
+
+    /**
+     * Builds the specification.
+     *
+     * @param arguments of the script
+     * @param variables to set besides the exported ones
+     */
+    public JobSpec spec(List<String> arguments, Map<String, String> variables) {
+        Map<String, NodeUsage> nodes = cluster.nodes();
+        NodeShare share = NodeShare.of(options, List.copyOf(nodes.values()));
+        JobSpec.Builder spec = scheduling();
+        annotations(share)
+                .forEach(
+                        (key, value) -> spec.addAnnotationsBuilder().setKey(key).setValue(value));
+        TaskGroup.Builder group = resources(share, nodes);
+        if (options.get("exclusive")
+                .filter(with -> !with.matches("(?i)user|mcs|topo"))
+                .isPresent()) {
+            AllDevices.request(group, cluster, submitter);
+        }
+        files(group);
+        CallerLimits limits = CallerLimits.read(submitter.environment());
+        Map<String, String> environment = environment(share);
+        limits.umask().ifPresent(mask -> environment.putIfAbsent("SLURM_UMASK", mask));
+        environment.putAll(variables);
+        environment.forEach((name, value) -> group.addEnvBuilder().setName(name).setValue(value));
+        group.addAllCommand(supervisor(
+                        share,
+                        UnsetVariables.of(
+                                environment.keySet(),
+                                Stream.of(List.of(script.text()), arguments, options.list("export"))
+                                        .flatMap(List::stream)
+                                        .toList()),
+                        limits))
+                .addCommand(script.text())
+                .addAllCommand(arguments);
+        return spec.addGroups(group).build();
+    }
+
+    private JobSpec.Builder scheduling() {
+        JobSpec.Builder spec =
+                JobSpec.newBuilder().setType(JobType.JOB_TYPE_BATCH).setHeld(options.has("hold"));
+        options.get("time", Times::limitMillis).ifPresent(spec::setTimeLimitMillis);
+        options.get("stop-grace", Times::graceMillis).ifPresent(spec::setStopGraceMillis);
+        options.get("begin", this::time).ifPresent(spec::setNotBeforeMillis);
+        options.get("deadline", this::time).ifPresent(spec::setDeadlineMillis);
+        options.get("array", Values::array).ifPresent(spec::setArray);
+        options.get("dependency", (option, text) -> DependencyList.parse(option, text, () -> cluster.jobsNamed(name())))
+                .ifPresent(spec::setDependencies);
+        options.get("nice", (option, text) -> -priority(option, text.isEmpty() ? "100" : text))
+                .ifPresent(spec::setPriority);
+        options.get("priority", SbatchJob::priority).ifPresent(spec::setPriority);
+        options.get("signal", WarningSignal::parse).ifPresent(signal -> {
+            if (signal.before().toMillis() < spec.getTimeLimitMillis()) {
+                spec.setTimeLimitSignal(signal.carrier());
+            } else {
+                submitter.warn("--signal is ignored without a --time of more than "
+                        + signal.before().toSeconds() + " seconds");
+            }
+        });
+        return options.has("requeue") ? spec.setOnLeaseEnd(LeaseEnd.LEASE_END_STOP) : spec;
+    }
+
+    private long time(String option, String text) {
+        return Times.futureMillis(option, text, submitter.now());
+    }
+
+    private static int priority(String option, String text) {
+        if (!text.matches("[-+]?[0-9]{1,10}")) {
+            throw Values.bad(option, text, "a whole number");
+        }
+        return (int) Math.max(
+                -JobLimits.PRIORITY_ABSOLUTE_MAX, Math.min(JobLimits.PRIORITY_ABSOLUTE_MAX, Long.parseLong(text)));
+    }
+
+    private Map<String, String> annotations(NodeShare share) {
+        Map<String, String> notes = new TreeMap<>(Map.of(
+                JOB_NAME,
+                name(),
+                TASKS,
+                Integer.toString(share.tasks()),
+                COMMAND,
+                Files.isRegularFile(Path.of(script.source())) ? submitter.absolute(script.source()) : "(null)"));
+        options.get("comment").ifPresent(comment -> notes.put(COMMENT, comment));
+        Optional.ofNullable(submitter.environment().get("USER")).ifPresent(user -> notes.put(USER, user));
+        return notes;
+    }
+
+    private TaskGroup.Builder resources(NodeShare share, Map<String, NodeUsage> nodes) {
+        boolean allMemory = Stream.of("mem", "mem-per-cpu")
+                .anyMatch(name -> options.get(name, Values::bytes).equals(Optional.of(0L)));
+        TaskGroup.Builder group = TaskGroup.newBuilder()
+                .setName("main")
+                .setCount(share.nodes())
+                .setExclusive(allMemory || options.has("exclusive"))
+                .addAllNodeSelector(NodeSelectors.of(options, nodes.keySet()));
+        if (share.nodes() > 1) {
+            group.setLeader(true).getTopologyBuilder().setSpread("node");
+        }
+        group.getResourcesBuilder()
+                .setCpuMillicores(share.millicores())
+                .setMemoryBytes(Math.max(
+                        MEMORY_MIN,
+                        share.memoryBytes() > 0 ? share.memoryBytes() : defaultMemory(share, nodes.values())));
+        share.gres().forEach(gres -> gres.addTo(group));
+        options.get("licenses", (option, text) -> Gres.parse(option, text.replace('@', '.')))
+                .orElse(List.of())
+                .forEach(
+                        license -> new Gres("licenses", license.name(), Values.divideUp(license.count(), share.nodes()))
+                                .addTo(group));
+        return group;
+    }
+
+    /** No more per CPU than the nodes have, so that the default never keeps a job from a node. */
+    private static long defaultMemory(NodeShare share, Collection<NodeUsage> nodes) {
+        long bytes = nodes.stream()
+                .filter(share::fits)
+                .mapToLong(node -> node.getMemoryBytesTotal()
+                        / Values.MEBIBYTE
+                        * share.millicores()
+                        / node.getCpuMillicoresTotal()
+                        * Values.MEBIBYTE)
+                .min()
+                .orElse(Long.MAX_VALUE);
+        return Math.min(bytes, share.cpus() * MEMORY_PER_CPU_DEFAULT);
+    }
+
+    private void files(TaskGroup.Builder group) {
+        group.setSubmitDir(submitter.directory().toString())
+                .setOutput(options.get("output").orElse(options.has("array") ? "slurm-%A_%a.out" : "slurm-%j.out"));
+        options.get("error").ifPresent(group::setError);
+        options.get("chdir").map(submitter::absolute).ifPresent(group::setWorkingDir);
+        options.get("open-mode", SbatchOptions::appends).ifPresent(group::setAppendOutput);
+    }
+
+    private Map<String, String> environment(NodeShare share) {
+        Map<String, String> env = ExportedEnvironment.of(options.list("export"), submitter);
+        // Otherwise Perl, which starts the script, complains of a locale that the node lacks.
+        env.putIfAbsent("PERL_BADLANG", "0");
+        env.put("SLURM_JOB_NAME", name());
+        env.put("SLURM_SUBMIT_HOST", Submitter.host());
+        env.put("SLURM_CLUSTER_NAME", "surestate");
+        env.put("SLURM_JOB_PARTITION", options.get("partition").orElse("all"));
+        env.put("SLURM_TASKS_PER_NODE", TaskCounts.format(TaskCounts.distribute(share.tasks(), share.nodes())));
+        if (share.tasks() > share.nodes() || options.has("ntasks") || options.has("ntasks-per-node")) {
+            env.put("SLURM_NTASKS", Integer.toString(share.tasks()));
+            env.put("SLURM_NPROCS", Integer.toString(share.tasks()));
+        }
+        for (String name : List.of(
+                "ntasks-per-node",
+                "ntasks-per-gpu",
+                "cpus-per-task",
+                "cpus-per-gpu",
+                "gpus",
+                "gpus-per-node",
+                "gpus-per-task",
+                "gpu-bind")) {
+            options.get(name).ifPresent(value -> env.put(SbatchOptions.variable("SLURM_", name), value));
+        }
+        Map.of("mem", "NODE", "mem-per-cpu", "CPU", "mem-per-gpu", "GPU")
+                .forEach((name, unit) -> options.get(name, Values::bytes)
+                        .ifPresent(bytes -> env.put("SLURM_MEM_PER_" + unit, Long.toString(bytes / Values.MEBIBYTE))));
+        return env;
+    }
+
+    private List<String> supervisor(NodeShare share, List<String> unset, CallerLimits limits) {
+        List<String> words = new ArrayList<>(List.of(
+                "surestate-batch",
+                "tasks=" + share.tasks(),
+                "unset=" + String.join(",", unset),
+                "limits=" + limits.propagated(options)));
+        options.get("input").filter(file -> !file.equals("none")).ifPresent(file -> words.add("input=" + file));
+        if (options.has(STREAMED_INPUT)) {
+            words.add("stream=1");
+        }
+        Optional.ofNullable(submitter.environment().get("SURESTATE_HOME"))
+                .ifPresent(home -> words.add("ssctl=" + home + "/bin/ssctl"));
+        options.get("signal", WarningSignal::parse).ifPresent(signal -> words.add(signal.argument()));
+        if (options.has("no-requeue")) {
+            words.add("requeue=0");
+        }
+        words.add("--");
+        return words;
+    }
+}

@@ -1,0 +1,190 @@
+package io.surestate.cli.slurm.batch;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The options of sbatch and srun, and their precedence. */
+public final class SbatchOptions {
+    private static final String SHARED = """
+    nodes|N= ntasks|n= ntasks-per-node|tasks-per-node= ntasks-per-gpu= cpus-per-task|c= cpus-per-gpu= mincpus=
+    mem= mem-per-cpu= mem-per-gpu= gres= gpus|G= gpus-per-node= gpus-per-task= gpu-bind= licenses|L= exclusive?
+    constraint|C= nodelist|w= exclude|x= time|t= begin|b= deadline= dependency|d= hold|H nice? priority=
+    job-name|J= comment= chdir|workdir|D= output|o= error|e= open-mode= export= signal= test-only quiet|Q verbose|v
+    input|i= propagate? nodefile|F= tres-per-task= stop-grace=
+    """;
+    public static final OptionSyntax SBATCH = new OptionSyntax(
+            SHARED + UnsupportedOptions.IGNORED_BY_SBATCH
+                    + "array|a= requeue no-requeue wrap= parsable wait|W wait-all-nodes= ignore-pbs",
+            UnsupportedOptions.REFUSED_BY_SBATCH);
+    public static final OptionSyntax SRUN = new OptionSyntax(
+            SHARED + UnsupportedOptions.IGNORED_BY_SRUN
+                    + "label|l unbuffered|u kill-on-bad-exit|K? wait|W= overcommit|O overlap exact whole jobid= relative|r= mpi= pty preserve-env|E",
+            UnsupportedOptions.REFUSED_BY_SRUN);
+    /** The options of srun that are read from variables. Those that describe the job are read where they are used. */
+    private static final Map<String, String> SRUN_VARIABLES = Map.of(
+            "SLURM_OPEN_MODE",
+            "open-mode",
+            "SLURM_LABELIO",
+            "label",
+            "SLURM_WAIT",
+            "wait",
+            "SLURM_TASK_PROLOG",
+            "task-prolog",
+            "SLURM_TASK_EPILOG",
+            "task-epilog",
+            "SRUN_CONTAINER",
+            "container",
+            "SRUN_EXPORT_ENV",
+            "export",
+            "SRUN_INPUT",
+            "input",
+            "SRUN_OUTPUT",
+            "output",
+            "SRUN_ERROR",
+            "error");
+
+    private static final Pattern PER_TASK = Pattern.compile("cpu[:=]([0-9]+)|gres[:/]gpu(:[\\w.+-]+)??[:=]([0-9]+)");
+    private static final List<String> GPU_OPTIONS = List.of("gpus", "gpus-per-node", "gpus-per-task");
+    /** Options that the variable {@code SBATCH_NAME} sets. */
+    private static final List<String> FROM_VARIABLES = List.of(
+            "account",
+            "partition",
+            "qos",
+            "job-name",
+            "constraint",
+            "gres",
+            "gpus",
+            "gpus-per-node",
+            "gpus-per-task",
+            "cpus-per-gpu",
+            "mem",
+            "mem-per-cpu",
+            "mem-per-gpu",
+            "time",
+            "array",
+            "output",
+            "error",
+            "open-mode",
+            "export",
+            "signal",
+            "exclusive",
+            "requeue",
+            "no-requeue",
+            "input",
+            "wait",
+            "gpu-bind",
+            "gpus-per-socket",
+            "tres-per-task",
+            "distribution",
+            "container",
+            "stop-grace");
+
+    private static final Map<String, String> IRREGULAR_VARIABLES =
+            Map.of("mem", "mem-per-node", "time", "timelimit", "array", "array-inx");
+
+    private SbatchOptions() {}
+
+    /** The command line wins over {@code SBATCH_*} variables, and these over the script. */
+    public static SlurmOptions merge(Script script, SlurmOptions commandLine, Submitter submitter) {
+        SlurmOptions all = new SlurmOptions();
+        for (Script.Directive directive : script.directives(Script.SBATCH, submitter.warnings())) {
+            SlurmOptions line = SBATCH.parse(directive);
+            if (!line.operands().isEmpty()) {
+                String word = line.operands().get(0);
+                throw Values.bad(
+                        directive.where(),
+                        word,
+                        word.matches("hetjob|packjob")
+                                ? "one component; write a heterogeneous job as a job file with several groups"
+                                : "an option, or # before a comment");
+            }
+            all.putAll(line);
+        }
+        SlurmOptions variables = variables(submitter.environment());
+        Stream.of(all, variables, commandLine)
+                .flatMap(source -> source.conflicts().stream())
+                .distinct()
+                .forEach(submitter::warn);
+        override(all, variables);
+        override(all, commandLine);
+        respell(all);
+        checkValues(all, submitter);
+        UnsupportedOptions.check(
+                all, UnsupportedOptions.IGNORED_BY_SBATCH, UnsupportedOptions.REFUSED_BY_SBATCH, submitter);
+        return all;
+    }
+
+    private static SlurmOptions variables(Map<String, String> environment) {
+        SlurmOptions options = new SlurmOptions();
+        for (String name : FROM_VARIABLES) {
+            String variable = variable("SBATCH_", IRREGULAR_VARIABLES.getOrDefault(name, name));
+            Optional.ofNullable(environment.get(variable))
+                    .ifPresent(value -> options.put(name, value, variable + ": "));
+        }
+        return options;
+    }
+
+    public static String variable(String prefix, String option) {
+        return prefix + option.toUpperCase(Locale.ROOT).replace('-', '_');
+    }
+
+    /** GPUs that are requested in one form replace those that were requested in another. */
+    private static void override(SlurmOptions all, SlurmOptions later) {
+        if (GPU_OPTIONS.stream().anyMatch(later::has)
+                || later.get("gres", Gres::parse).orElse(List.of()).stream().anyMatch(Gres::isGpu)) {
+            GPU_OPTIONS.forEach(all::remove);
+            all.put(
+                    "gres",
+                    all.list("gres").stream()
+                            .filter(item -> !item.matches("(gres[:/])?gpu([:=].*)?"))
+                            .collect(Collectors.joining(",")));
+        }
+        all.putAll(later);
+    }
+
+    /** Adds what variables say to the command line of srun, and checks the result. */
+    public static void completeForSrun(SlurmOptions options, Submitter submitter) {
+        options.addDefaults(submitter.environment(), SRUN_VARIABLES);
+        options.conflicts().forEach(submitter::warn);
+        respell(options);
+        checkValues(options, submitter);
+        UnsupportedOptions.check(
+                options, UnsupportedOptions.IGNORED_BY_SRUN, UnsupportedOptions.REFUSED_BY_SRUN, submitter);
+    }
+
+    private static void checkValues(SlurmOptions options, Submitter submitter) {
+        OptionValues.check(options);
+        CallerLimits.checkUmask(options, submitter);
+    }
+
+    /** Replaces the options that are other spellings of supported ones. */
+    private static void respell(SlurmOptions options) {
+        options.get("nodefile").ifPresent(file -> options.put("nodelist", file.contains("/") ? file : "./" + file));
+        for (String item : options.list("tres-per-task")) {
+            Matcher amount = PER_TASK.matcher(item);
+            if (!amount.matches()) {
+                options.refuse("tres-per-task", "cpu=N, gres/gpu[:TYPE]=N or both");
+            } else if (amount.group(1) != null) {
+                options.put("cpus-per-task", amount.group(1));
+            } else {
+                options.put(
+                        "gpus-per-task",
+                        (amount.group(2) == null ? "" : amount.group(2).substring(1) + ":") + amount.group(3));
+            }
+        }
+    }
+
+    /** Whether the value of {@code --open-mode} means append. As in Slurm, it may be shortened. */
+    public static boolean appends(String option, String mode) {
+        if (mode.isEmpty() || !("append".startsWith(mode) || "truncate".startsWith(mode))) {
+            throw Values.bad(option, mode, "append or truncate");
+        }
+        return mode.startsWith("a");
+    }
+}

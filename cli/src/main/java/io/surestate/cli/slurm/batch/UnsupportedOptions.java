@@ -1,0 +1,81 @@
+package io.surestate.cli.slurm.batch;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * The options of sbatch and srun that have no counterpart. Those that only tune or account for a job are ignored with a
+ * warning. Those without which it would compute something else are refused.
+ */
+final class UnsupportedOptions {
+    private static final String IGNORED = """
+    account|A= partition|p= qos|q= reservation= clusters|cluster|M= cluster-constraint= wckey= mcs-label=
+    mail-type= mail-user= hint= distribution|m= mem-bind= cpu-freq= gpu-freq= gres-flags=
+    sockets-per-node= cores-per-socket= threads-per-core= extra-node-info|B= ntasks-per-core= ntasks-per-socket=
+    core-spec|S= thread-spec= oversubscribe|share|s contiguous spread-job switches=
+    segment= network= prefer= use-min-nodes time-min= tmp= no-kill|k? reboot delay-boot= power= profile=
+    acctg-freq= extra= oom-kill-step? resv-ports?
+    """;
+    static final String IGNORED_BY_SBATCH = IGNORED + "overcommit|O get-user-env? batch= kill-on-invalid-dep= stepmgr ";
+    static final String IGNORED_BY_SRUN = IGNORED + "cpu-bind|cpu_bind= accel-bind= slurmd-debug= ";
+
+    private static final String REFUSED = """
+    container= container-id= container-image= container-mounts= container-workdir= container-name= container-env=
+    container-writable container-remap-root container-mount-home no-container-mount-home uid= gid= bb= bbf=
+    container-save= container-readonly container-entrypoint no-container-entrypoint container-entrypoint-log
+    no-container-remap-root gpus-per-socket= tres-bind= x11?
+    """;
+    static final String REFUSED_BY_SBATCH = REFUSED + "export-file= ";
+    static final String REFUSED_BY_SRUN = REFUSED + "immediate|I? task-prolog= task-epilog= bcast? ";
+
+    /** By a part of the refused option's name. */
+    private static final Map<String, String> ADVICE = Map.of(
+            "container", "run a container with ssctl job run --image",
+            "gpus-per-socket", "use --gpus-per-node",
+            "tres-bind", "use --gpus-per-task",
+            "export-file", "use --export",
+            "task-", "run it in a script around the program",
+            "bcast", "put the program on a shared file system");
+    /** Slurm derives the number of tasks from these if nothing else gives it. */
+    private static final List<String> TASKS_BY_SOCKET =
+            List.of("sockets-per-node", "cores-per-socket", "extra-node-info", "ntasks-per-socket");
+
+    private UnsupportedOptions() {}
+
+    static void check(SlurmOptions options, String ignored, String refused, Submitter submitter) {
+        options.names().stream()
+                .filter(new OptionSyntax(refused)::declares)
+                .forEach(name -> options.refuse(name, advice(name)));
+        if (Stream.of("ntasks", "ntasks-per-node", "ntasks-per-gpu").noneMatch(options::has)) {
+            TASKS_BY_SOCKET.forEach(name -> options.refuse(name, "only with --ntasks or --ntasks-per-node"));
+        }
+        if (!options.get("distribution").orElse("").matches("(?i)(block|\\*|pack|nopack|)([:,].*)?")) {
+            options.refuse("distribution", "block, since ranks fill one node after another");
+        }
+        boolean nearest = options.list("gpu-bind").contains("closest");
+        if (!nearest
+                && options.get("gpu-bind")
+                        .filter(text -> !text.matches("(verbose,)?none")
+                                && Gres.boundPerTask(text).isEmpty())
+                        .isPresent()) {
+            options.refuse("gpu-bind", "none, per_task:N or single:1");
+        }
+        OptionSyntax harmless = new OptionSyntax(ignored);
+        List<String> names = options.names().stream()
+                .filter(name -> harmless.declares(name) || (nearest && name.equals("gpu-bind")))
+                .toList();
+        if (!names.isEmpty()) {
+            submitter.warn("no counterpart in Surestate, ignored: --" + String.join(", --", names));
+        }
+    }
+
+    private static String advice(String name) {
+        return "none, since it has no counterpart and the result depends on it"
+                + ADVICE.entrySet().stream()
+                        .filter(entry -> name.contains(entry.getKey()))
+                        .findFirst()
+                        .map(entry -> "; " + entry.getValue())
+                        .orElse("");
+    }
+}

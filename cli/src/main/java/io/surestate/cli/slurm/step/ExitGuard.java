@@ -1,0 +1,33 @@
+package io.surestate.cli.slurm.step;
+
+import io.surestate.cli.CliContext;
+import io.surestate.client.SurestateException;
+import java.io.UncheckedIOException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntSupplier;
+
+/** Cleans up after work that does not return, because it throws or a signal ends the process. */
+public final class ExitGuard {
+    private ExitGuard() {}
+
+    public static int run(CliContext context, Runnable cleanUp, IntSupplier work) {
+        AtomicBoolean needed = new AtomicBoolean(true);
+        Runnable once = () -> {
+            try {
+                if (needed.getAndSet(false)) {
+                    cleanUp.run();
+                }
+            } catch (SurestateException | UncheckedIOException failed) {
+                context.err().println("srun: tasks may still be running: " + failed.getMessage());
+            }
+        };
+        Runtime.getRuntime().addShutdownHook(context.threads().newThread(once));
+        try {
+            int code = work.getAsInt();
+            needed.set(false);
+            return code;
+        } finally {
+            once.run();
+        }
+    }
+}

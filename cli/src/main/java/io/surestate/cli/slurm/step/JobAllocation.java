@@ -1,0 +1,115 @@
+package io.surestate.cli.slurm.step;
+
+import io.surestate.api.JobNumbers;
+import io.surestate.api.limits.JobLimits;
+import io.surestate.api.v1.ExecStart;
+import io.surestate.cli.CliException;
+import io.surestate.cli.slurm.batch.SlurmOptions;
+import io.surestate.cli.slurm.batch.TaskCounts;
+import io.surestate.cli.connect.Connection;
+import io.surestate.cli.connect.Session;
+import io.surestate.client.Credentials;
+import io.surestate.client.Endpoint;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The sbatch job that this process runs in, read from the files of the agent's {@code surestate-batch}.
+ *
+ * @param state the directory of those files
+ */
+public record JobAllocation(Map<String, String> environment, Path state, List<Host> hosts) {
+    /** Long enough for a task that is about to start. */
+    private static final Duration CALL_TIMEOUT = Duration.ofMinutes(2);
+
+    /** One node's share; {@code address} is its name in Slurm's variables. */
+    public record Host(int index, String name, String address, int tasks, int cpus, int gpus) {
+        boolean isIn(Collection<String> names) {
+            return names.contains(name) || names.contains(address);
+        }
+    }
+
+    public static Optional<JobAllocation> find(Map<String, String> environment) {
+        return Optional.ofNullable(environment.get("SURESTATE_HOSTFILE"))
+                .map(file -> Path.of(file, "../../.surestate-batch").normalize())
+                .filter(state -> Files.exists(state.resolve("allocation")))
+                .map(state -> new JobAllocation(environment, state, readHosts(state)));
+    }
+
+    private static List<Host> readHosts(Path state) {
+        try {
+            List<String> facts = Files.readAllLines(state.resolve("allocation"));
+            List<String> addresses = SlurmOptions.expandHosts("SLURM_JOB_NODELIST", facts.get(0));
+            List<Integer> cpus = TaskCounts.parse(facts.get(1));
+            List<Integer> gpus = TaskCounts.parse(facts.size() > 3 ? facts.get(3) : "");
+            List<Host> hosts = new ArrayList<>();
+            for (String line : Files.readAllLines(state.resolve("hostfile"))) {
+                String[] words = line.split(" slots=", 2);
+                int at = hosts.size();
+                int tasks = Integer.parseInt(words[1]);
+                // The agent omits very long lists.
+                hosts.add(new Host(
+                        at,
+                        words[0],
+                        at < addresses.size() ? addresses.get(at) : words[0],
+                        tasks,
+                        at < cpus.size() ? cpus.get(at) : tasks,
+                        at < gpus.size() ? gpus.get(at) : Integer.parseInt("0" + facts.get(2))));
+            }
+            return hosts;
+        } catch (IOException unreadable) {
+            throw CliException.refused("srun: the job's files cannot be read: " + unreadable.getMessage());
+        }
+    }
+
+    String variable(String name) {
+        return environment.getOrDefault(name, "");
+    }
+
+    public boolean hasId(String id) {
+        return JobNumbers.of(id).equals(JobNumbers.of(variable("SURESTATE_JOB_UID")));
+    }
+
+    ExecStart taskOn(String node) {
+        return ExecStart.newBuilder()
+                .setTenant(variable("SURESTATE_TENANT"))
+                .setJob(variable("SURESTATE_JOB_UID"))
+                .setNode(node)
+                .build();
+    }
+
+    /** Between SIGTERM and SIGKILL. */
+    Duration grace() {
+        String millis = variable("SURESTATE_STOP_GRACE_MILLIS");
+        return Duration.ofMillis(
+                millis.matches("[0-9]{1,9}") ? Long.parseLong(millis) : JobLimits.STOP_GRACE_MILLIS_SBATCH);
+    }
+
+    boolean isLocal(Host host) {
+        return host.name().equals(variable("SURESTATE_NODE"));
+    }
+
+    /** An authenticated job uses its own token, whatever credentials its account has. */
+    Session connect(Connection connection) {
+        Path ca = Path.of(variable("SURESTATE_HOSTFILE")).resolveSibling("ca.pem");
+        Path tokenFile = ca.resolveSibling("job-token");
+        Credentials credentials = Files.exists(ca) ? Credentials.tls(ca) : Credentials.plaintext();
+        if (Files.exists(tokenFile)) {
+            try {
+                String token = Files.readString(tokenFile);
+                credentials = credentials.withToken(() -> token);
+            } catch (IOException unreadable) {
+                throw new UncheckedIOException(unreadable);
+            }
+        }
+        return connection.open(Endpoint.parseList(variable("SSCTL_SERVER")), CALL_TIMEOUT, credentials);
+    }
+}

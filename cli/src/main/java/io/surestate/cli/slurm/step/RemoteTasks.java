@@ -1,0 +1,107 @@
+package io.surestate.cli.slurm.step;
+
+import com.google.protobuf.ByteString;
+import io.surestate.api.limits.AgentLimits;
+import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.ExecResponse;
+import io.surestate.api.v1.ExecStart;
+import io.surestate.cli.CliContext;
+import io.surestate.cli.ExitCode;
+import io.surestate.cli.OutputClosedException;
+import io.surestate.cli.connect.Session;
+import io.surestate.client.ExecCall;
+import io.surestate.client.SurestateException;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+
+/** Runs a step's tasks on another node through Exec, and attaches again when the stream breaks. Thread-safe. */
+final class RemoteTasks {
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
+    private static final int SILENT_RETRIES = 5;
+    private static final int SIGNAL_BASE = 128;
+    private static final Set<ErrorCode> PERMANENT =
+            Set.of(ErrorCode.ERROR_CODE_INVALID_ARGUMENT, ErrorCode.ERROR_CODE_NOT_FOUND);
+    private final CliContext context;
+    private final Session session;
+    private final ExecStart target;
+    private final String step;
+    private volatile boolean stopped;
+
+    RemoteTasks(CliContext context, Session session, JobAllocation job, String node, String step) {
+        this.context = context;
+        this.session = session;
+        this.step = step;
+        this.target = job.taskOn(node).toBuilder().addCommand("surestate-step").build();
+    }
+
+    /** Waits for as long as the job lives: giving up would fail a job whose tasks still run. */
+    int run(ByteString plan, ByteString input) {
+        ExecStart start = target.toBuilder()
+                .setInput(true)
+                .addAllCommand(List.of("attach", step, Integer.toString(plan.size()), Integer.toString(input.size())))
+                .build();
+        int failures = 0;
+        int previous = 0;
+        while (true) {
+            try (ExecCall call = session.exec(start)) {
+                send(call, plan.concat(input));
+                int code = copyOutput(call);
+                // The signal may have hit only the attached process; the tasks' own code repeats.
+                if (code <= SIGNAL_BASE || code == previous) {
+                    return code;
+                }
+                previous = code;
+            } catch (SurestateException broken) {
+                if (stopped) {
+                    return ExitCode.REFUSED;
+                }
+                if (PERMANENT.contains(broken.code())) {
+                    throw broken;
+                }
+                if (++failures == SILENT_RETRIES) {
+                    context.err()
+                            .println("srun: waiting for " + target.getNode() + ": "
+                                    + broken.detail().getMessage());
+                }
+                context.pause().sleep(RETRY_INTERVAL);
+            }
+        }
+    }
+
+    void stop() {
+        stopped = true;
+        try (ExecCall call = session.exec(
+                target.toBuilder().addCommand("stop").addCommand(step).build())) {
+            copyOutput(call);
+        } catch (SurestateException refused) {
+            // A task that is being stopped refuses commands, and takes the step with it.
+            if (refused.code() != ErrorCode.ERROR_CODE_ILLEGAL_STATE) {
+                context.err()
+                        .println("srun: tasks on " + target.getNode() + " may still be running: "
+                                + refused.detail().getMessage());
+            }
+        }
+    }
+
+    static void send(ExecCall call, ByteString data) {
+        for (int at = 0; at < data.size(); at += AgentLimits.EXEC_CHUNK_BYTES_MAX) {
+            call.input(data.substring(at, Math.min(data.size(), at + AgentLimits.EXEC_CHUNK_BYTES_MAX)));
+        }
+    }
+
+    private int copyOutput(ExecCall call) {
+        while (true) {
+            ExecResponse response = call.next();
+            if (response.hasEnd()) {
+                return response.getEnd().getExitCode();
+            }
+            PrintStream to = response.hasError() ? context.err() : context.out();
+            to.writeBytes(response.getOutput().concat(response.getError()).toByteArray());
+            if (to.checkError()) {
+                throw new OutputClosedException();
+            }
+        }
+    }
+}

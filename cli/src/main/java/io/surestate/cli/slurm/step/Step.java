@@ -1,0 +1,286 @@
+package io.surestate.cli.slurm.step;
+
+import com.google.protobuf.ByteString;
+import io.surestate.cli.CliContext;
+import io.surestate.cli.CliException;
+import io.surestate.cli.ExitCode;
+import io.surestate.cli.slurm.batch.ExportedEnvironment;
+import io.surestate.cli.slurm.batch.SlurmOptions;
+import io.surestate.cli.connect.Connection;
+import io.surestate.cli.connect.Session;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** One call of srun inside an sbatch job. The tasks on this node are its descendants; other nodes cost one Exec each. */
+public final class Step {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+    private static final int SILENT_POLLS = 20;
+    /** How long after its grace period a stopped step's output is still copied. */
+    private static final Duration STOP_MARGIN = Duration.ofSeconds(5);
+
+    private final CliContext context;
+    private final Connection connection;
+    private final JobAllocation job;
+    private final SlurmOptions options;
+    private final List<Runnable> stops = new CopyOnWriteArrayList<>();
+    private final List<CompletableFuture<Integer>> results = new CopyOnWriteArrayList<>();
+    /** Completes only with the failure of a streamed input. */
+    private final CompletableFuture<Integer> inputFailure = new CompletableFuture<>();
+
+    public Step(CliContext context, Connection connection, JobAllocation job, SlurmOptions options) {
+        this.context = context;
+        this.connection = connection;
+        this.job = job;
+        this.options = options;
+    }
+
+    /** Returns the highest exit code of the tasks. */
+    public int run() {
+        StepRequest request = StepRequest.of(options, job);
+        if (options.has("test-only")) {
+            return ExitCode.DONE;
+        }
+        List<String> ofJobs = Stream.of("stop-grace", "begin", "deadline", "dependency", "signal", "constraint", "pty")
+                .filter(options::has)
+                .toList();
+        if (!ofJobs.isEmpty()) {
+            warn("ignored in a step: --" + String.join(", --", ofJobs));
+        }
+        try (Slots slots = new Slots(
+                job.state(),
+                options.has("overlap")
+                        || job.environment().containsKey("SURESTATE_STEP")
+                        || job.variable("SLURM_OVERLAP").equals("1"))) {
+            List<Slots.Share> shares = slots.tryTake(request);
+            for (int polls = 0; shares.isEmpty(); polls++) {
+                if (polls == SILENT_POLLS) {
+                    context.err().println("srun: waiting for CPUs or GPUs that other steps use; --overlap shares them");
+                }
+                context.pause().sleep(POLL_INTERVAL);
+                shares = slots.tryTake(request);
+            }
+            return launch(request, shares);
+        } catch (IOException | UncheckedIOException failed) {
+            throw CliException.refused("srun: " + failed.getMessage());
+        }
+    }
+
+    private int launch(StepRequest request, List<Slots.Share> shares) throws IOException {
+        int number = claimNumber();
+        StepPlan plan = new StepPlan(job, options, request, shares, number);
+        boolean single = request.tasks().equals(List.of(1));
+        if (!single && isMpi(plan)) {
+            plan.truncateFiles();
+            return runMpi(plan, request, MpiProgram.mpirun(options.operands(), shares, directory(number)));
+        }
+        plan.truncateFiles();
+        boolean allLocal = shares.size() == 1 && job.isLocal(shares.get(0).host());
+        boolean direct = single
+                && allLocal
+                && !context.interactive()
+                && plan.sharedFile("input").isEmpty();
+        Optional<InputChunks> chunks =
+                direct || !plan.forwardsInput() ? Optional.empty() : Optional.of(openInput(plan));
+        Optional<ByteString> whole = chunks.flatMap(InputChunks::whole);
+        boolean streamed = chunks.isPresent() && whole.isEmpty();
+        Optional<Session> session = allLocal ? Optional.empty() : Optional.of(job.connect(connection));
+        try {
+            return ExitGuard.run(context, this::stopAndWait, () -> {
+                List<InputFeed> feeds = new ArrayList<>();
+                for (int node = 0; node < shares.size(); node++) {
+                    JobAllocation.Host host = shares.get(node).host();
+                    ByteString encoded = plan.encode(node, streamed);
+                    if (job.isLocal(host)) {
+                        startLocal(number, encoded, whole);
+                        feeds.add(InputFeed.local(program(), id(number)));
+                    } else {
+                        RemoteTasks remote =
+                                new RemoteTasks(context, session.orElseThrow(), job, host.name(), id(number));
+                        stops.add(remote::stop);
+                        results.add(CompletableFuture.supplyAsync(
+                                () -> remote.run(encoded, whole.orElse(ByteString.EMPTY)), this::spawn));
+                        feeds.add(
+                                InputFeed.remote(context, session.orElseThrow(), job.taskOn(host.name()), id(number)));
+                    }
+                }
+                if (streamed) {
+                    stream(chunks.orElseThrow(), feeds);
+                }
+                return awaitAll(plan);
+            });
+        } finally {
+            session.ifPresent(Session::close);
+        }
+    }
+
+    private InputChunks openInput(StepPlan plan) {
+        return plan.sharedFile("input")
+                .filter(file -> plan.isShared("input"))
+                .map(file -> InputChunks.ofFile(context, file))
+                .orElseGet(() -> InputChunks.ofStandardInput(context));
+    }
+
+    private void stream(InputChunks chunks, List<InputFeed> feeds) {
+        CompletableFuture.runAsync(() -> InputFeed.sendAll(context, chunks.next(), chunks, feeds), this::spawn)
+                .exceptionally(failure -> {
+                    inputFailure.completeExceptionally(failure);
+                    return null;
+                });
+    }
+
+    /** mpirun has one input, output and environment for all ranks. */
+    private int runMpi(StepPlan plan, StepRequest request, ProcessBuilder mpirun) throws IOException {
+        String reason = ", because mpirun starts this program";
+        for (String stream : List.of("input", "output", "error")) {
+            if (!plan.isShared(stream)
+                    && !(stream.equals("input") && options.list(stream).contains("0"))) {
+                options.refuse(stream, "one file for all tasks" + reason);
+            }
+        }
+        if (!ExportedEnvironment.exportsAll(options.list("export"))) {
+            options.refuse("export", "ALL, with or without more variables" + reason);
+        }
+        if (plan.bindsGpus() && request.gpusPerTask() > 0 && request.tasks().get(0) > 1) {
+            options.refuse("gpus-per-task", "with --gpu-bind=none" + reason);
+            options.refuse("gpu-bind", "none" + reason);
+            warn("each task sees all GPUs of its node" + reason);
+        }
+        Stream.of("label", "wait", "propagate")
+                .filter(options::has)
+                .forEach(name -> warn("--" + name + " is ignored" + reason));
+        mpirun.directory(plan.directory().toFile()).inheritIO();
+        mpirun.environment().putAll(ExportedEnvironment.named(options.list("export"), job.environment()));
+        plan.sharedFile("input").ifPresent(file -> mpirun.redirectInput(file.toFile()));
+        plan.sharedFile("output")
+                .ifPresent(file -> mpirun.redirectOutput(ProcessBuilder.Redirect.appendTo(file.toFile())));
+        plan.sharedFile("error")
+                .ifPresent(file -> mpirun.redirectError(ProcessBuilder.Redirect.appendTo(file.toFile())));
+        Process started = mpirun.start();
+        plan.timeLimit().ifPresent(limit -> after(limit, started::destroy));
+        return ExitGuard.run(
+                context, started::destroy, () -> started.onExit().join().exitValue());
+    }
+
+    private void after(Duration delay, Runnable work) {
+        CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS, this::spawn)
+                .execute(work);
+    }
+
+    private boolean isMpi(StepPlan plan) throws IOException {
+        if (options.get("mpi").filter("none"::equalsIgnoreCase).isPresent()) {
+            return false;
+        }
+        if (MpiProgram.isLinked(options.operands().get(0), job.variable("PATH"), plan.directory())) {
+            return true;
+        }
+        if (options.has("mpi")) {
+            warn("--mpi: there is no PMI server; if this program uses MPI, start it with mpirun");
+        }
+        return false;
+    }
+
+    private void warn(String warning) {
+        context.err().println("srun: warning: " + warning);
+    }
+
+    /** Unique in the job, although every node can start steps. */
+    private String id(int number) {
+        return job.variable("SURESTATE_INDEX") + "." + number;
+    }
+
+    private Path directory(int number) {
+        return job.state().resolve("step-" + id(number));
+    }
+
+    private int claimNumber() throws IOException {
+        int number = 0;
+        while (!directory(number).toFile().mkdir()) {
+            if (!Files.isDirectory(directory(number))) {
+                throw new IOException(directory(number) + ": cannot be created");
+            }
+            number++;
+        }
+        return number;
+    }
+
+    private Path program() {
+        return Path.of(job.variable("SURESTATE_SCRIPTS"), "surestate-step");
+    }
+
+    private void startLocal(int number, ByteString plan, Optional<ByteString> input) {
+        Path directory = directory(number);
+        write(directory.resolve("plan"), plan);
+        input.ifPresent(data -> write(directory.resolve("input"), data));
+        stops.add(() -> write(directory.resolve("stop"), ByteString.EMPTY));
+        try {
+            results.add(new ProcessBuilder(program().toString(), "run", id(number))
+                    .inheritIO()
+                    .start()
+                    .onExit()
+                    .thenApply(Process::exitValue));
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    private static void write(Path file, ByteString data) {
+        try {
+            Files.write(file, data.toByteArray());
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    private int awaitAll(StepPlan plan) {
+        List<CompletableFuture<Integer>> running = new ArrayList<>(results);
+        // Each node watches its own tasks; this covers the nodes on which none has ended.
+        plan.waitAfterFirstTask()
+                .ifPresent(wait -> CompletableFuture.anyOf(running.toArray(CompletableFuture[]::new))
+                        .thenRun(() -> after(wait, this::stopAndWait)));
+        int worst = 0;
+        try {
+            while (!running.isEmpty()) {
+                CompletableFuture.anyOf(Stream.concat(running.stream(), Stream.of(inputFailure))
+                                .toArray(CompletableFuture[]::new))
+                        .join();
+                running.removeIf(CompletableFuture::isDone);
+                worst = results.stream()
+                        .filter(CompletableFuture::isDone)
+                        .mapToInt(CompletableFuture::join)
+                        .reduce(worst, Math::max);
+                if (worst != 0 && plan.killsOnBadExit()) {
+                    stopAndWait();
+                    break;
+                }
+            }
+            return worst;
+        } catch (CompletionException failed) {
+            throw failed.getCause() instanceof RuntimeException cause ? cause : failed;
+        }
+    }
+
+    private void stopAndWait() {
+        CompletableFuture<?>[] all = Stream.concat(
+                        stops.stream().map(stop -> CompletableFuture.runAsync(stop, this::spawn)), results.stream())
+                .toArray(CompletableFuture[]::new);
+        CompletableFuture.allOf(all)
+                .orTimeout(job.grace().plus(STOP_MARGIN).toMillis(), TimeUnit.MILLISECONDS)
+                .handle((done, failure) -> true)
+                .join();
+    }
+
+    private void spawn(Runnable work) {
+        context.threads().newThread(work).start();
+    }
+}

@@ -1,0 +1,223 @@
+package io.surestate.cli.slurm.step;
+
+import com.google.protobuf.ByteString;
+import io.surestate.api.HostRanges;
+import io.surestate.cli.slurm.batch.CallerLimits;
+import io.surestate.cli.slurm.batch.ExportedEnvironment;
+import io.surestate.cli.slurm.batch.FileNames;
+import io.surestate.cli.slurm.batch.SbatchOptions;
+import io.surestate.cli.slurm.batch.SlurmOptions;
+import io.surestate.cli.slurm.batch.TaskCounts;
+import io.surestate.cli.slurm.batch.Times;
+import io.surestate.cli.slurm.batch.Values;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Describes a step's tasks on each node, in the format of the agent's {@code surestate-step}. Immutable. */
+final class StepPlan {
+    private final JobAllocation job;
+    private final SlurmOptions options;
+    private final StepRequest request;
+    private final List<Slots.Share> shares;
+    private final int id;
+    private final int tasks;
+    private final CallerLimits limits;
+
+    StepPlan(JobAllocation job, SlurmOptions options, StepRequest request, List<Slots.Share> shares, int id) {
+        this.job = job;
+        this.options = options;
+        this.request = request;
+        this.shares = shares;
+        this.id = id;
+        this.limits = CallerLimits.read(job.environment());
+        this.tasks = shares.stream().mapToInt(Slots.Share::tasks).sum();
+    }
+
+    Path directory() {
+        return Path.of(options.get("chdir").orElse("")).toAbsolutePath();
+    }
+
+    /** @param streamed whether the input follows in chunks */
+    ByteString encode(int node, boolean streamed) {
+        List<String> fields = new ArrayList<>();
+        options.operands().forEach(word -> fields.add("word " + word));
+        // A task's own directory exists on its node only.
+        if (job.isLocal(shares.get(node).host())
+                || !job.state().equals(directory().resolve(".surestate-batch"))) {
+            fields.add("folder " + directory());
+        }
+        if (killsOnBadExit()) {
+            fields.add("kill-on-bad-exit 1");
+        }
+        if (streamed) {
+            fields.add("stream 1");
+        }
+        timeLimit().ifPresent(limit -> fields.add("seconds " + limit.toSeconds()));
+        waitAfterFirstTask().ifPresent(wait -> fields.add("wait " + wait.toSeconds()));
+        limits.umask().ifPresent(mask -> fields.add("umask " + mask));
+        fields.add("limits " + limits.propagated(options));
+        environment(node).forEach((name, value) -> fields.add("variable " + name + "=" + value));
+        for (int local = 0; local < shares.get(node).tasks(); local++) {
+            addRank(fields, node, local);
+        }
+        return ByteString.copyFromUtf8(String.join("\0", fields) + "\0");
+    }
+
+    Optional<Duration> timeLimit() {
+        return options.get("time", Times::limitMillis)
+                .filter(millis -> millis > 0)
+                .map(Duration::ofMillis);
+    }
+
+    Optional<Duration> waitAfterFirstTask() {
+        return options.get("wait", (option, text) -> Values.count(option, text, 0))
+                .filter(seconds -> seconds > 0)
+                .map(Duration::ofSeconds);
+    }
+
+    /** Whether each task is to see only some of its node's GPUs. */
+    boolean bindsGpus() {
+        return !options.get("gpu-bind").orElse(job.variable("SLURM_GPU_BIND")).endsWith("none");
+    }
+
+    boolean killsOnBadExit() {
+        return !options.get("kill-on-bad-exit")
+                .orElse(job.environment().getOrDefault("SLURM_KILL_BAD_EXIT", "0"))
+                .equals("0");
+    }
+
+    private Map<String, String> environment(int node) {
+        Map<String, String> env = ExportedEnvironment.withFunctions(job.environment());
+        List<String> export = options.list("export");
+        if (!ExportedEnvironment.exportsAll(export)) {
+            env.keySet().removeIf(name -> !name.matches("SLURM.*|SSCTL.*|CUDA_DEVICE_ORDER|PATH|HOME|USER"));
+        }
+        env.putAll(ExportedEnvironment.named(export, job.environment()));
+        Map.of(
+                        "NTASKS NPROCS STEP_NUM_TASKS",
+                        Integer.toString(tasks),
+                        "NNODES STEP_NUM_NODES",
+                        Integer.toString(shares.size()),
+                        "TASKS_PER_NODE STEP_TASKS_PER_NODE",
+                        TaskCounts.format(request.tasks()))
+                .forEach((names, value) -> Stream.of(names.split(" ", -1))
+                        .filter(name -> name.startsWith("STEP") || !options.has("preserve-env"))
+                        .forEach(name -> env.put("SLURM_" + name, value)));
+        for (String name : List.of("cpus-per-task", "ntasks-per-node")) {
+            options.get(name).ifPresent(value -> env.put(SbatchOptions.variable("SLURM_", name), value));
+        }
+        Slots.Share share = shares.get(node);
+        env.put(
+                "SLURM_STEP_NODELIST",
+                HostRanges.of(shares.stream().map(each -> each.host().address()).toList()));
+        env.put("SLURM_NODEID", Integer.toString(node));
+        env.put(
+                "SLURM_GTIDS",
+                IntStream.range(share.firstRank(), share.firstRank() + share.tasks())
+                        .mapToObj(Integer::toString)
+                        .collect(Collectors.joining(",")));
+        env.put("SLURM_LAUNCH_NODE_IPADDR", job.variable("SLURMD_NODENAME"));
+        return env;
+    }
+
+    private void addRank(List<String> fields, int node, int local) {
+        Slots.Share share = shares.get(node);
+        String rank = Integer.toString(share.firstRank() + local);
+        fields.addAll(List.of("rank " + rank, "variable SLURM_PROCID=" + rank, "variable SLURM_LOCALID=" + local));
+        if (options.has("label")) {
+            fields.add("label " + " ".repeat(Integer.toString(tasks - 1).length() - rank.length()) + rank + ": ");
+        }
+        int own = request.gpusPerTask();
+        if (bindsGpus()) {
+            (own == 0 ? share.gpus() : share.gpus().subList(local * own, (local + 1) * own))
+                    .forEach(gpu -> fields.add("gpu " + gpu));
+        }
+        for (String stream : List.of("output", "error")) {
+            file(stream, node, local).ifPresent(file -> fields.add(stream + " " + file));
+        }
+        if (!isShared("input") || options.list("input").contains("none")) {
+            file("input", node, local).ifPresent(file -> fields.add("input " + file));
+        }
+    }
+
+    /** Whether all tasks have the same file for this stream, or all none. */
+    boolean isShared(String stream) {
+        return mode(stream)
+                .filter(mode -> isTask(mode) || FileNames.isPerTask(mode))
+                .isEmpty();
+    }
+
+    /** That of the first task. */
+    Optional<Path> sharedFile(String stream) {
+        return file(stream, 0, 0).map(directory()::resolve);
+    }
+
+    /** Whether tasks read what srun reads, from its standard input or from one file. */
+    boolean forwardsInput() {
+        return mode("input")
+                .filter(mode -> mode.equals("none") || FileNames.isPerTask(mode))
+                .isEmpty();
+    }
+
+    private Optional<String> mode(String stream) {
+        return options.get(stream).or(() -> options.get("output").filter(mode -> stream.equals("error")));
+    }
+
+    private boolean isTask(String mode) {
+        return mode.matches("[0-9]{1,9}") && Integer.parseInt(mode) < tasks;
+    }
+
+    /** Empties existing output files once, since the nodes append to them. */
+    void truncateFiles() throws IOException {
+        if (options.get("open-mode", SbatchOptions::appends).orElse(false)) {
+            return;
+        }
+        for (int node = 0; node < shares.size(); node++) {
+            for (int local = 0; local < shares.get(node).tasks(); local++) {
+                for (String stream : List.of("output", "error")) {
+                    Optional<Path> existing =
+                            file(stream, node, local).map(directory()::resolve).filter(Files::isRegularFile);
+                    if (existing.isPresent()) {
+                        if (!Files.isWritable(existing.get())) {
+                            throw new IOException(existing.get() + ": Permission denied");
+                        }
+                        Files.writeString(existing.get(), "");
+                    }
+                }
+            }
+        }
+    }
+
+    /** Empty if the task uses the stream of srun. */
+    private Optional<String> file(String stream, int node, int local) {
+        String number = job.variable("SLURM_JOB_ID");
+        Slots.Share share = shares.get(node);
+        return mode(stream)
+                .filter(mode ->
+                        !mode.equals("all") && !(isTask(mode) && Integer.parseInt(mode) == share.firstRank() + local))
+                .map(pattern -> pattern.equals("none") || isTask(pattern)
+                        ? "/dev/null"
+                        : FileNames.expand(
+                                pattern,
+                                Map.ofEntries(
+                                        Map.entry("j", number),
+                                        Map.entry("J", number + "." + id),
+                                        Map.entry("s", Integer.toString(id)),
+                                        Map.entry("A", job.environment().getOrDefault("SLURM_ARRAY_JOB_ID", number)),
+                                        Map.entry("a", job.variable("SLURM_ARRAY_TASK_ID")),
+                                        Map.entry("x", job.variable("SLURM_JOB_NAME")),
+                                        Map.entry("u", job.variable("USER")),
+                                        Map.entry("N", share.host().name()),
+                                        Map.entry("n", Integer.toString(node)),
+                                        Map.entry("t", Integer.toString(share.firstRank() + local)))));
+    }
+}

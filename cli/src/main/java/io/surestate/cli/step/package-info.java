@@ -1,5 +1,0 @@
-/** Job steps: the tasks that srun starts on the nodes of an sbatch job. */
-@NullMarked
-package io.surestate.cli.step;
-
-import org.jspecify.annotations.NullMarked;

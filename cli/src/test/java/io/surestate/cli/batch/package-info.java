@@ -1,5 +1,0 @@
-/** Tests. */
-@NullMarked
-package io.surestate.cli.batch;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,42 @@
+package io.surestate.cli.slurm.batch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class CallerLimitsTest {
+    private static final String STATUS = "Name:\tjava\nUmask:\t0027\n";
+    private static final String LIMITS = """
+    Limit                     Soft Limit           Hard Limit           Units
+    Max file size             unlimited            unlimited            bytes
+    Max core file size        0                    unlimited            bytes
+    Max open files            524288               524288               files
+    Max locked memory         8388608              8388608              bytes
+    """;
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+    -Jx                       | CORE:0,FSIZE:unlimited,NOFILE:1024
+    --propagate               | CORE:0!,FSIZE:unlimited!,MEMLOCK:8388608!,NOFILE:1024!
+    --propagate=core,MEMLOCK  | CORE:0!,MEMLOCK:8388608!
+    --propagate=NONE          | ''
+    """)
+    void passesOnTheSelectedLimitsAsTheyWereBeforeJavaStarted(String option, String expected) {
+        CallerLimits limits = CallerLimits.parse(STATUS, LIMITS, Map.of("SURESTATE_CALLER_NOFILE", "1024"));
+
+        assertThat(limits.propagated(SbatchOptions.SBATCH.parse(List.of(option))))
+                .isEqualTo(expected);
+    }
+
+    @Test
+    void slurmsVariableReplacesTheUmask() {
+        assertThat(CallerLimits.parse(STATUS, "", Map.of()).umask()).contains("0027");
+        assertThat(CallerLimits.parse(STATUS, "", Map.of("SLURM_UMASK", "0002")).umask())
+                .contains("0002");
+        assertThat(CallerLimits.parse("", "", Map.of()).umask()).isEmpty();
+    }
+}

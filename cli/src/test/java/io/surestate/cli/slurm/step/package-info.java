@@ -1,0 +1,5 @@
+/** Tests. */
+@NullMarked
+package io.surestate.cli.slurm.step;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Tests. */
-@NullMarked
-package io.surestate.cli.step;
-
-import org.jspecify.annotations.NullMarked;
