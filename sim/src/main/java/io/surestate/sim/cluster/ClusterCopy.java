@@ -16,6 +16,7 @@ import io.surestate.api.v1.WatchEvent;
 import io.surestate.scheduler.virtual.ClusterRefusal;
 import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.Conservation;
 import io.surestate.statemachine.state.StateLoader;
@@ -53,10 +54,10 @@ public final class ClusterCopy {
         return meta.getFeatureLevel() >= FeatureLevels.TENANTS;
     }
 
-    /** Watches do not list tenants and advance reservations. */
+    /** They are read apart, because the watches of older servers do not list them. */
     public void addPolicy(List<Tenant> tenants, List<AdvanceReservation> reservations) {
-        tenants.forEach(loader::add);
-        reservations.forEach(loader::add);
+        tenants.forEach(tenant -> loader.add(ResourceKinds.TENANT.change(tenant)));
+        reservations.forEach(reservation -> loader.add(ResourceKinds.RESERVATION.change(reservation)));
     }
 
     private void job(Job job) {
