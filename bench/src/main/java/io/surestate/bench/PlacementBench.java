@@ -1,14 +1,14 @@
 package io.surestate.bench;
 
 import io.surestate.api.v1.DeviceKind;
+import io.surestate.scheduler.placer.Placer;
+import io.surestate.scheduler.placer.ScoredPlacement;
 import io.surestate.scheduler.policy.Policies;
 import io.surestate.scheduler.policy.Policy;
 import io.surestate.scheduler.pool.DeviceRequirement;
 import io.surestate.scheduler.pool.NodeRow;
 import io.surestate.scheduler.pool.NodeRowBuilder;
-import io.surestate.scheduler.pool.Placer;
 import io.surestate.scheduler.pool.Pool;
-import io.surestate.scheduler.pool.ScoredPlacement;
 import io.surestate.scheduler.pool.Shape;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,34 +2,38 @@ package io.surestate.cli;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
-import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.library.dependencies.SliceAssignment;
-import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 
 @AnalyzeClasses(packages = "io.surestate.cli", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
     /** The root package holds both the command tree and what every command uses, so each of its classes counts alone. */
     @ArchTest
     static final ArchRule PACKAGES_HAVE_NO_CYCLES = slices().assignedFrom(new SliceAssignment() {
-        @Override
-        public SliceIdentifier getIdentifierOf(JavaClass type) {
-            if (type.getPackageName().equals("io.surestate.cli")) {
-                return SliceIdentifier.of(type.getBaseComponentType().getName().replaceFirst("\\$.*", ""));
-            }
-            return type.getPackageName().startsWith("io.surestate.cli.")
-                    ? SliceIdentifier.of(type.getPackageName()) : SliceIdentifier.ignore();
-        }
+                @Override
+                public SliceIdentifier getIdentifierOf(JavaClass type) {
+                    if (type.getPackageName().equals("io.surestate.cli")) {
+                        return SliceIdentifier.of(
+                                type.getBaseComponentType().getName().replaceFirst("\\$.*", ""));
+                    }
+                    return type.getPackageName().startsWith("io.surestate.cli.")
+                            ? SliceIdentifier.of(type.getPackageName())
+                            : SliceIdentifier.ignore();
+                }
 
-        @Override
-        public String getDescription() {
-            return "packages, and classes of the root package";
-        }
-    }).should().beFreeOfCycles();
+                @Override
+                public String getDescription() {
+                    return "packages, and classes of the root package";
+                }
+            })
+            .should()
+            .beFreeOfCycles();
 
     @ArchTest
     static final ArchRule THE_CORE_IS_KNOWN_THROUGH_THE_SIMULATOR_ALONE = noClasses()

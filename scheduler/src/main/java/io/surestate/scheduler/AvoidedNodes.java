@@ -2,6 +2,7 @@ package io.surestate.scheduler;
 
 import io.surestate.api.v1.FailedNode;
 import io.surestate.api.v1.Job;
+import io.surestate.scheduler.filter.FailedNodesFilter;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -34,7 +35,7 @@ public record AvoidedNodes(Set<String> excluded, List<String> disfavored) {
     }
 
     NodeScope allowed(NodeScope scope) {
-        return excluded.isEmpty() ? scope : scope.filter(node -> !excluded.contains(node));
+        return excluded.isEmpty() ? scope : scope.with(new FailedNodesFilter(excluded));
     }
 
     /** The scopes to try first: without all disfavored nodes, then without the worse half, and so on. */

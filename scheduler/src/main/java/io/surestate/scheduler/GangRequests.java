@@ -5,11 +5,13 @@ import io.surestate.api.v1.Claim;
 import io.surestate.api.v1.Countable;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.TaskGroup;
+import io.surestate.scheduler.filter.NodeFilters;
 import io.surestate.scheduler.gang.Arrangement;
 import io.surestate.scheduler.gang.GangRequest;
 import io.surestate.scheduler.gang.GroupRequest;
 import io.surestate.scheduler.gang.TaskPlacement;
 import io.surestate.scheduler.pool.ClusterConsumables;
+import io.surestate.scheduler.pool.Extent;
 import io.surestate.scheduler.pool.Shape;
 import io.surestate.scheduler.rule.Rule;
 import io.surestate.scheduler.rule.Weights;
@@ -23,7 +25,8 @@ final class GangRequests {
     static List<GangRequest> starts(JobSpec spec, ClusterConsumables consumables, Weights weights) {
         boolean aligns = weights.counts(Rule.NUMA)
                 && spec.getGroupsList().stream()
-                        .allMatch(group -> group.getResources().getCpuMillicores() > 0 && !group.getExclusive())
+                        .allMatch(group -> group.getResources().getCpuMillicores() > 0
+                                && NodeFilters.of(group).stream().allMatch(filter -> filter.extent() == Extent.REQUEST))
                 && !aligned(spec).equals(spec);
         return aligns
                 ? List.of(start(aligned(spec), consumables, weights), start(spec, consumables, weights))
@@ -42,13 +45,18 @@ final class GangRequests {
         List<GroupRequest> groups = spec.getGroupsList().stream()
                 .map(group -> new GroupRequest(
                         group.getName(),
-                        Shape.of(group, consumables).withPressureWeights(weights),
+                        shape(group, consumables, weights),
                         GroupSize.target(group),
                         GroupSize.min(group),
                         group.getSpares(),
                         group.getTopology()))
                 .toList();
         return new GangRequest(groups, spec.getTopology(), arrangement(weights));
+    }
+
+    static Shape shape(TaskGroup group, ClusterConsumables consumables, Weights weights) {
+        return Shape.of(group.getResources(), NodeFilters.of(group), consumables)
+                .withPressureWeights(weights);
     }
 
     private static Arrangement arrangement(Weights weights) {

@@ -1,5 +1,12 @@
 package io.surestate.scheduler;
 
+import io.surestate.scheduler.calendar.Window;
+import io.surestate.scheduler.filter.BackfillFilter;
+import io.surestate.scheduler.filter.NodeFilters;
+import io.surestate.scheduler.pool.NodeFilter;
+import io.surestate.scheduler.pool.NodeRow;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -8,15 +15,29 @@ import java.util.function.Predicate;
 public final class NodeScope {
     public static final NodeScope ALL = new NodeScope(node -> true, Set.of());
 
-    private final Predicate<String> nodes;
+    private final Predicate<NodeRow> nodes;
     private final Set<String> withheld;
 
-    private NodeScope(Predicate<String> nodes, Set<String> withheld) {
+    private NodeScope(Predicate<NodeRow> nodes, Set<String> withheld) {
         this.nodes = nodes;
         this.withheld = withheld;
     }
 
-    public boolean allows(String node) {
+    /** What all of these filters allow. */
+    public static NodeScope of(List<NodeFilter> filters) {
+        NodeScope scope = ALL;
+        for (NodeFilter filter : filters) {
+            scope = scope.with(filter);
+        }
+        return scope;
+    }
+
+    /** All nodes outside these reservation windows. */
+    public static NodeScope outside(List<Window> closed) {
+        return of(NodeFilters.ofJob(closed, Set.of(), Optional.empty()));
+    }
+
+    boolean allows(NodeRow node) {
         return nodes.test(node);
     }
 
@@ -24,17 +45,20 @@ public final class NodeScope {
         return withheld;
     }
 
-    /** Only those of its nodes that pass the test. */
+    NodeScope with(NodeFilter filter) {
+        Set<String> names = new TreeSet<>(withheld);
+        names.addAll(filter.withheld());
+        return new NodeScope(nodes.and(filter::allows), names);
+    }
+
+    /** Narrows a search to some nodes by name. A constraint that users must be told of is a {@link NodeFilter} instead. */
     public NodeScope filter(Predicate<String> allowed) {
-        return new NodeScope(nodes.and(allowed), withheld);
+        return new NodeScope(nodes.and(node -> allowed.test(node.name())), withheld);
     }
 
     public NodeScope without(PlacementView.Reserved reserved) {
-        if (reserved.equals(PlacementView.Reserved.NOTHING)) {
-            return this;
-        }
-        Set<String> names = new TreeSet<>(withheld);
-        names.addAll(reserved.consumables());
-        return new NodeScope(nodes.and(node -> !reserved.nodes().contains(node)), names);
+        return reserved.equals(PlacementView.Reserved.NOTHING)
+                ? this
+                : with(new BackfillFilter("another job", reserved.nodes(), reserved.consumables()));
     }
 }

@@ -11,12 +11,12 @@ import io.surestate.scheduler.gang.GroupRequest;
 import io.surestate.scheduler.gang.GrowthRequest;
 import io.surestate.scheduler.gang.GrowthSearch;
 import io.surestate.scheduler.gang.TaskPlacement;
+import io.surestate.scheduler.placer.Placer;
 import io.surestate.scheduler.policy.Policy;
 import io.surestate.scheduler.policy.PolicyFactory;
 import io.surestate.scheduler.pool.ClusterConsumables;
 import io.surestate.scheduler.pool.NodeRow;
 import io.surestate.scheduler.pool.NodeSet;
-import io.surestate.scheduler.pool.Placer;
 import io.surestate.scheduler.pool.Pool;
 import io.surestate.scheduler.pool.Shape;
 import io.surestate.scheduler.rule.Rules;
@@ -207,9 +207,7 @@ final class PoolCache {
     private NodeSet nodes(NodeScope scope) {
         return scope.equals(NodeScope.ALL)
                 ? all
-                : scopes.computeIfAbsent(
-                        scope,
-                        same -> all.filter(node -> scope.allows(pool.node(node).name())));
+                : scopes.computeIfAbsent(scope, same -> all.filter(node -> scope.allows(pool.node(node))));
     }
 
     private void touch(List<TaskPlacement> tasks) {

@@ -11,9 +11,9 @@ import io.surestate.scheduler.gang.GangRequest;
 import io.surestate.scheduler.gang.TaskPlacement;
 import io.surestate.scheduler.policy.Policies;
 import io.surestate.scheduler.policy.PolicyFactory;
+import io.surestate.scheduler.pool.Claims;
 import io.surestate.scheduler.pool.ClusterConsumables;
 import io.surestate.scheduler.pool.NodeRow;
-import io.surestate.scheduler.pool.Shape;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -137,7 +137,7 @@ public final class PoolScheduler implements Scheduler {
     private List<TaskPlacement> grow(PendingGang gang, JobSpec variant, NodeScope scope) {
         GrowthRequests requests = new GrowthRequests(
                 variant,
-                requested -> Shape.of(requested, rows.consumables()).withPressureWeights(rows.weights(variant)),
+                requested -> GangRequests.shape(requested, rows.consumables(), rows.weights(variant)),
                 gang.joined(),
                 rows::indexOf);
         return requests.all().stream()
@@ -152,8 +152,8 @@ public final class PoolScheduler implements Scheduler {
                 .setAttempt(gang.attempt());
         for (TaskPlacement task : tasks) {
             NodeRow row = rows.row(task.place().node());
-            Claim claim =
-                    GangRequests.claim(variant, task, row.claim(task.place().fit()));
+            Claim claim = GangRequests.claim(
+                    variant, task, Claims.of(row, task.place().fit()));
             Placement.Builder placement = placed.addPlacementsBuilder()
                     .setGroup(task.group())
                     .setIndex(gang.joined().isEmpty() ? GangRequests.index(variant, task) : task.index())

@@ -1,6 +1,7 @@
 package io.surestate.scheduler;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -9,6 +10,11 @@ import com.tngtech.archunit.lang.ArchRule;
 
 @AnalyzeClasses(packages = "io.surestate.scheduler", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
+    /** The pattern includes the root package. */
+    @ArchTest
+    static final ArchRule PACKAGES_HAVE_NO_CYCLES =
+            slices().matching("io.surestate.(**)").should().beFreeOfCycles();
+
     /** The state machine is an optional dependency. */
     @ArchTest
     static final ArchRule PLACEMENT_AND_QUEUE_DO_NOT_NEED_THE_STATE_MACHINE = noClasses()

@@ -2,12 +2,12 @@ package io.surestate.cli.slurm;
 
 import io.surestate.cli.CliContext;
 import io.surestate.cli.ExitCode;
-import io.surestate.cli.slurm.batch.OptionSyntax;
-import io.surestate.cli.slurm.batch.SlurmOptions;
-import io.surestate.cli.slurm.batch.Values;
 import io.surestate.cli.connect.Connection;
 import io.surestate.cli.connect.Session;
 import io.surestate.cli.node.NodeLists;
+import io.surestate.cli.slurm.batch.OptionSyntax;
+import io.surestate.cli.slurm.batch.SlurmOptions;
+import io.surestate.cli.slurm.batch.Values;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

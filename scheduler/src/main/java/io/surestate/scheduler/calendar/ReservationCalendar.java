@@ -1,7 +1,6 @@
 package io.surestate.scheduler.calendar;
 
 import io.surestate.api.v1.AdvanceReservation;
-import io.surestate.scheduler.NodeScope;
 import java.util.Collection;
 import java.util.List;
 
@@ -39,12 +38,5 @@ public record ReservationCalendar(List<Window> windows, long now) {
                 .mapToLong(window -> window.start() > now ? window.start() : window.end())
                 .min()
                 .orElse(Long.MAX_VALUE);
-    }
-
-    /** All nodes outside these windows. */
-    public static NodeScope outside(List<Window> closed) {
-        return closed.isEmpty()
-                ? NodeScope.ALL
-                : NodeScope.ALL.filter(node -> closed.stream().noneMatch(window -> window.hasNode(node)));
     }
 }

@@ -88,7 +88,7 @@ final class BackfillPlanner {
                 openEnded,
                 PlacementViews.emptied(state, state.consumables().capacity()),
                 job.gang(tracker).smallest().avoiding(new AvoidedNodes(suspects, List.of())),
-                ReservationCalendar.outside(closedTo(job, now)));
+                NodeScope.outside(closedTo(job, now)));
         requests.excludedAt = tracker.inventory();
         requests.excluded = others.isEmpty() ? Set.of() : suspects;
     }
@@ -106,7 +106,7 @@ final class BackfillPlanner {
         for (int round = 0; round < WINDOWS_MAX; round++) {
             List<Window> closed = closedTo(job, from);
             Optional<BackfillReservation> found =
-                    earliest(job, views, ends, ReservationCalendar.outside(closed), from, tentative);
+                    earliest(job, views, ends, NodeScope.outside(closed), from, tentative);
             long start =
                     found.map(reservation -> reservation.start().orElseThrow()).orElse(Long.MAX_VALUE);
             long reopens = closed.stream().mapToLong(Window::end).min().orElse(Long.MAX_VALUE);
@@ -127,7 +127,8 @@ final class BackfillPlanner {
     }
 
     private static boolean isClear(BackfillReservation reservation, List<Window> closed) {
-        return reservation.reserved().nodes().stream().allMatch(ReservationCalendar.outside(closed)::allows);
+        return reservation.reserved().nodes().stream()
+                .noneMatch(node -> closed.stream().anyMatch(window -> window.hasNode(node)));
     }
 
     private Optional<BackfillReservation> earliest(
@@ -162,7 +163,7 @@ final class BackfillPlanner {
     Optional<BackfillReservation> openEnded(PendingJobs.Entry job, long now) {
         ClusterState state = tracker.state();
         PendingGang gang = job.gang(tracker).smallest();
-        NodeScope scope = ReservationCalendar.outside(closedTo(job, now));
+        NodeScope scope = NodeScope.outside(closedTo(job, now));
         Set<String> names = clusterWide(job);
         Set<String> nodes = nodes(
                 openEnded, PlacementViews.emptied(state, state.consumables().free()), gang, scope);

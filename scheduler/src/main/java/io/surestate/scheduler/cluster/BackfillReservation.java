@@ -3,6 +3,7 @@ package io.surestate.scheduler.cluster;
 import io.surestate.api.Words;
 import io.surestate.api.v1.Job;
 import io.surestate.scheduler.PlacementView.Reserved;
+import io.surestate.scheduler.filter.BackfillFilter;
 import io.surestate.scheduler.queue.QueuedJob;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -15,6 +16,11 @@ import java.util.TreeSet;
  * @param tentative whether that counts on predicted run times instead of time limits
  */
 public record BackfillReservation(Job job, Reserved reserved, OptionalLong start, boolean tentative) {
+    /** The filter for a job that may not use them. */
+    public BackfillFilter filterFor(Job other) {
+        return new BackfillFilter(JobFacts.nameFor(other, job), reserved.nodes(), reserved.consumables());
+    }
+
     /** Whether a job that starts now may use them meanwhile; never without a time limit. */
     public boolean lendsTo(long limit, long predicted, long now) {
         return start.isPresent()

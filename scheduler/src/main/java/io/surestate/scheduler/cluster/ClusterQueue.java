@@ -12,6 +12,7 @@ import io.surestate.api.v1.PlanMode;
 import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.PoolScheduler;
 import io.surestate.scheduler.calendar.ReservationCalendar;
+import io.surestate.scheduler.queue.JobQueue;
 import io.surestate.scheduler.queue.QueueOrder;
 import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.queue.RunHistory;
@@ -348,8 +349,8 @@ public final class ClusterQueue {
                                 + reservation
                                         .filter(other -> failure.behindHead()
                                                 && failure.violation().isEmpty())
-                                        .map(other -> "; reserved for " + JobFacts.nameFor(entry.job(), other.job())
-                                                + ", which comes before it: " + other.describe())
+                                        .map(other -> "; "
+                                                + other.filterFor(entry.job()).reason() + ": " + other.describe())
                                         .orElse("")))
                 .or(() -> Optional.ofNullable(conflicts.get(uid)));
     }

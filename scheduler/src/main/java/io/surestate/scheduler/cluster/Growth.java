@@ -69,8 +69,7 @@ final class Growth {
             long expires = job.getStatus().getExpiresMillis();
             long left =
                     expires == 0 ? QueuedJob.UNLIMITED : expires + state.meta().getWallOffsetMillis() - calendar.now();
-            NodeScope scope = ReservationCalendar.outside(
-                            calendar.closedTo(tracker.tree().path(job.getTenant()), left))
+            NodeScope scope = NodeScope.outside(calendar.closedTo(tracker.tree().path(job.getTenant()), left))
                     .without(head.filter(reservation -> !reservation.lendsTo(left, left, calendar.now()))
                             .map(BackfillReservation::reserved)
                             .orElse(Reserved.NOTHING));

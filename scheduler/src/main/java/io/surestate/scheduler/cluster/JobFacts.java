@@ -11,6 +11,7 @@ import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.QueueSettings;
 import io.surestate.api.v1.TaskGroup;
+import io.surestate.scheduler.filter.NodeFilters;
 import io.surestate.scheduler.queue.QueueOrder;
 import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.tenant.Quantities;
@@ -66,16 +67,13 @@ public final class JobFacts {
     static JobSpec needs(JobSpec spec) {
         JobSpec.Builder needs = JobSpec.newBuilder().setType(spec.getType()).setTopology(spec.getTopology());
         for (TaskGroup group : spec.getGroupsList()) {
-            needs.addGroups(TaskGroup.newBuilder()
+            needs.addGroups(NodeFilters.fieldsOf(group)
                     .setName(group.getName())
                     .setCount(group.getCount())
                     .setMinCount(group.getMinCount())
                     .setTargetCount(group.getTargetCount())
                     .setSpares(group.getSpares())
                     .setResources(group.getResources())
-                    .addAllNodeSelector(group.getNodeSelectorList())
-                    .setExclusive(group.getExclusive())
-                    .setAllDevices(group.getAllDevices())
                     .setTopology(group.getTopology()));
         }
         return needs.build();

@@ -10,6 +10,7 @@ import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.PoolScheduler;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.calendar.Window;
+import io.surestate.scheduler.filter.NodeFilters;
 import io.surestate.scheduler.queue.Capacity;
 import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.queue.Reservation;
@@ -184,11 +185,12 @@ final class SchedulingPass implements Capacity, Reservation {
         long limit = JobFacts.limit(entry.job());
         NodeScope scope = scopes.computeIfAbsent(
                 restrictions,
-                same -> ReservationCalendar.outside(closedTo(requests, limit))
-                        .without(
-                                restrictions.backfill() == 0
-                                        ? Reserved.NOTHING
-                                        : head.orElseThrow().reserved()));
+                same -> NodeScope.of(NodeFilters.ofJob(
+                        closedTo(requests, limit),
+                        // Jobs share this scope; each gang brings its own failed nodes.
+                        Set.of(),
+                        head.filter(reservation -> restrictions.backfill() != 0)
+                                .map(reservation -> reservation.filterFor(entry.job())))));
         QuotaPlacer placer = new QuotaPlacer(parts.scheduler(), tracker);
         parts.planner().excludeSuspects(entry, now);
         PendingGang gang = entry.gang(tracker);
@@ -256,17 +258,16 @@ final class SchedulingPass implements Capacity, Reservation {
             return UnitsReason.of(tracker.state().meta(), entry.job().getSpec());
         }
         withheld = withheld.or(() -> Optional.of(NodeEligibility.withheld(tracker.state())));
-        String reserved = closedTo(entry.requests(), JobFacts.limit(entry.job())).stream()
-                .findFirst()
-                .map(window -> "it cannot use " + window.describe() + "; on the other nodes, ")
-                .orElse("");
-        Set<String> excluded = gang.avoided().excluded();
-        String avoided = excluded.isEmpty()
-                ? ""
-                : "it avoids " + String.join(", ", excluded) + ", where it failed; on the other nodes, ";
+        // The queue adds the backfill reservation, whose holder not every job of this class may know.
+        String filtered = NodeFilters.ofJob(
+                        closedTo(entry.requests(), JobFacts.limit(entry.job())),
+                        gang.avoided().excluded(),
+                        Optional.empty())
+                .stream()
+                .map(filter -> filter.reason() + "; on the other nodes, ")
+                .collect(Collectors.joining());
         quarantined = quarantined.or(() -> Optional.of(QuarantineReason.of(tracker.state())));
-        return reserved
-                + avoided
+        return filtered
                 + Stream.of(
                                 parts.scheduler().reason(gang, scope),
                                 withheld.orElseThrow(),

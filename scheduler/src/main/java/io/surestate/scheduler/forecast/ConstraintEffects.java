@@ -14,22 +14,20 @@ import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.PoolScheduler;
-import io.surestate.scheduler.calendar.Window;
-import io.surestate.scheduler.cluster.BackfillReservation;
-import io.surestate.scheduler.cluster.JobFacts;
 import io.surestate.scheduler.cluster.QuarantineReason;
+import io.surestate.scheduler.filter.NodeFilters;
 import io.surestate.scheduler.gang.TaskCapacity;
 import io.surestate.scheduler.pool.ClusterConsumables;
+import io.surestate.scheduler.pool.NodeFilter;
 import io.surestate.scheduler.pool.NodeRow;
 import io.surestate.scheduler.pool.Shape;
+import io.surestate.scheduler.pool.TaskFilter;
 import io.surestate.scheduler.view.NodeSignals;
 import io.surestate.scheduler.view.PlacementViews;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.ObjLongConsumer;
@@ -37,11 +35,8 @@ import java.util.stream.Collectors;
 
 /** Counts the nodes that each constraint of a job excludes on its own. Single use. */
 final class ConstraintEffects {
-    static final String RESERVATION = "reservation";
-    static final String BACKFILL = "backfillReservation";
 
     static final String QUARANTINE = "quarantine";
-    static final String FAILED_NODES = "failedNodes";
     private static final int LISTED_MAX = 4;
 
     private final ClusterState state;
@@ -66,16 +61,10 @@ final class ConstraintEffects {
         return empty.size();
     }
 
-    /**
-     * @param head the backfill reservation, if the job may not use it
-     * @param failed the nodes that it waits to avoid
-     */
-    List<ConstraintEffect> of(Job job, List<Window> closed, Optional<BackfillReservation> head, Set<String> failed) {
+    /** @param filters those of the whole job */
+    List<ConstraintEffect> of(Job job, List<NodeFilter> filters) {
         if (free.size() < empty.size()) {
             add("nodeState", "", "ready and not cordoned", empty.size() - free.size());
-        }
-        if (!failed.isEmpty()) {
-            add(FAILED_NODES, "", "a node on which it has not failed", failed.size());
         }
         if (needsQuarantined(job)) {
             add(
@@ -89,18 +78,7 @@ final class ConstraintEffects {
                 .flatMap(spec -> spec.getGroupsList().stream())
                 .limit(LISTED_MAX)
                 .forEach(this::addGroup);
-        closed.stream()
-                .limit(LISTED_MAX)
-                .forEach(window -> add(
-                        RESERVATION,
-                        "",
-                        "outside " + window.describe(),
-                        window.reservation().getNodesCount()));
-        head.ifPresent(reservation -> add(
-                BACKFILL,
-                "",
-                "not reserved for " + JobFacts.nameFor(job, reservation.job()),
-                reservation.reserved().nodes().size()));
+        filters.forEach(filter -> add(filter, "", free));
         return effects;
     }
 
@@ -136,14 +114,8 @@ final class ConstraintEffects {
 
     private void addGroup(TaskGroup group) {
         Resources request = group.getResources();
-        if (group.getNodeSelectorCount() > 0) {
-            add(
-                    group,
-                    "nodeSelector",
-                    "matching " + String.join(", ", group.getNodeSelectorList()),
-                    empty,
-                    only -> only.addAllNodeSelector(group.getNodeSelectorList()));
-        }
+        List<TaskFilter> filters = NodeFilters.of(group);
+        filters.stream().filter(TaskFilter::isStatic).forEach(filter -> add(filter, group.getName(), empty));
         if (request.getDevicesCount() > 0) {
             String devices = request.getDevicesList().stream()
                     .limit(LISTED_MAX)
@@ -186,9 +158,11 @@ final class ConstraintEffects {
                         only -> only.getResourcesBuilder().addCountables(consumable));
             }
         }
-        if (group.getExclusive()) {
-            add(group, "exclusive", "idle", free, only -> only.setExclusive(true));
-        }
+        filters.stream().filter(filter -> !filter.isStatic()).forEach(filter -> add(filter, group.getName(), free));
+    }
+
+    private void add(NodeFilter filter, String group, List<NodeRow> rows) {
+        filter.explain(rows).forEach(line -> add(filter.name(), group, line.requirement(), line.nodes()));
     }
 
     private void addFree(
@@ -211,7 +185,7 @@ final class ConstraintEffects {
             TaskGroup group, String constraint, String detail, List<NodeRow> rows, Consumer<TaskGroup.Builder> only) {
         TaskGroup.Builder task = TaskGroup.newBuilder();
         only.accept(task);
-        Shape shape = Shape.of(task.build(), view.consumables());
+        Shape shape = Shape.of(task.getResources(), List.of(), view.consumables());
         add(constraint, group.getName(), detail, (int)
                 rows.stream().filter(row -> TaskCapacity.on(row, shape) == 0).count());
     }

@@ -15,13 +15,19 @@ import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.cluster.BackfillReservation;
+import io.surestate.scheduler.cluster.ClusterQueue;
 import io.surestate.scheduler.cluster.GateReason;
 import io.surestate.scheduler.cluster.JobFacts;
 import io.surestate.scheduler.cluster.QuarantineReason;
 import io.surestate.scheduler.cluster.QueueSnapshot;
+import io.surestate.scheduler.filter.BackfillFilter;
+import io.surestate.scheduler.filter.NodeFilters;
+import io.surestate.scheduler.filter.ReservationFilter;
+import io.surestate.scheduler.pool.NodeFilter;
 import io.surestate.scheduler.tenant.TenantTree;
 import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.scheduler.view.PlacementViews;
+import io.surestate.scheduler.virtual.ClusterRefusal;
 import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.statemachine.ledger.NodeEligibility;
 import io.surestate.statemachine.state.ClusterState;
@@ -177,8 +183,9 @@ public final class Explainer {
         List<Window> closed = ReservationCalendar.at(snapshot.state().policy().reservations(), snapshot.now())
                 .closedTo(
                         new TenantTree(snapshot.state().policy().tenants()).path(job.getTenant()), JobFacts.limit(job));
-        Set<String> failed = trials.queue().excluded(job.getUid());
-        explanation.setNodes(effects.nodes()).addAllConstraints(effects.of(job, closed, head, failed));
+        List<NodeFilter> filters = NodeFilters.ofJob(
+                closed, trials.queue().excluded(job.getUid()), head.map(other -> other.filterFor(job)));
+        explanation.setNodes(effects.nodes()).addAllConstraints(effects.of(job, filters));
         snapshot.selected().stream().findFirst().ifPresent(position -> explanation.setPosition(position.position()));
         if (starts) {
             explanation
@@ -202,26 +209,20 @@ public final class Explainer {
         } else if (violation.isPresent()) {
             explanation.setBindingConstraint("quota");
         } else {
-            explanation.setBindingConstraint(binding(effects, closed, head.isPresent(), failed, suggestion));
+            explanation.setBindingConstraint(binding(effects, filters, head.isPresent(), suggestion));
         }
         forecast(closed, effects);
     }
 
     private String binding(
-            ConstraintEffects effects,
-            List<Window> closed,
-            boolean behindHead,
-            Set<String> failed,
-            Optional<Suggestion> suggestion) {
-        NodeScope open = ReservationCalendar.outside(closed);
-        if (effects.fits(job, open)) {
-            if (!failed.isEmpty() && !effects.fits(job, open.filter(node -> !failed.contains(node)))) {
-                return ConstraintEffects.FAILED_NODES;
-            }
-            return behindHead ? ConstraintEffects.BACKFILL : "priority";
+            ConstraintEffects effects, List<NodeFilter> filters, boolean behindHead, Optional<Suggestion> suggestion) {
+        if (effects.fits(job, NodeScope.of(filters))) {
+            return behindHead ? BackfillFilter.NAME : "priority";
         }
-        if (!closed.isEmpty() && effects.fits(job, NodeScope.ALL)) {
-            return ConstraintEffects.RESERVATION;
+        for (int kept = filters.size() - 1; kept >= 0; kept--) {
+            if (effects.fits(job, NodeScope.of(filters.subList(0, kept)))) {
+                return filters.get(kept).name();
+            }
         }
         Optional<String> relaxed = suggestion.map(Suggestion::constraint);
         List<ConstraintEffect> excluding = explanation.getConstraintsList().stream()
@@ -279,7 +280,7 @@ public final class Explainer {
         if (start.time() != 0) {
             return Stream.of();
         }
-        if (explanation.getBindingConstraint().equals(ConstraintEffects.RESERVATION)) {
+        if (explanation.getBindingConstraint().equals(ReservationFilter.NAME)) {
             return Stream.of("a time limit that fits between the reservation's windows, or its deletion");
         }
         ClusterState state = snapshot.state();

@@ -10,6 +10,8 @@ import io.surestate.api.v1.Resources;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.Topology;
 import io.surestate.scheduler.cluster.BackfillReservation;
+import io.surestate.scheduler.filter.NodeFilters;
+import io.surestate.scheduler.pool.TaskFilter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -146,9 +148,11 @@ record Relaxation(
                                     .clearDeviceClass()
                                     .clearVendor()
                                     .clearMemoryBytes()));
-            drop("nodeSelector", "drop nodeSelector", TaskGroup.Builder::clearNodeSelector);
+            // Of equal suggestions the first is made.
+            List<TaskFilter> filters = NodeFilters.of(group());
+            filters.stream().filter(TaskFilter::isStatic).forEach(this::drop);
             drop("topology", "drop topology", changed -> changed.setTopology(Topology.getDefaultInstance()));
-            drop("exclusive", "drop exclusive", TaskGroup.Builder::clearExclusive);
+            filters.stream().filter(filter -> !filter.isStatic()).forEach(this::drop);
             drop(
                     "numaAligned",
                     "drop numaAligned",
@@ -185,6 +189,10 @@ record Relaxation(
                     step -> with(job, spec -> set.accept(spec.getGroupsBuilder(index), (units - step) * unit)),
                     step -> inGroup(text.apply((units - step) * unit)),
                     step -> (double) step / (double) units));
+        }
+
+        private void drop(TaskFilter filter) {
+            drop(filter.name(), "drop " + filter.name(), filter::removeFrom);
         }
 
         private void drop(String constraint, String text, Consumer<TaskGroup.Builder> change) {

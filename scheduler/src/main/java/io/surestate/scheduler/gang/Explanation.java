@@ -4,11 +4,12 @@ import io.surestate.api.Words;
 import io.surestate.api.v1.Topology;
 import io.surestate.scheduler.fabric.Fabric;
 import io.surestate.scheduler.fabric.FabricDomain;
+import io.surestate.scheduler.placer.Placer;
+import io.surestate.scheduler.placer.ScoredPlacement;
 import io.surestate.scheduler.pool.DeviceRequirement;
 import io.surestate.scheduler.pool.NodeSet;
-import io.surestate.scheduler.pool.Placer;
 import io.surestate.scheduler.pool.Pool;
-import io.surestate.scheduler.pool.ScoredPlacement;
+import io.surestate.scheduler.pool.TaskFilter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -69,11 +70,9 @@ final class Explanation {
     }
 
     private Optional<String> of(GroupRequest group, Topology ofGang) {
-        if (!nearest.anySelectedBy(group.shape())) {
-            return Optional.of("no schedulable node has the labels or device model "
-                    + group.shape().others().nodes());
-        }
-        return unserved(group)
+        return nearest.excludingAll(group.shape())
+                .map(TaskFilter::reason)
+                .or(() -> unserved(group))
                 .or(() -> unknownLevel(group.topology()))
                 .or(() -> unknownLevel(ofGang))
                 .or(() -> insufficientCapacity(group, ofGang));

@@ -2,11 +2,11 @@ package io.surestate.scheduler.gang;
 
 import io.surestate.api.v1.Topology;
 import io.surestate.scheduler.fabric.Fabric;
+import io.surestate.scheduler.placer.Placer;
+import io.surestate.scheduler.placer.ScoredPlacement;
 import io.surestate.scheduler.pool.ClusterConsumables;
 import io.surestate.scheduler.pool.NodeSet;
-import io.surestate.scheduler.pool.Placer;
 import io.surestate.scheduler.pool.Pool;
-import io.surestate.scheduler.pool.ScoredPlacement;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

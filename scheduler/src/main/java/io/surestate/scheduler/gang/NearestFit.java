@@ -3,12 +3,15 @@ package io.surestate.scheduler.gang;
 import io.surestate.api.v1.DeviceKind;
 import io.surestate.scheduler.pool.DeviceClass;
 import io.surestate.scheduler.pool.DeviceRequirement;
+import io.surestate.scheduler.pool.Extent;
 import io.surestate.scheduler.pool.NodeRow;
 import io.surestate.scheduler.pool.NodeSet;
 import io.surestate.scheduler.pool.Pool;
 import io.surestate.scheduler.pool.Shape;
+import io.surestate.scheduler.pool.TaskFilter;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -47,10 +50,16 @@ final class NearestFit {
     }
 
     private String next(Shape shape, NodeSet nodes, Function<NodeRow, Shortage> missing) {
-        List<NodeRow> there = rows(nodes).filter(row -> row.isSelectedBy(shape)).toList();
+        List<NodeRow> there = rows(nodes)
+                .filter(row -> staticFilters(shape).allMatch(filter -> filter.allows(row)))
+                .toList();
         List<NodeRow> able = there.stream().filter(row -> couldHold(row, shape)).toList();
-        if (shape.others().exclusive() && !able.isEmpty()) {
-            return "the next needs an idle node of its own";
+        for (TaskFilter filter : shape.others().filters()) {
+            // A task that takes its whole node leaves none for the next.
+            if (!able.isEmpty()
+                    && (filter.extent() != Extent.REQUEST || able.stream().noneMatch(filter::allows))) {
+                return filter.reason();
+            }
         }
         return (able.isEmpty() ? there : able)
                 .stream()
@@ -78,8 +87,15 @@ final class NearestFit {
                 .count();
     }
 
-    boolean anySelectedBy(Shape shape) {
-        return rows().anyMatch(row -> row.isSelectedBy(shape));
+    private static Stream<TaskFilter> staticFilters(Shape shape) {
+        return shape.others().filters().stream().filter(TaskFilter::isStatic);
+    }
+
+    /** A filter that no node passes, whatever ends on it. */
+    Optional<TaskFilter> excludingAll(Shape shape) {
+        return staticFilters(shape)
+                .filter(filter -> rows().noneMatch(filter::allows))
+                .findFirst();
     }
 
     /** Whether any device, free or not, matches the request. */

@@ -1,6 +1,7 @@
 package io.surestate.scheduler.gang;
 
 import io.surestate.scheduler.pool.DeviceRequirement;
+import io.surestate.scheduler.pool.Extent;
 import io.surestate.scheduler.pool.NodeRow;
 import io.surestate.scheduler.pool.NodeSet;
 import io.surestate.scheduler.pool.Pool;
@@ -27,7 +28,7 @@ public final class TaskCapacity {
         if (!row.fitsBesideDevices(shape)) {
             return 0;
         }
-        long capacity = Math.min(shape.others().exclusive() ? 1 : UNLIMITED, row.timesNamed(shape));
+        long capacity = Math.min(shape.extent() == Extent.REQUEST ? UNLIMITED : 1, row.timesNamed(shape));
         if (shape.cpuMilli() > 0) {
             capacity = Math.min(capacity, row.cpuFreeMilli() / shape.cpuMilli());
         }

@@ -1,6 +1,6 @@
 package io.surestate.scheduler.gang;
 
-import io.surestate.scheduler.pool.ScoredPlacement;
+import io.surestate.scheduler.placer.ScoredPlacement;
 
 /**
  * The placement of one task.

@@ -18,7 +18,7 @@ public final class DeviceChoice {
     private int numaNode = ANYWHERE;
     private Optional<BitSet> clique = Optional.empty();
 
-    DeviceChoice() {}
+    public DeviceChoice() {}
 
     /** The NUMA node that all of the task stays in; {@link #ANYWHERE} = it need not. */
     int numaNode() {
@@ -83,7 +83,7 @@ public final class DeviceChoice {
         milli[at] = taken;
     }
 
-    void copyFrom(DeviceChoice that) {
+    public void copyFrom(DeviceChoice that) {
         clear();
         for (int i = 0; i < that.size; i++) {
             add(that.positions[i], that.milli[i]);

@@ -11,7 +11,7 @@ import java.util.Optional;
  * free shares, once from each distinct share upwards, so that whole devices give one way and shared ones few. Reused
  * between calls; one thread.
  */
-final class DeviceChoices {
+public final class DeviceChoices {
     /** More ways than this are not looked at: tightest first, the rest is left out. */
     private static final int CHOICES_MAX = 64;
 
@@ -20,7 +20,7 @@ final class DeviceChoices {
     private int count;
 
     /** Finds the ways and says how many; 0 if the devices do not suffice, 1 (an empty one) if none are asked. */
-    int find(Shape shape, NodeRow node) {
+    public int find(Shape shape, NodeRow node) {
         count = 0;
         if (shape.others().numaAligned()) {
             node.numaNodes()
@@ -46,13 +46,13 @@ final class DeviceChoices {
             extend(shape.devices(), 0, node.devices());
             return;
         }
-        for (BitSet clique : node.cliques(shape.others().deviceLinkBits())) {
+        for (BitSet clique : node.links().cliques(shape.others().deviceLinkBits())) {
             partial.clique(Optional.of(clique));
             extend(shape.devices(), 0, node.devices());
         }
     }
 
-    DeviceChoice get(int index) {
+    public DeviceChoice get(int index) {
         return choices.get(index);
     }
 

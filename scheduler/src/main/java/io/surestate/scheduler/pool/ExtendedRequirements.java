@@ -1,6 +1,5 @@
 package io.surestate.scheduler.pool;
 
-import io.surestate.api.LabelSelector;
 import io.surestate.api.v1.Countable;
 import java.util.List;
 
@@ -13,9 +12,7 @@ import java.util.List;
  * @param ofCluster amounts by name, of the whole cluster: they say nothing of the node
  * @param numaAligned all cores and devices of one NUMA node
  * @param deviceLinkBits bit/s that join each two of its devices; 0 = none need to
- * @param nodes the nodes that qualify
- * @param exclusive all cores and memory of the node
- * @param allDevices with {@code exclusive}, also all usable devices of the node
+ * @param filters the constraints on its node
  */
 public record ExtendedRequirements(
         long networkBits,
@@ -24,15 +21,14 @@ public record ExtendedRequirements(
         List<Countable> ofCluster,
         boolean numaAligned,
         long deviceLinkBits,
-        LabelSelector nodes,
-        boolean exclusive,
-        boolean allDevices) {
+        List<TaskFilter> filters) {
     /** Nothing. */
     public static final ExtendedRequirements NONE = new ExtendedRequirements(0, 0, List.of(), List.of(), false, 0);
 
     public ExtendedRequirements {
         consumables = List.copyOf(consumables);
         ofCluster = List.copyOf(ofCluster);
+        filters = List.copyOf(filters);
     }
 
     /** On any node, beside other tasks. */
@@ -43,16 +39,7 @@ public record ExtendedRequirements(
             List<Countable> ofCluster,
             boolean numaAligned,
             long deviceLinkBits) {
-        this(
-                networkBits,
-                storageBytes,
-                consumables,
-                ofCluster,
-                numaAligned,
-                deviceLinkBits,
-                LabelSelector.ANY,
-                false,
-                false);
+        this(networkBits, storageBytes, consumables, ofCluster, numaAligned, deviceLinkBits, List.of());
     }
 
     /** Whether no consumable of the node is requested. */

@@ -1,20 +1,10 @@
 package io.surestate.scheduler.pool;
 
 import io.surestate.api.Names;
-import io.surestate.api.v1.Claim;
-import io.surestate.api.v1.CoreShare;
-import io.surestate.api.v1.Countable;
-import io.surestate.api.v1.DeviceShare;
-import io.surestate.api.v1.NicShare;
 import io.surestate.api.v1.NodeSpec;
-import io.surestate.api.v1.StorageShare;
 import io.surestate.scheduler.rule.Rule;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.BitSet;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 
@@ -46,68 +36,13 @@ public final class NodeRow {
         pressure = from.pressure;
         memoryCapacityBytes = from.memoryCapacityBytes;
         memoryFreeBytes = from.memoryFreeBytes;
-        from.coreFree.sort(Comparator.comparingInt(core -> core[0]));
-        cores = from.coreFree.isEmpty()
-                ? new FlatCores(from.flatCapacityMilli, from.flatFreeMilli)
-                : new ExactCores(
-                        from.coreFree.stream().mapToInt(core -> core[0]).toArray(),
-                        from.coreFree.stream().mapToInt(core -> core[1]).toArray(),
-                        from.coreFree.stream().mapToInt(core -> core[2]).toArray());
-        numaNodes = from.coreFree.stream()
-                .mapToInt(core -> core[2])
-                .distinct()
-                .sorted()
-                .toArray();
-        from.devices.sort(Comparator.comparingInt(NodeRowBuilder.Device::ordinal));
-        List<DeviceClass> classes = from.devices.stream()
-                .map(NodeRowBuilder.Device::type)
-                .distinct()
-                .toList();
-        devices = new Devices(
-                classes,
-                from.devices.stream()
-                        .mapToInt(device -> classes.indexOf(device.type()))
-                        .toArray(),
-                from.devices.stream().mapToInt(NodeRowBuilder.Device::ordinal).toArray(),
-                from.devices.stream().mapToInt(NodeRowBuilder.Device::numaNode).toArray(),
-                from.devices.stream().mapToInt(NodeRowBuilder.Device::freeMilli).toArray());
+        cores = from.buildCores();
+        numaNodes = from.numaNodes();
+        devices = from.buildDevices();
         devicesUsableMilli = Math.max(from.devicesUsableMilli, devices.freeMilli());
-        links = links(from.links);
+        links = from.buildLinks(devices);
         named = new NodeConsumables(from.named);
-        switches = switches(from.switches);
-    }
-
-    private PcieSwitches switches(List<NodeRowBuilder.Switched> known) {
-        if (known.isEmpty()) {
-            return new PcieSwitches(new int[0], new int[0]);
-        }
-        int[] ofDevices = new int[devices.count()];
-        int[] ofNamed = new int[named.count()];
-        Arrays.fill(ofDevices, PcieSwitches.NONE);
-        Arrays.fill(ofNamed, PcieSwitches.NONE);
-        for (int at = 0; at < known.size(); at++) {
-            for (int ordinal : known.get(at).ordinals()) {
-                ofDevices[devices.position(ordinal)] = at;
-            }
-            for (String nic : known.get(at).nics()) {
-                ofNamed[named.position(Consumable.Kind.NIC, nic)] = at;
-            }
-        }
-        return new PcieSwitches(ofDevices, ofNamed);
-    }
-
-    private DeviceLinks links(List<NodeRowBuilder.Joined> joined) {
-        if (joined.isEmpty()) {
-            return DeviceLinks.none(devices.count());
-        }
-        long[] bits = new long[devices.count() * devices.count()];
-        for (NodeRowBuilder.Joined pair : joined) {
-            int one = devices.position(pair.one());
-            int other = devices.position(pair.other());
-            bits[one * devices.count() + other] += pair.bits();
-            bits[other * devices.count() + one] += pair.bits();
-        }
-        return new DeviceLinks(devices.count(), bits);
+        switches = from.buildSwitches(devices, named);
     }
 
     /** A builder for a row, initially without resources. */
@@ -117,6 +52,11 @@ public final class NodeRow {
 
     public String name() {
         return name;
+    }
+
+    /** The node's labels and hardware. */
+    public NodeSpec spec() {
+        return spec;
     }
 
     public long epoch() {
@@ -181,6 +121,22 @@ public final class NodeRow {
         return cpuCapacityMilli() > 0 || memoryCapacityBytes > 0 || deviceCount() > 0;
     }
 
+    Cores cores() {
+        return cores;
+    }
+
+    DeviceLinks links() {
+        return links;
+    }
+
+    PcieSwitches switches() {
+        return switches;
+    }
+
+    NodeConsumables named() {
+        return named;
+    }
+
     Devices devices() {
         return devices;
     }
@@ -191,9 +147,7 @@ public final class NodeRow {
                 && shape.memoryBytes() <= memoryFreeBytes
                 && cores.fits(shape.cpuMilli())
                 && named.fits(shape.others())
-                && (!shape.others().exclusive() || isIdle())
-                && (!shape.others().allDevices() || devices.freeMilli() >= devicesUsableMilli)
-                && isSelectedBy(shape);
+                && shape.filtersAllow(this);
     }
 
     /** Whether all cores and memory are free. */
@@ -201,13 +155,9 @@ public final class NodeRow {
         return memoryFreeBytes == memoryCapacityBytes && cpuFreeMilli() == cpuCapacityMilli();
     }
 
-    public boolean isSelectedBy(Shape shape) {
-        return shape.others().nodes().matches(name, spec);
-    }
-
-    /** The maximal cliques of devices linked by at least this bandwidth. */
-    List<BitSet> cliques(long leastBits) {
-        return links.cliques(leastBits);
+    /** Whether no allocation holds a part of a usable device. */
+    public boolean hasAllDevicesFree() {
+        return devices.freeMilli() >= devicesUsableMilli;
     }
 
     /** The NUMA nodes that have cores. */
@@ -227,123 +177,6 @@ public final class NodeRow {
     /** How many tasks can have their consumables here beside each other, at most. */
     public long timesNamed(Shape shape) {
         return named.times(shape.others());
-    }
-
-    /**
-     * The exact resources for a task whose devices are chosen, or empty if others are insufficient. Among equivalent
-     * devices it prefers those on the NIC's PCIe switch, if bandwidth is requested, then the best connected. Cores come
-     * from the devices' NUMA node. Changes nothing.
-     */
-    public Optional<Fit> fit(Shape shape, DeviceChoice choice) {
-        if (!fitsBesideDevices(shape)) {
-            return Optional.empty();
-        }
-        boolean allDevices = shape.others().allDevices();
-        int[] positions = allDevices
-                ? IntStream.range(0, devices.count())
-                        .filter(position -> devices.free(position) > 0)
-                        .toArray()
-                : joined(choice, shape.others().networkBits());
-        boolean all = shape.others().exclusive();
-        return Optional.of(new Fit(
-                all
-                        ? cores.choose(cpuCapacityMilli(), DeviceChoice.ANYWHERE)
-                        : cores.choose(shape.cpuMilli(), numaNode(choice, positions)),
-                all ? memoryCapacityBytes : shape.memoryBytes(),
-                positions,
-                allDevices ? Arrays.stream(positions).map(devices::free).toArray() : choice.milli(),
-                named.choose(shape.others(), resource -> switches.known() && switches.near(resource, positions))));
-    }
-
-    /** The NUMA node for the cores: that of the choice, else the one shared by all devices. */
-    private int numaNode(DeviceChoice choice, int[] positions) {
-        if (choice.numaNode() != DeviceChoice.ANYWHERE || positions.length == 0) {
-            return choice.numaNode();
-        }
-        int first = devices.numaNode(positions[0]);
-        boolean together = Arrays.stream(positions).allMatch(position -> devices.numaNode(position) == first);
-        return together ? first : DeviceChoice.ANYWHERE;
-    }
-
-    /** The same choice with the best-connected devices, if all chosen ones are equivalent. */
-    private int[] joined(DeviceChoice choice, long networkBits) {
-        int[] positions = choice.positions();
-        boolean nearNic = positions.length > 0 && networkBits > 0 && switches.known();
-        if (!nearNic && (positions.length < 2 || !links.known())) {
-            return positions;
-        }
-        int first = positions[0];
-        boolean alike = IntStream.range(0, positions.length)
-                .allMatch(i -> devices.alike(positions[i], first) && choice.milli(i) == choice.milli(0));
-        if (!alike) {
-            return positions;
-        }
-        int[] candidates = IntStream.range(0, devices.count())
-                .filter(position ->
-                        devices.alike(position, first) && choice.allows(position, devices.numaNode(position)))
-                .toArray();
-        int[] near = nearNic
-                ? switches.together(candidates, positions.length, resource -> named.isNicWith(resource, networkBits))
-                : candidates;
-        // If no single switch suffices, only links can change the policy's choice.
-        return near.length == candidates.length && !links.known() ? positions : links.best(near, positions.length);
-    }
-
-    /** The fit as an API claim: core ids, bytes, device ordinals. */
-    public Claim claim(Fit fit) {
-        Claim.Builder claim = Claim.newBuilder().setMemoryBytes(fit.memoryBytes());
-        for (int i = 0; i < fit.coreCount(); i++) {
-            claim.addCores(CoreShare.newBuilder().setCoreId(fit.coreId(i)).setMilli(fit.coreMilli(i)));
-        }
-        for (int i = 0; i < fit.deviceCount(); i++) {
-            claim.addDevices(DeviceShare.newBuilder()
-                    .setOrdinal(devices.ordinal(fit.devicePosition(i)))
-                    .setMilli(fit.deviceMilli(i)));
-        }
-        for (ConsumableShare share : fit.named()) {
-            Consumable resource = named.at(share.at());
-            switch (resource.kind()) {
-                case NIC ->
-                    claim.addNics(NicShare.newBuilder().setNic(resource.name()).setBitsPerSecond(share.amount()));
-                case STORAGE ->
-                    claim.addStorage(StorageShare.newBuilder()
-                            .setStorage(resource.name())
-                            .setBytes(share.amount()));
-                case GENERIC ->
-                    claim.addCountables(
-                            Countable.newBuilder().setName(resource.name()).setAmount(share.amount()));
-            }
-        }
-        return claim.build();
-    }
-
-    /** What a claim on this node takes of this row; names only cores and devices that the node has. */
-    public Fit fitOf(Claim claim) {
-        CoreShares shares = new CoreShares(
-                claim.getCoresList().stream().mapToInt(CoreShare::getCoreId).toArray(),
-                claim.getCoresList().stream().mapToInt(CoreShare::getMilli).toArray());
-        return new Fit(
-                shares,
-                claim.getMemoryBytes(),
-                claim.getDevicesList().stream()
-                        .mapToInt(device -> devices.position(device.getOrdinal()))
-                        .toArray(),
-                claim.getDevicesList().stream().mapToInt(DeviceShare::getMilli).toArray(),
-                namedOf(claim));
-    }
-
-    private List<ConsumableShare> namedOf(Claim claim) {
-        List<ConsumableShare> shares = new ArrayList<>();
-        claim.getNicsList()
-                .forEach(nic -> shares.add(new ConsumableShare(
-                        named.position(Consumable.Kind.NIC, nic.getNic()), nic.getBitsPerSecond())));
-        claim.getStorageList()
-                .forEach(storage -> shares.add(new ConsumableShare(
-                        named.position(Consumable.Kind.STORAGE, storage.getStorage()), storage.getBytes())));
-        claim.getCountablesList()
-                .forEach(consumable -> shares.add(new ConsumableShare(
-                        named.position(Consumable.Kind.GENERIC, consumable.getName()), consumable.getAmount())));
-        return List.copyOf(shares);
     }
 
     void take(Fit fit) {
@@ -387,7 +220,7 @@ public final class NodeRow {
     }
 
     /** Whether every shape fits, and scores, the same on both: the free amounts are equal, devices up to their order. */
-    boolean sameState(NodeRow that) {
+    public boolean sameState(NodeRow that) {
         return memoryFreeBytes == that.memoryFreeBytes
                 && memoryCapacityBytes == that.memoryCapacityBytes
                 && cores.getClass() == that.cores.getClass()
@@ -400,7 +233,7 @@ public final class NodeRow {
     }
 
     /** Equal for rows of {@link #sameState}. */
-    long stateHash() {
+    public long stateHash() {
         long hash = devices.stateHash(memoryFreeBytes) * 31 + cores.state();
         hash = (hash ^ (hash >>> 32)) * 0xD6E8FEB86659FD93L;
         return hash ^ (hash >>> 32);

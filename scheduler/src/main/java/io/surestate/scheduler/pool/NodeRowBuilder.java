@@ -5,7 +5,9 @@ import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.scheduler.rule.Rule;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -143,5 +145,66 @@ public final class NodeRowBuilder {
 
     public NodeRow build() {
         return new NodeRow(this);
+    }
+
+    Cores buildCores() {
+        coreFree.sort(Comparator.comparingInt(core -> core[0]));
+        return coreFree.isEmpty()
+                ? new FlatCores(flatCapacityMilli, flatFreeMilli)
+                : new ExactCores(
+                        coreFree.stream().mapToInt(core -> core[0]).toArray(),
+                        coreFree.stream().mapToInt(core -> core[1]).toArray(),
+                        coreFree.stream().mapToInt(core -> core[2]).toArray());
+    }
+
+    int[] numaNodes() {
+        return coreFree.stream().mapToInt(core -> core[2]).distinct().sorted().toArray();
+    }
+
+    Devices buildDevices() {
+        devices.sort(Comparator.comparingInt(Device::ordinal));
+        List<DeviceClass> classes =
+                devices.stream().map(Device::type).distinct().toList();
+        return new Devices(
+                classes,
+                devices.stream()
+                        .mapToInt(device -> classes.indexOf(device.type()))
+                        .toArray(),
+                devices.stream().mapToInt(Device::ordinal).toArray(),
+                devices.stream().mapToInt(Device::numaNode).toArray(),
+                devices.stream().mapToInt(Device::freeMilli).toArray());
+    }
+
+    PcieSwitches buildSwitches(Devices devices, NodeConsumables named) {
+        if (switches.isEmpty()) {
+            return new PcieSwitches(new int[0], new int[0]);
+        }
+        int[] ofDevices = new int[devices.count()];
+        int[] ofNamed = new int[named.count()];
+        Arrays.fill(ofDevices, PcieSwitches.NONE);
+        Arrays.fill(ofNamed, PcieSwitches.NONE);
+        for (int at = 0; at < switches.size(); at++) {
+            for (int ordinal : switches.get(at).ordinals()) {
+                ofDevices[devices.position(ordinal)] = at;
+            }
+            for (String nic : switches.get(at).nics()) {
+                ofNamed[named.position(Consumable.Kind.NIC, nic)] = at;
+            }
+        }
+        return new PcieSwitches(ofDevices, ofNamed);
+    }
+
+    DeviceLinks buildLinks(Devices devices) {
+        if (links.isEmpty()) {
+            return DeviceLinks.none(devices.count());
+        }
+        long[] bits = new long[devices.count() * devices.count()];
+        for (Joined pair : links) {
+            int one = devices.position(pair.one());
+            int other = devices.position(pair.other());
+            bits[one * devices.count() + other] += pair.bits();
+            bits[other * devices.count() + one] += pair.bits();
+        }
+        return new DeviceLinks(devices.count(), bits);
     }
 }

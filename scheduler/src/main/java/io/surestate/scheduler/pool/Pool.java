@@ -140,22 +140,22 @@ public final class Pool {
     }
 
     /** Grows when indices move. */
-    long structure() {
+    public long structure() {
         return structure;
     }
 
     /** Changes so far. */
-    long changed() {
+    public long changed() {
         return changed;
     }
 
     /** Whether all changes after that many are still remembered. */
-    boolean remembers(long since) {
+    public boolean remembers(long since) {
         return changed - since <= CHANGES_KEPT;
     }
 
     /** The node of a remembered change, or -1 if the node changed again later: only its last change counts. */
-    int changedNode(long change) {
+    public int changedNode(long change) {
         int node = changes[(int) (change % CHANGES_KEPT)];
         return versions[node] == change + 1 ? node : -1;
     }

@@ -1,12 +1,10 @@
 package io.surestate.scheduler.pool;
 
-import io.surestate.api.LabelSelector;
 import io.surestate.api.Names;
 import io.surestate.api.v1.Countable;
 import io.surestate.api.v1.DeviceRequest;
 import io.surestate.api.v1.JobType;
 import io.surestate.api.v1.Resources;
-import io.surestate.api.v1.TaskGroup;
 import io.surestate.scheduler.rule.Rules;
 import io.surestate.scheduler.rule.Weights;
 import java.util.ArrayList;
@@ -26,6 +24,7 @@ public final class Shape {
     private final long memoryBytes;
     private final List<DeviceRequirement> devices;
     private final ExtendedRequirements others;
+    private final TaskFilter[] filters;
     private final Weights pressureWeights;
     private final long deviceMilli;
     private final int deviceCount;
@@ -62,6 +61,7 @@ public final class Shape {
         this.memoryBytes = memoryBytes;
         this.devices = List.copyOf(devices);
         this.others = others;
+        this.filters = others.filters().toArray(new TaskFilter[0]);
         this.pressureWeights = pressureWeights;
         this.deviceMilli =
                 devices.stream().mapToLong(DeviceRequirement::totalMilli).sum();
@@ -74,12 +74,11 @@ public final class Shape {
 
     /** The shape of a job's task, without cluster-wide resources. */
     public static Shape of(Resources requested) {
-        return of(TaskGroup.newBuilder().setResources(requested).build(), ClusterConsumables.NONE);
+        return of(requested, List.of(), ClusterConsumables.NONE);
     }
 
     /** The shape of a job's task, with its cluster-wide resources split off. */
-    public static Shape of(TaskGroup group, ClusterConsumables consumables) {
-        Resources requested = group.getResources();
+    public static Shape of(Resources requested, List<TaskFilter> filters, ClusterConsumables consumables) {
         List<DeviceRequirement> requests = new ArrayList<>(requested.getDevicesCount());
         for (DeviceRequest request : requested.getDevicesList()) {
             requests.add(ask(request));
@@ -91,9 +90,7 @@ public final class Shape {
                 consumables(requested, consumable -> consumables.has(consumable.getName())),
                 requested.getNumaAligned(),
                 requested.getDeviceLinkBitsPerSecond(),
-                LabelSelector.of(group.getNodeSelectorList()),
-                group.getExclusive(),
-                group.getExclusive() && group.getAllDevices());
+                filters);
         return new Shape(
                 requested.getCpuMillicores(),
                 requested.getMemoryBytes(),
@@ -143,6 +140,24 @@ public final class Shape {
 
     public ExtendedRequirements others() {
         return others;
+    }
+
+    boolean filtersAllow(NodeRow node) {
+        for (TaskFilter filter : filters) {
+            if (!filter.allows(node)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** The most that one of its filters gives the task. */
+    public Extent extent() {
+        Extent most = Extent.REQUEST;
+        for (TaskFilter filter : filters) {
+            most = filter.extent().compareTo(most) > 0 ? filter.extent() : most;
+        }
+        return most;
     }
 
     /** All devices asked, in thousandths. */

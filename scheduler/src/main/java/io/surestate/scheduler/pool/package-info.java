@@ -1,7 +1,6 @@
 /**
- * Compact, mutable rows of what is free, kept across scheduling passes, and the search for the best placement of a task. No proto message is
- * built while searching. Everything here belongs to one thread. Start at {@link io.surestate.scheduler.pool.Pool} (what is free), then
- * {@link io.surestate.scheduler.pool.Placer} (where a shape goes best).
+ * Compact, mutable rows of what is free, kept across scheduling passes, and what a task takes of them. Everything here belongs to one
+ * thread. Start at {@link io.surestate.scheduler.pool.Pool}.
  */
 @NullMarked
 package io.surestate.scheduler.pool;

@@ -3,10 +3,10 @@ package io.surestate.scheduler.policy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.v1.DeviceKind;
+import io.surestate.scheduler.placer.Placer;
 import io.surestate.scheduler.pool.DeviceRequirement;
 import io.surestate.scheduler.pool.NodeRow;
 import io.surestate.scheduler.pool.NodeRowBuilder;
-import io.surestate.scheduler.pool.Placer;
 import io.surestate.scheduler.pool.Pool;
 import io.surestate.scheduler.pool.Shape;
 import java.util.List;

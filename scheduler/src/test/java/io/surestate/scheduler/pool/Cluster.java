@@ -46,7 +46,7 @@ final class Cluster {
         List<NodeRow> named = new ArrayList<>();
         for (int i = 0; i < rows.size(); i++) {
             NodeRow row = rows.get(i);
-            boolean exact = row.fit(new Shape(1, 0, List.of()), new DeviceChoice())
+            boolean exact = ResourceSelector.fit(row, new Shape(1, 0, List.of()), new DeviceChoice())
                     .map(fit -> fit.coreCount() > 0)
                     .orElse(false);
             String model = row.deviceCount() == 0 ? "a" : row.deviceClass(0).model();

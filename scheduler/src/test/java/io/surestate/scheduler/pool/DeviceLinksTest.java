@@ -3,6 +3,8 @@ package io.surestate.scheduler.pool;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.v1.DeviceKind;
+import io.surestate.scheduler.placer.Placer;
+import io.surestate.scheduler.placer.ScoredPlacement;
 import io.surestate.scheduler.policy.BestFitPolicy;
 import java.util.Arrays;
 import java.util.BitSet;

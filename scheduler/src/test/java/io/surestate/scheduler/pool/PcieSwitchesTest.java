@@ -6,6 +6,8 @@ import io.surestate.api.v1.Claim;
 import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.DeviceShare;
 import io.surestate.api.v1.NicShare;
+import io.surestate.scheduler.placer.Placer;
+import io.surestate.scheduler.placer.ScoredPlacement;
 import io.surestate.scheduler.policy.BestFitPolicy;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -35,7 +37,7 @@ class PcieSwitchesTest {
                         DeviceKind.DEVICE_KIND_GPU, List.of(), devices, DeviceRequirement.WHOLE_MILLI)),
                 new ExtendedRequirements(bits, 0, List.of(), List.of(), false, 0));
         ScoredPlacement place = placer.placeUpTo(shape, 1).get(0);
-        Claim claim = pool.node(0).claim(place.fit());
+        Claim claim = Claims.of(pool.node(0), place.fit());
         return claim.getDevicesList().stream().map(DeviceShare::getOrdinal).toList() + " "
                 + claim.getNicsList().stream().map(NicShare::getNic).toList();
     }

@@ -3,6 +3,8 @@ package io.surestate.scheduler.pool;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.surestate.scheduler.placer.Placer;
+import io.surestate.scheduler.placer.ScoredPlacement;
 import io.surestate.scheduler.policy.BestFitPolicy;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,7 +76,7 @@ class PoolPropertiesTest {
                     .isTrue();
         }
         assertThat(given).containsExactlyInAnyOrderElementsOf(requested);
-        assertThat(row.fitOf(row.claim(fit)).deviceCount()).isEqualTo(fit.deviceCount());
+        assertThat(Claims.fit(row, Claims.of(row, fit)).deviceCount()).isEqualTo(fit.deviceCount());
     }
 
     @Property(tries = 300)

@@ -9,6 +9,8 @@ import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.DeviceRequest;
 import io.surestate.api.v1.DeviceShare;
 import io.surestate.api.v1.Resources;
+import io.surestate.scheduler.placer.Placer;
+import io.surestate.scheduler.placer.ScoredPlacement;
 import io.surestate.scheduler.policy.BestFitPolicy;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -101,8 +103,8 @@ class PoolTest {
     @Test
     void fractionsShareACoreAndWholeCoresAreOwnedAlone() {
         Pool pool = pool("a");
-        Claim first = pool.node(0).claim(place(pool, shape(500, 0, 0)).fit());
-        Claim second = pool.node(0).claim(place(pool, shape(1400, 0, 0)).fit());
+        Claim first = Claims.of(pool.node(0), place(pool, shape(500, 0, 0)).fit());
+        Claim second = Claims.of(pool.node(0), place(pool, shape(1400, 0, 0)).fit());
         assertThat(first.getCoresList()).containsExactly(core(0, 500));
         assertThat(second.getCoresList()).containsExactly(core(0, 400), core(1, 1000));
         assertThat(new Placer(pool, new BestFitPolicy()).best(shape(2500, 0, 0)))
@@ -119,7 +121,7 @@ class PoolTest {
     @Test
     void sharesOfSeveralDevicesLieOnDistinctDevices() {
         Pool pool = pool("a");
-        Claim claim = pool.node(0).claim(place(pool, shape(0, 2, 300)).fit());
+        Claim claim = Claims.of(pool.node(0), place(pool, shape(0, 2, 300)).fit());
         assertThat(claim.getDevicesList()).containsExactly(device(0, 300), device(1, 300));
         assertThat(new Placer(pool, new BestFitPolicy()).best(shape(0, 3, 100))).isEmpty();
     }
@@ -132,9 +134,10 @@ class PoolTest {
     void aClaimIsReadBackAsTheFitThatItCameFrom() {
         Pool pool = pool("a");
         Fit fit = place(pool, shape(1500, 1, 250)).fit();
-        assertThat(pool.node(0).fitOf(pool.node(0).claim(fit))).isEqualTo(fit);
-        assertThatThrownBy(() -> pool.node(0)
-                        .fitOf(Claim.newBuilder().addDevices(device(9, 1)).build()))
+        assertThat(Claims.fit(pool.node(0), Claims.of(pool.node(0), fit))).isEqualTo(fit);
+        assertThatThrownBy(() -> Claims.fit(
+                        pool.node(0),
+                        Claim.newBuilder().addDevices(device(9, 1)).build()))
                 .hasMessage("device: \"9\" (expected: a device of the node)");
     }
 

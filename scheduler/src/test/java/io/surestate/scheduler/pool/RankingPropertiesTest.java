@@ -2,6 +2,8 @@ package io.surestate.scheduler.pool;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.surestate.scheduler.placer.Placer;
+import io.surestate.scheduler.placer.ScoredPlacement;
 import io.surestate.scheduler.policy.Policies;
 import io.surestate.scheduler.policy.Policy;
 import java.util.ArrayList;

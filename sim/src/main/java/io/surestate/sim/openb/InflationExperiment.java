@@ -1,11 +1,11 @@
 package io.surestate.sim.openb;
 
 import io.surestate.api.Names;
+import io.surestate.scheduler.placer.Placer;
+import io.surestate.scheduler.placer.ScoredPlacement;
 import io.surestate.scheduler.policy.Policy;
 import io.surestate.scheduler.policy.PolicyFactory;
-import io.surestate.scheduler.pool.Placer;
 import io.surestate.scheduler.pool.Pool;
-import io.surestate.scheduler.pool.ScoredPlacement;
 import io.surestate.scheduler.pool.Shape;
 import io.surestate.scheduler.virtual.ClusterRefusal;
 import io.surestate.sim.Progress;

@@ -16,6 +16,7 @@ import io.surestate.api.v1.Placement;
 import io.surestate.api.v1.Plan;
 import io.surestate.api.v1.Resources;
 import io.surestate.api.v1.TaskGroup;
+import io.surestate.scheduler.pool.Claims;
 import io.surestate.scheduler.pool.Fit;
 import io.surestate.scheduler.pool.NodeRow;
 import io.surestate.scheduler.pool.Pool;
@@ -79,7 +80,7 @@ final class PodLedger {
                                 .setCount(1)
                                 .setResources(request(pod))))
                 .build());
-        Claim.Builder claim = node.claim(fit).toBuilder().clearCores();
+        Claim.Builder claim = Claims.of(node, fit).toBuilder().clearCores();
         if (pod.cpuMilli() > 0) {
             claim.addCountables(consumable(pod.cpuMilli()));
         }

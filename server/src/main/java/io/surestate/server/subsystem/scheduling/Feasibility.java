@@ -12,6 +12,7 @@ import io.surestate.scheduler.Schedule;
 import io.surestate.scheduler.Scheduler;
 import io.surestate.scheduler.cluster.UnitsReason;
 import io.surestate.scheduler.fabric.Fabric;
+import io.surestate.scheduler.filter.NodeFilters;
 import io.surestate.scheduler.view.PlacementViews;
 import io.surestate.server.error.Refused;
 import io.surestate.statemachine.StateView;
@@ -125,13 +126,10 @@ public final class Feasibility {
     private static JobSpec needs(JobSpec spec) {
         JobSpec.Builder needs = JobSpec.newBuilder().setType(spec.getType()).setTopology(spec.getTopology());
         for (TaskGroup group : spec.getGroupsList()) {
-            needs.addGroups(TaskGroup.newBuilder()
+            needs.addGroups(NodeFilters.fieldsOf(group)
                     .setName(group.getName())
                     .setCount(GroupSize.min(group))
                     .setResources(group.getResources())
-                    .addAllNodeSelector(group.getNodeSelectorList())
-                    .setExclusive(group.getExclusive())
-                    .setAllDevices(group.getAllDevices())
                     .setTopology(group.getTopology()));
         }
         return needs.build();

@@ -1,6 +1,8 @@
-package io.surestate.scheduler.pool;
+package io.surestate.scheduler.placer;
 
 import io.surestate.scheduler.policy.Policy;
+import io.surestate.scheduler.pool.Pool;
+import io.surestate.scheduler.pool.Shape;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,6 +1,11 @@
-package io.surestate.scheduler.pool;
+package io.surestate.scheduler.placer;
 
 import io.surestate.scheduler.policy.Policy;
+import io.surestate.scheduler.pool.NodeRow;
+import io.surestate.scheduler.pool.NodeSet;
+import io.surestate.scheduler.pool.Pool;
+import io.surestate.scheduler.pool.ResourceSelector;
+import io.surestate.scheduler.pool.Shape;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -55,7 +60,8 @@ public final class Placer {
                 highest = score;
                 penalty = its;
                 int node = within.get(i);
-                best = row.fit(shape, scorer.choice()).map(fit -> new ScoredPlacement(node, fit, score));
+                best = ResourceSelector.fit(row, shape, scorer.choice())
+                        .map(fit -> new ScoredPlacement(node, fit, score));
             }
         }
         return best;
@@ -67,7 +73,7 @@ public final class Placer {
         double score = scorer.score(shape, row);
         return score == Scorer.UNFIT
                 ? Optional.empty()
-                : row.fit(shape, scorer.choice()).map(fit -> new ScoredPlacement(node, fit, score));
+                : ResourceSelector.fit(row, shape, scorer.choice()).map(fit -> new ScoredPlacement(node, fit, score));
     }
 
     /** Takes the best placements for up to {@code count} tasks of one shape, one at a time. */

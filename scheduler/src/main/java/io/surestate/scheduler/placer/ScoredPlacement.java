@@ -1,4 +1,6 @@
-package io.surestate.scheduler.pool;
+package io.surestate.scheduler.placer;
+
+import io.surestate.scheduler.pool.Fit;
 
 /**
  * A scored placement of one task.

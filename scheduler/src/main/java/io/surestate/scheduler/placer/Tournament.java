@@ -1,4 +1,4 @@
-package io.surestate.scheduler.pool;
+package io.surestate.scheduler.placer;
 
 import java.util.function.IntUnaryOperator;
 

@@ -1,5 +1,7 @@
-package io.surestate.scheduler.pool;
+package io.surestate.scheduler.placer;
 
+import io.surestate.scheduler.pool.NodeRow;
+import io.surestate.scheduler.pool.Pool;
 import java.util.Arrays;
 
 /**

@@ -1,4 +1,9 @@
-package io.surestate.scheduler.pool;
+package io.surestate.scheduler.placer;
+
+import io.surestate.scheduler.pool.NodeRow;
+import io.surestate.scheduler.pool.NodeSet;
+import io.surestate.scheduler.pool.Pool;
+import io.surestate.scheduler.pool.Shape;
 
 /**
  * One shape's scores of all nodes of a pool, brought up to date from the pool's changes when asked: a decision costs what changed since the

@@ -1,0 +1,102 @@
+package io.surestate.scheduler.filter;
+
+import static io.surestate.scheduler.cluster.TestCluster.HOUR;
+import static io.surestate.scheduler.cluster.TestCluster.START;
+import static io.surestate.scheduler.cluster.TestCluster.job;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.surestate.api.v1.AdvanceReservation;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobExplanation;
+import io.surestate.api.v1.TaskGroup;
+import io.surestate.scheduler.cluster.TestCluster;
+import io.surestate.scheduler.forecast.Explainer;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+/** Each filter keeps a job off nodes, and names itself in the explanation. */
+class NodeFiltersTest {
+    private final TestCluster cluster = new TestCluster().nodes(2, "h", 8).nodes(1, "a", 8);
+
+    private void run(String name, int tasks, Consumer<TaskGroup.Builder> constraints) {
+        Job.Builder job = job("t", name, tasks, 1, HOUR);
+        job.getSpecBuilder().getGroupsBuilder(0).getResourcesBuilder().setCpuMillicores(1_000);
+        constraints.accept(job.getSpecBuilder().getGroupsBuilder(0));
+        cluster.run(job);
+    }
+
+    private JobExplanation explain(String name) {
+        return Explainer.explain(cluster.snapshot(name), cluster.live(name));
+    }
+
+    private static List<String> excluding(JobExplanation why) {
+        return why.getConstraintsList().stream()
+                .filter(effect -> effect.getExcludedNodes() > 0)
+                .map(effect -> effect.getConstraint() + ": " + effect.getDetail() + ": " + effect.getExcludedNodes())
+                .toList();
+    }
+
+    @Test
+    void exclusiveTasksNeedIdleNodesAndLeaveNothingOfThem() {
+        run("small", 1, group -> group.addNodeSelector("name=a-0"));
+        run("whole", 2, group -> group.setExclusive(true));
+        run("beside", 1, group -> {});
+        run("waits", 1, group -> group.setExclusive(true));
+        JobExplanation why = explain("waits");
+
+        assertThat(cluster.nodesOf("whole")).containsExactlyInAnyOrder("h-0", "h-1");
+        assertThat(cluster.nodesOf("beside")).containsExactly("a-0");
+        assertThat(excluding(why)).containsExactly("cpu: 1 cpu free: 2", "exclusive: idle: 3");
+        assertThat(why.getReason()).contains("the next needs an idle node of its own");
+        assertThat(why.getBindingConstraint()).isEqualTo("exclusive");
+        assertThat(why.getSuggestion()).isEqualTo("drop exclusive");
+    }
+
+    @Test
+    void aSelectorThatNoNodeMatchesIsNamed() {
+        run("waits", 1, group -> group.addNodeSelector("zone==b"));
+        JobExplanation why = explain("waits");
+
+        assertThat(excluding(why)).containsExactly("nodeSelector: matching zone==b: 3");
+        assertThat(why.getReason()).contains("no schedulable node has the labels or device model zone=b");
+        assertThat(why.getBindingConstraint()).isEqualTo("nodeSelector");
+        assertThat(why.getSuggestion()).isEqualTo("drop nodeSelector");
+    }
+
+    @Test
+    void aReservationIsBlamedIfTheJobFitsWithoutIt() {
+        cluster.reserve(AdvanceReservation.newBuilder()
+                .setName("firmware")
+                .addNodes("a-0")
+                .setStartMillis(START)
+                .setDurationMillis(HOUR));
+        run("waits", 1, group -> group.addNodeSelector("name=a-0"));
+        JobExplanation why = explain("waits");
+
+        assertThat(excluding(why))
+                .last()
+                .asString()
+                .startsWith("reservation: outside reservation firmware")
+                .endsWith(": 1");
+        assertThat(why.getReason()).contains("it cannot use reservation firmware");
+        assertThat(why.getBindingConstraint()).isEqualTo("reservation");
+    }
+
+    @Test
+    void aGroupIsReducedToTheFieldsOfItsFilters() {
+        TaskGroup filtered = TaskGroup.newBuilder()
+                .addNodeSelector("a")
+                .setExclusive(true)
+                .setAllDevices(true)
+                .build();
+        TaskGroup whole = filtered.toBuilder().setName("g").addCommand("train").build();
+        TaskGroup.Builder rest = whole.toBuilder();
+        NodeFilters.of(whole).forEach(filter -> filter.removeFrom(rest));
+
+        assertThat(NodeFilters.fieldsOf(whole).build()).isEqualTo(filtered);
+        assertThat(rest.build())
+                .isEqualTo(
+                        TaskGroup.newBuilder().setName("g").addCommand("train").build());
+    }
+}
