@@ -109,7 +109,7 @@ final class ErrorHandler implements IExecutionExceptionHandler, IParameterExcept
     /** Describes the error if it is an unknown subcommand. */
     private static Optional<String> noCommand(ParameterException mistake) {
         return mistake instanceof UnmatchedArgumentException unmatched
-                        && mistake.getCommandLine().getCommand() instanceof Ssctl.Parent commands
+                        && mistake.getCommandLine().getCommand() instanceof ParentCommand commands
                 ? unmatched.getUnmatched().stream()
                         .findFirst()
                         .filter(word -> !word.startsWith("-"))

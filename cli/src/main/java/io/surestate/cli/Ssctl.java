@@ -404,7 +404,7 @@ public final class Ssctl {
                 "  ssctl job submit -f count-up.yaml     submit a job file",
                 "  ssctl job list -o json                list active jobs as JSON"
             })
-    static final class Root implements Runnable, Parent {
+    static final class Root implements Runnable, ParentCommand {
         @Mixin
         private final Connection connection;
 
@@ -435,7 +435,7 @@ public final class Ssctl {
 
     /** Groups the subcommands for one kind of resource. */
     @Command(synopsisSubcommandLabel = "COMMAND")
-    static final class Group implements Runnable, Parent {
+    static final class Group implements Runnable, ParentCommand {
         private final String description;
         private final Map<String, Supplier<Object>> commands;
 
@@ -456,11 +456,5 @@ public final class Ssctl {
         public void run() {
             throw new CommandLine.ParameterException(spec.commandLine(), missing(names()));
         }
-    }
-
-    /** A command with subcommands. */
-    interface Parent {
-        /** Returns the visible subcommand names, including those not built for this run. */
-        Set<String> names();
     }
 }

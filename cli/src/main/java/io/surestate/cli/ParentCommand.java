@@ -1,0 +1,9 @@
+package io.surestate.cli;
+
+import java.util.Set;
+
+/** A command with subcommands. */
+interface ParentCommand {
+    /** Returns the visible subcommand names, including those not built for this run. */
+    Set<String> names();
+}
