@@ -1,7 +1,7 @@
-# Launches tasks. A task's folder has its plan in task.journal: NUL-terminated fields, each a kind and a value.
-#   launcher.pl spawn FOLDER BYTES     starts the tasks in FOLDER that standard input names, by lines of a task and the claim to win, and sees each to its end;
+# Launches tasks. A task's directory has its plan in task.journal: NUL-terminated fields, each a kind and a value.
+#   launcher.pl spawn DIRECTORY BYTES     starts the tasks in DIRECTORY that standard input names, by lines of a task and the claim to win, and sees each to its end;
 #                                      of an output the newest parts of BYTES are kept
-#   launcher.pl enter LEADER WORD ...  becomes a part of the task in this folder, whose program is LEADER, and runs a command there
+#   launcher.pl enter LEADER WORD ...  becomes a part of the task in this directory, whose program is LEADER, and runs a command there
 #   launcher.pl sandbox|checkpoints|archive ...  see supervise, prepare_checkpoints and archive in sandbox.pl
 use strict;
 use warnings;
@@ -111,8 +111,8 @@ sub guard {
     my ($door, $digits) = @_;
     my ($program, $license) = (pack('H*', $digits), "\0");
     my $loaded = bpf(LOAD_PROGRAM, pack 'LLPP', FOR_DEVICES, length($program) / INSTRUCTION_SIZE, $program, $license);
-    my $folder = $door =~ s{/[^/]*\z}{}r;
-    sysopen my $group, $folder, O_RDONLY or fail("cannot see its control group: $!");
+    my $directory = $door =~ s{/[^/]*\z}{}r;
+    sysopen my $group, $directory, O_RDONLY or fail("cannot see its control group: $!");
     bpf(ATTACH_PROGRAM, pack 'LLLL', fileno $group, $loaded, AT_DEVICES, BESIDE_OTHERS);
 }
 
@@ -138,7 +138,7 @@ sub enter_submit_directory {
     return $entered && @as_account ? ('-C', $directory) : ();
 }
 
-# Executes a program in the plan's folder and account. %context has the sandbox's namespaces, and either the record of a
+# Executes a program in the plan's directory and account. %context has the sandbox's namespaces, and either the record of a
 # new task or the leader of a running one.
 sub become {
     my ($plan, $words, %context) = @_;
@@ -156,8 +156,8 @@ sub become {
         my $error = attempt(sub { @{ $plan->{pin} } ? Sandbox::pin_sources($plan) : Sandbox::confine($plan, @context{qw(namespaces leader)}) });
         refuse($context{record}, $error) if $error;
     }
-    my ($folder) = @{ $plan->{folder} };
-    chdir $folder or refuse($context{record}, "working directory $folder: $!");
+    my ($directory) = @{ $plan->{folder} };
+    chdir $directory or refuse($context{record}, "working directory $directory: $!");
     my @env_options = enter_submit_directory($plan, $context{record});
     my @variables = @{ $plan->{variable} };
     my @before = map { ('taskset', '-c', $_) } @{ $plan->{cores} };
@@ -291,7 +291,7 @@ sub launch {
         # One pipe for one file keeps the exact order.
         open STDERR, '>&', @{ $plan{stdout} } && !@{ $plan{stderr} } ? $out_end : $err_end or exit(1);
         note($record, name('leader'));
-        # Who marks the folder sees the leader, or else the mark is seen here.
+        # Who marks the directory sees the leader, or else the mark is seen here.
         kill KILL => $$ if -e 'stop' || -e 'fenced' || -e 'void';
         lead();
         refuse($record, $error) if $error;
@@ -318,19 +318,19 @@ sub launch {
 
 # A launcher: runs one task after another, as requested by fixed-length lines.
 sub serve {
-    my ($folder, $part_bytes, $tasks, $free) = @_;
+    my ($directory, $part_bytes, $tasks, $free) = @_;
     $SIG{CHLD} = 'DEFAULT';
     open STDIN, '<', '/dev/null';
     my $me = name('launcher');
     while (sysread $tasks, my $line, LINE_BYTES) {
         my ($task, $claim) = split ' ', $line or last;
-        if (chdir "$folder/$task" and sysopen my $record, $claim, O_WRONLY | O_APPEND) {
+        if (chdir "$directory/$task" and sysopen my $record, $claim, O_WRONLY | O_APPEND) {
             note($record, $me);
             launch($record, $part_bytes);
-            # Who marks the folder to end this process sees that it is through with the task, or else the mark is seen here.
+            # Who marks the directory to end this process sees that it is through with the task, or else the mark is seen here.
             last if -e 'abandoned';
         }
-        chdir $folder;
+        chdir $directory;
         syswrite $free, '.' or last;
     }
     exit(0);
@@ -338,20 +338,20 @@ sub serve {
 
 # Ends with its input; what it started goes on. A launcher that has seen its task to its end gets the next one, as each costs as much as the start itself.
 sub spawn {
-    my ($folder, $part_bytes) = @_;
-    chdir $folder or die "$folder: $!\n";
+    my ($directory, $part_bytes) = @_;
+    chdir $directory or die "$directory: $!\n";
     # Nobody waits for launchers.
     $SIG{CHLD} = 'IGNORE';
     pipe my $tasks, my $give or die "pipe: $!\n";
     pipe my $freed, my $free or die "pipe: $!\n";
-    my ($told, $waiting, $quiet) = ('', 0, 1);
+    my ($input, $waiting, $quiet) = ('', 0, 1);
     my $launcher = sub {
         my $launcher;
         # A failed fork may succeed soon.
         sleep 1 until defined($launcher = fork);
         if (!$launcher) {
             close $_ for $give, $freed;
-            serve($folder, $part_bytes, $tasks, $free);
+            serve($directory, $part_bytes, $tasks, $free);
         }
     };
     while (1) {
@@ -368,10 +368,10 @@ sub spawn {
         $quiet = 0;
         $waiting += sysread $freed, my $dots, READ_BYTES if readable(0, $freed);
         next if !readable(0, \*STDIN);
-        sysread STDIN, $told, READ_BYTES, length $told or last;
-        while ($told =~ s/\A(.*)\n//) {
+        sysread STDIN, $input, READ_BYTES, length $input or last;
+        while ($input =~ s/\A(.*)\n//) {
             my ($task, $claim) = split ' ', $1;
-            # Creating this name decides the race: an agent that created it first, as a folder, abandoned the start.
+            # Creating this name decides the race: an agent that created it first, as a directory, abandoned the start.
             sysopen my $record, "$task/$claim", O_WRONLY | O_CREAT | O_EXCL or next;
             syswrite $give, sprintf '%-*s', LINE_BYTES, "$task $claim";
             if ($waiting > 0) {

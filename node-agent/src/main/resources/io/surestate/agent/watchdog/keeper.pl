@@ -1,7 +1,7 @@
 # The task watchdog: kills guarded tasks when the lease expires, even if the agent has died.
-#   keeper.pl FOLDER [stay]     with "stay" there is always one, whoever starts it; else it leaves when nobody needs it
-# In the folder's "state": a deadline in milliseconds since boot, the agent's process and its start, then one line for each guarded task: its token and its
-# folder. In "deadline": the renewed deadline, twice, and the agent that wrote it.
+#   keeper.pl DIRECTORY [stay]     with "stay" there is always one, whoever starts it; else it leaves when nobody needs it
+# In the directory's "state": a deadline in milliseconds since boot, the agent's process and its start, then one line for each guarded task: its token and its
+# directory. In "deadline": the renewed deadline, twice, and the agent that wrote it.
 # Files that change often are written in place: a task may have filled the disk.
 use strict;
 use warnings;
@@ -29,9 +29,9 @@ sub overwrite {
 }
 
 sub entries {
-    my ($folder) = @_;
-    opendir my $names, $folder or return;
-    return map { "$folder/$_" } grep { !/\A\./ } readdir $names;
+    my ($directory) = @_;
+    opendir my $names, $directory or return;
+    return map { "$directory/$_" } grep { !/\A\./ } readdir $names;
 }
 
 # Of a process: its session and its start time; nothing if it does not live.
@@ -51,7 +51,7 @@ sub lives_since {
 # The session leaders that tasks recorded. A reused PID names another session.
 sub leaders {
     my %leaders;
-    for my $claim (grep { m{/claim-[^/]*\z} && -f } map { entries($_->{folder}) } @_) {
+    for my $claim (grep { m{/claim-[^/]*\z} && -f } map { entries($_->{directory}) } @_) {
         for (split /\n/, text($claim)) {
             my ($pid, $began) = /\Aleader (\d+) (\d+)\z/ or next;
             $leaders{$pid} = 1 if !look($pid) || lives_since($pid, $began);
@@ -64,7 +64,7 @@ sub leaders {
 sub grouped {
     my ($choked, @tasks) = @_;
     my @pids;
-    for my $door (map { split /\n/, text("$_->{folder}/cgroup") } @tasks) {
+    for my $door (map { split /\n/, text("$_->{directory}/cgroup") } @tasks) {
         my ($group) = $door =~ m{\A(.*)/} or next;
         overwrite("$group/pids.max", '0') if $choked && -e "$group/pids.max";
         push @pids, map { split /\n/, text("$_/cgroup.procs") } $group, grep { -d } entries($group);
@@ -91,7 +91,7 @@ sub members {
 sub fence {
     my (@tasks) = @_;
     # The marks come first, so that an agent that sees the tasks die knows why.
-    overwrite("$_->{folder}/fenced", '') for @tasks;
+    overwrite("$_->{directory}/fenced", '') for @tasks;
     my $choked = 0;
     while (my @members = members($choked, @tasks)) {
         kill KILL => @members;
@@ -109,7 +109,7 @@ sub heed {
     return if !defined $agent || ($renewed // '') ne ($again // '');
     $deadline = $renewed if defined $renewed && $renewed > $deadline;
     my @agent = @renewer == 2 ? @renewer : split ' ', $agent;
-    return ($deadline, \@agent, map { { token => $_->[0], folder => $_->[1] } } map { [split ' ', $_, 2] } @tasks);
+    return ($deadline, \@agent, map { { token => $_->[0], directory => $_->[1] } } map { [split ' ', $_, 2] } @tasks);
 }
 
 # One round; false when there is nothing left to do.

@@ -15,7 +15,7 @@ public interface ClientLimits {
     /** Messages of a watch that the client takes in before they are dealt with. */
     int WATCH_MESSAGES_AHEAD_MAX = 4;
 
-    /** A watch that is silent for so long is given up for another server; there is a mark every {@link #WATCH_MARK_MILLIS}. */
+    /** A watch that is silent for so long is given up for another server; there is a mark every {@link WatchLimits#WATCH_MARK_MILLIS}. */
     long WATCH_SILENCE_MILLIS_MAX = 3 * WatchLimits.WATCH_MARK_MILLIS;
 
     /** How long a watch reconnects before it reports the outage. It keeps trying afterwards. */

@@ -135,7 +135,7 @@ public final class Replies {
         return Refused.of(ErrorCode.ERROR_CODE_UNAVAILABLE, "quorum: " + failed.getMessage());
     }
 
-    /** Logs a bug and returns what the caller is told of it. */
+    /** Logs a bug and returns the error for the caller. */
     private static String logged(Throwable bug) {
         LOG.error("Internal error while handling a request", bug);
         return "internal error: " + bug.getClass().getSimpleName();

@@ -92,7 +92,7 @@ public final class RequestRules {
             Outcome first = decided.get(key);
             return wrong(
                     reported.getAcknowledged() || reported.getOutcome().equals(first),
-                    id + " was told to have come to " + reported.getOutcome() + ", it came to " + first);
+                    id + " was reported as " + reported.getOutcome() + ", but its outcome was " + first);
         }
         sealed.add(key);
         boolean forgotten = keptUntil.getOrDefault(key, 0L) <= timeMillis;

@@ -80,7 +80,7 @@ public final class WatchReplay {
         return expected == events
                 ? Optional.empty()
                 : Optional.of(
-                        "watch told " + events + " events from " + revision + " to " + to + ", there were " + expected);
+                        "watch sent " + events + " events from " + revision + " to " + to + ", there were " + expected);
     }
 
     private void clear() {
