@@ -12,6 +12,9 @@ public final class ExitCode {
     /** A change was sent and may or may not have taken effect; it may be repeated under its request id. */
     public static final int OUTCOME_UNKNOWN = 4;
 
+    /** {@code ssctl diff --exit-code} found differences. */
+    public static final int DIFFERENT = 5;
+
     /** The output pipe was closed; equals the shell's code for SIGPIPE. */
     public static final int OUTPUT_CLOSED = 141;
 

@@ -33,7 +33,7 @@ public final class ResourceDiffCommand extends ClusterCommand {
             description = ResourceFiles.OPTION)
     private List<String> files = new ArrayList<>();
 
-    @Option(names = "--exit-code", description = "Exit with 1 if something would change.")
+    @Option(names = "--exit-code", description = "Exit with 5 if something would change.")
     private boolean exitCode;
 
     @Mixin
@@ -56,7 +56,7 @@ public final class ResourceDiffCommand extends ClusterCommand {
                         diffs,
                         diff -> ConfigResources.path(diff.getAfter()),
                         () -> diffs.stream().map(ResourceDiffCommand::text).collect(Collectors.joining()));
-        return exitCode && !diffs.isEmpty() ? ExitCode.REFUSED : ExitCode.DONE;
+        return exitCode && !diffs.isEmpty() ? ExitCode.DIFFERENT : ExitCode.DONE;
     }
 
     private static String text(ResourceDiff diff) {

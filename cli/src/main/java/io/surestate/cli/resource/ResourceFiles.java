@@ -36,8 +36,9 @@ final class ResourceFiles {
                         ? null
                         : sources.put(ConfigResources.path(resource), file);
                 if (earlier != null) {
-                    throw CliException.usage(file + ": " + Names.shown(ConfigResources.path(resource)) + " is also in "
-                            + earlier + " (expected: each object once)");
+                    throw CliException.usage(file + ": " + Names.shown(ConfigResources.path(resource)) + " is "
+                            + (earlier.equals(file) ? "there twice" : "also in " + earlier)
+                            + " (expected: each object once)");
                 }
                 all.add(resource);
             }

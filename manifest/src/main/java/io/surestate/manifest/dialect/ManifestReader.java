@@ -8,6 +8,7 @@ import com.google.protobuf.Message;
 import io.surestate.api.limits.FileLimits;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobManifest;
+import io.surestate.api.v1.ResourceManifest;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.manifest.NearestKey;
 import java.util.ArrayList;
@@ -52,9 +53,7 @@ public final class ManifestReader {
         List<Message> all = new ArrayList<>();
         try (Tokens tokens = opened(source, text, charsMax)) {
             if (tokens.token() == JsonToken.START_ARRAY) {
-                for (int i = 0; tokens.advance() && tokens.token() != JsonToken.END_ARRAY; i++) {
-                    all.add(readOne(tokens, "[" + i + "]", kind));
-                }
+                all.addAll(readElements(tokens, kind));
             } else {
                 all.add(readOne(tokens, "", kind));
             }
@@ -63,17 +62,27 @@ public final class ManifestReader {
         return List.copyOf(all);
     }
 
-    /** Reads each of the documents, which {@code ---} separates, as one message of this kind. Empty documents are skipped. */
+    /** Reads each of the documents, which {@code ---} separates, as one message of this kind or a list of them. Empty documents are skipped. */
     public List<Message> readDocuments(String source, String text, Message kind) {
         List<Message> all = new ArrayList<>();
         try (Tokens tokens = new Tokens(source, text)) {
             while (tokens.advance()) {
-                if (tokens.token().isStructStart() || !tokens.text().isEmpty()) {
+                if (tokens.token() == JsonToken.START_ARRAY) {
+                    all.addAll(readElements(tokens, kind));
+                } else if (tokens.token().isStructStart() || !tokens.text().isEmpty()) {
                     all.add(readOne(tokens, "", kind));
                 }
             }
         }
         return List.copyOf(all);
+    }
+
+    private List<Message> readElements(Tokens tokens, Message kind) {
+        List<Message> elements = new ArrayList<>();
+        while (tokens.advance() && tokens.token() != JsonToken.END_ARRAY) {
+            elements.add(readOne(tokens, "[" + elements.size() + "]", kind));
+        }
+        return elements;
     }
 
     private Message readOne(Tokens tokens, String path, Message kind) {
@@ -130,14 +139,16 @@ public final class ManifestReader {
             }
             MessageSchema.Entry known =
                     entry.orElseThrow(() -> tokens.at(here + ": unknown key (" + hint(key, shape) + ")"));
-            if (!seen.add(known.key())) {
-                throw tokens.at(here + ": given twice (expected: once)");
-            }
             Message.Builder holder = descend(into, known);
             OneofDescriptor alternatives = known.field().getRealContainingOneof();
+            String separate = into instanceof ResourceManifest.Builder ? "; a line --- between two objects" : "";
+            if (!seen.add(known.key())) {
+                throw tokens.at(here + ": given twice (expected: once" + separate + ")");
+            }
             if (alternatives != null && holder.hasOneof(alternatives)) {
                 throw tokens.at(here + ": given beside "
-                        + holder.getOneofFieldDescriptor(alternatives).getJsonName() + " (expected: one of them)");
+                        + holder.getOneofFieldDescriptor(alternatives).getJsonName() + " (expected: one of them"
+                        + separate + ")");
             }
             tokens.advance();
             readEntry(tokens, here, holder, known);
@@ -156,20 +167,22 @@ public final class ManifestReader {
     }
 
     private static String hint(String key, MessageSchema shape) {
+        Optional<MessageSchema.Entry> devices = shape.find("devices");
         // As other systems ask for them: gpus, nvidia.com/gpu.
-        if (key.toLowerCase(Locale.ROOT).contains("gpu")
-                && shape.find("devices").isPresent()) {
-            return shape.find("gpu").isPresent() ? "did you mean gpu?" : "expected: devices: [{kind: GPU, count: 1}]";
+        if (key.toLowerCase(Locale.ROOT).contains("gpu") && devices.isPresent()) {
+            if (shape.find("gpu").isPresent()) {
+                return "did you mean gpu?";
+            }
+            return devices.get().isMap() ? "expected: devices: {gpu: 1}" : "expected: devices: [{kind: GPU, count: 1}]";
         }
-        return NearestKey.of(key, shape.entries().keySet())
+        // An output-only key would be skipped without a word.
+        List<String> known = shape.entries().values().stream()
+                .filter(entry -> !entry.options().getOutputOnly())
+                .map(MessageSchema.Entry::key)
+                .toList();
+        return NearestKey.of(key, known)
                 .map(nearest -> "did you mean " + nearest + "?")
-                .orElseGet(() -> "known keys: "
-                        + String.join(
-                                ", ",
-                                shape.entries().values().stream()
-                                        .filter(entry -> !entry.options().getOutputOnly())
-                                        .map(MessageSchema.Entry::key)
-                                        .toList()));
+                .orElseGet(() -> "known keys: " + String.join(", ", known));
     }
 
     private void readEntry(Tokens tokens, String path, Message.Builder into, MessageSchema.Entry entry) {
@@ -183,8 +196,11 @@ public final class ManifestReader {
         } else if (entry.isMessage()) {
             readMessage(tokens, path, into.getFieldBuilder(field), Set.of());
         } else {
-            into.setField(
-                    field, Scalars.read(tokens, path, field, entry.options().getUnit()));
+            Object value = Scalars.read(tokens, path, field, entry.options().getUnit());
+            if (entry.options().getNonzero() && value.equals(0L)) {
+                throw wrong(tokens, path, "more than 0; or leave it out");
+            }
+            into.setField(field, value);
         }
     }
 

@@ -53,6 +53,9 @@ public final class ReservationKind extends ResourceKind<AdvanceReservation> {
             throw new InvalidResourceException("start: " + Instant.ofEpochMilli(requested.getStartMillis())
                     + " (expected: a time in the years 1970 to 9998)");
         }
+        if (requested.getDurationMillis() == 0) {
+            throw new InvalidResourceException("duration: absent (expected: one such as 8h)");
+        }
         require(Ranges.durationProblem(
                 "duration", requested.getDurationMillis(), SECOND_MILLIS, JobLimits.TIME_LIMIT_MILLIS_MAX));
         if (requested.getRepeat() == Recurrence.UNRECOGNIZED) {

@@ -127,9 +127,8 @@ public final class ResourceHandler {
         if (count > kind.objectsMax() && count > kind.in(before).size()) {
             return Optional.of(Outcomes.rejected(
                     ErrorCode.ERROR_CODE_ILLEGAL_STATE,
-                    "objects of kind " + kind.name(),
-                    Integer.toString(count),
-                    "at most " + kind.objectsMax() + "; delete some first"));
+                    kind.name() + ": " + count + " objects (expected: at most " + kind.objectsMax()
+                            + "; delete some first)"));
         }
         List<T> changed = new ArrayList<>();
         for (Change change : trial.changes()) {

@@ -53,7 +53,11 @@ public final class SettingsKind extends ResourceKind<ClusterSettings> {
         require(Ranges.durationProblem(
                 "leaseMargin", settings.getLeaseMarginMillis(), INTERVAL_MILLIS_MIN, INTERVAL_MILLIS_MAX));
         require(Ranges.durationProblem(
-                "heartbeat", settings.getHeartbeatMillis(), INTERVAL_MILLIS_MIN, Math.min(lease, INTERVAL_MILLIS_MAX)));
+                "heartbeat", settings.getHeartbeatMillis(), INTERVAL_MILLIS_MIN, INTERVAL_MILLIS_MAX));
+        if (settings.getHeartbeatMillis() * NodeLimits.HEARTBEATS_MISSED_MAX > lease) {
+            throw new InvalidResourceException("heartbeat: " + settings.getHeartbeatMillis()
+                    + " ms (expected: at most a third of the lease, or leases expire on healthy nodes)");
+        }
         require(Ranges.durationProblem(
                 "reserveAfter",
                 settings.getReserveAfterMillis(),
@@ -100,16 +104,26 @@ public final class SettingsKind extends ResourceKind<ClusterSettings> {
     protected ClusterSettings put(StateTransaction txn, ClusterSettings settings) {
         if (!settings.getPending()) {
             ClusterMeta meta = txn.state().meta();
-            ClusterMeta.Builder next = meta.toBuilder().setSettings(values(settings));
-            long reduction = Math.max(0, meta.getSettings().getLeaseMillis() - settings.getLeaseMillis())
-                    + Math.max(0, meta.getSettings().getLeaseMarginMillis() - settings.getLeaseMarginMillis());
-            if (reduction > 0) {
-                // No node is declared lost before the leases of the old settings have expired.
-                next.setLeasesReachMillis(Math.max(meta.getLeasesReachMillis(), txn.timeMillis()) + reduction);
-            }
-            txn.add(new Change.MetaPut(next.build()));
+            txn.add(new Change.MetaPut(meta.toBuilder()
+                    .setSettings(values(settings))
+                    .setLeasesReachMillis(reachMillis(meta, settings, txn.timeMillis()))
+                    .build()));
         }
         return super.put(txn, settings);
+    }
+
+    /** A node is declared lost no sooner than lease and margin after this time. That sum must cover the leases of the old settings. */
+    private static long reachMillis(ClusterMeta meta, ClusterSettings next, long nowMillis) {
+        long reduction = meta.getSettings().getLeaseMillis()
+                + meta.getSettings().getLeaseMarginMillis()
+                - next.getLeaseMillis()
+                - next.getLeaseMarginMillis();
+        if (reduction > 0) {
+            return Math.max(meta.getLeasesReachMillis(), nowMillis) + reduction;
+        }
+        // A longer sum covers them from an earlier time, unless a freeze goes on extending the new leases.
+        boolean frozen = meta.getFrozenUntilMillis() > nowMillis;
+        return frozen ? meta.getLeasesReachMillis() : Math.max(0, meta.getLeasesReachMillis() + reduction);
     }
 
     @Override

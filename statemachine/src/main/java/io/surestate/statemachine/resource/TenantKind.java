@@ -30,7 +30,7 @@ public final class TenantKind extends ResourceKind<Tenant> {
         if (!tenant.getParent().isEmpty()) {
             require(Names.subdomainProblem("parent", tenant.getParent()));
         }
-        long weight = tenant.hasWeight() ? tenant.getWeight() : 1;
+        long weight = tenant.getWeight() == 0 ? 1 : tenant.getWeight();
         require(Ranges.problem("weight", weight, 1, Long.MAX_VALUE));
         return withoutEmptyQuotas(Tenant.newBuilder()
                 .setName(tenant.getName())

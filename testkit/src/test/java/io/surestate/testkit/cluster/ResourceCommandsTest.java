@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -86,7 +87,7 @@ class ResourceCommandsTest {
 
         ssctl("tenant set vision --weight 5");
         assertThat(run("diff --exit-code -f " + files))
-                .isEqualTo(new CommandOutput(1, "tenant/vision\n- weight: 5\n+ weight: 2\n", ""));
+                .isEqualTo(new CommandOutput(5, "tenant/vision\n- weight: 5\n+ weight: 2\n", ""));
         assertThat(ssctl("apply -f " + files)).isEqualTo("tenant/vision updated\ntenant/research unchanged\n");
 
         cluster.restart(0);
@@ -115,16 +116,21 @@ class ResourceCommandsTest {
 
     @Test
     void aMistakeIsNamedAndNothingIsApplied() throws IOException {
-        Map<String, String> mistakes = Map.of(
-                "tenant: {name: a, wieght: 2}", "bad.yaml:1: tenant.wieght: unknown key (did you mean weight?)",
-                "tenant: {name: a, weight: 0}", "\"tenant/a\": weight: 0",
-                "tenant: {name: a}\nreservation: {name: b}", "bad.yaml:2: reservation: given beside tenant",
-                "tenant: {name: a}\ntenant: {name: b}", "bad.yaml:2: tenant: given twice",
-                "tenant: {name: good}", "\"tenant/good\" is also in",
-                "kind: Tenant", "kind: unknown key",
-                "expectedRevision: 0", "an object without a kind",
-                "tenant: {name: a, parent: nobody}", "tenant/a: parent",
-                "token: {name: a, role: ADMIN}", "authentication: off");
+        Map<String, String> mistakes = new LinkedHashMap<>();
+        mistakes.put("tenant: {name: a, wieght: 2}", "bad.yaml:1: tenant.wieght: unknown key (did you mean weight?)");
+        mistakes.put("tenant: {name: a, weight: 0}", "bad.yaml:1: tenant.weight: 0");
+        mistakes.put("tenant: {name: a}\nreservation: {name: b}", "bad.yaml:2: reservation: given beside tenant");
+        mistakes.put("tenant: {name: a}\ntenant: {name: b}", "bad.yaml:2: tenant: given twice");
+        mistakes.put("tenant: {name: good}", "\"tenant/good\" is also in");
+        mistakes.put("kind: Tenant", "kind: unknown key");
+        mistakes.put("expectedRevision: 0", "an object without a kind");
+        mistakes.put("tenant: {name: a, parent: nobody}", "tenant/a: parent");
+        mistakes.put("token: {name: a, role: ADMIN}", "authentication: off");
+        mistakes.put("tenant: {name: a, max: {cpu: 0}}", "tenant.max.cpu: 0 (expected: more than 0");
+        mistakes.put("tenant: {name: a, max: {gpu: 4}}", "devices: {gpu: 1}");
+        mistakes.put("tenant: {name: a, expectedRevision: 4}", "known keys");
+        mistakes.put("[{tenant: {weight: 2}}]", "tenant: name: empty");
+        mistakes.put("settings: {lease: 8s, heartbeat: 8s}", "a third of the lease");
         write("good.yaml", "tenant: {name: good}");
         for (Map.Entry<String, String> mistake : mistakes.entrySet()) {
             write("bad.yaml", mistake.getKey());
@@ -138,7 +144,8 @@ class ResourceCommandsTest {
     @Test
     void settingsChangeOnTheRunningClusterAndOutlastItsConfigurationFile() throws IOException {
         assertThat(ssctl("get settings")).contains("lease=8s");
-        assertThat(run("apply -f " + write("s.yaml", "settings: {lease: 2s}")).err())
+        assertThat(run("apply -f " + write("s.yaml", "settings: {lease: 2s, heartbeat: 500ms}"))
+                        .err())
                 .contains("5 times electionTimeout");
         assertThat(run("apply -f " + write("s.yaml", "settings: {heartbeat: 0s}"))
                         .err())

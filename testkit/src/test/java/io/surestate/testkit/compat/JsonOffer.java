@@ -27,6 +27,7 @@ final class JsonOffer {
     /** Commands with what they must be given; a name in capitals is a file of {@link #FILES}. */
     private static final Map<String, List<String>> CALLS = Map.ofEntries(
             entry("alloc list", List.of("")),
+            entry("apply", List.of("-f OBJECTS")),
             entry("audit", List.of("")),
             entry("backup", List.of("BACKUP")),
             entry("cluster history", List.of("", "--max-age 90d")),
@@ -35,6 +36,9 @@ final class JsonOffer {
             entry("cluster status", List.of("")),
             entry("consumables list", List.of("")),
             entry("countables list", List.of("")),
+            entry("delete", List.of("tenant x")),
+            entry("diff", List.of("-f OBJECTS")),
+            entry("get", List.of("", "tenant x")),
             entry("hold confirm", List.of("x")),
             entry("hold list", List.of("--all")),
             entry("job events", List.of("x")),
@@ -87,6 +91,8 @@ final class JsonOffer {
             MACHINES,
             "TRACE",
             TRACE,
+            "OBJECTS",
+            "tenant: {name: x}\n",
             "BACKUP",
             "");
 

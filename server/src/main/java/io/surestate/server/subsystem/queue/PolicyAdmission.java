@@ -19,10 +19,12 @@ final class PolicyAdmission {
         Tenant.Builder whole = Tenant.newBuilder()
                 .setName(requested.getName())
                 .setParent(requested.getParent())
-                .setWeight(requested.hasWeight() ? requested.getWeight() : 1)
                 .setGuaranteed(requested.getGuaranteed())
                 .setMax(requested.getMax());
         Tenant admitted = Problems.admit(ResourceKinds.TENANT, whole.build());
+        if (requested.hasWeight()) {
+            Problems.range("weight", requested.getWeight(), 1, Long.MAX_VALUE);
+        }
         TenantUpdate.Builder update = requested.toBuilder().setUnknownFields(UnknownFieldSet.getDefaultInstance());
         if (requested.hasGuaranteed()) {
             update.setGuaranteed(admitted.getGuaranteed());

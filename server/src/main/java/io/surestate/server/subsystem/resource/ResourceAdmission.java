@@ -38,7 +38,9 @@ final class ResourceAdmission {
     }
 
     private <T extends Message> ConfigResource admit(ResourceKind<T> kind, ConfigResource resource) {
-        String path = Tokens.redact(Names.shown(ConfigResources.path(resource)));
+        String path = ConfigResources.name(resource).isEmpty()
+                ? kind.name()
+                : Tokens.redact(Names.shown(ConfigResources.path(resource)));
         ConfigResource.Builder admitted;
         try {
             admitted = kind.wrap(kind.admit(kind.cast(ConfigResources.object(resource))));

@@ -9,6 +9,7 @@ import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.ServerMessage;
 import io.surestate.api.v1.Settings;
 import io.surestate.log.v1.Envelope;
+import io.surestate.log.v1.FreezeCluster;
 import io.surestate.log.v1.PutResources;
 import io.surestate.log.v1.RaiseFeatureLevel;
 import io.surestate.server.error.Refused;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** Settings change on a leader that has agents and jobs. */
 class SettingsTest {
-    private static final long SHORT_LEASE_MILLIS = 2_000;
+    private static final long SHORT_LEASE_MILLIS = 3_000;
 
     private final LoneServer server = new LoneServer();
     private final Agent agent = new Agent();
@@ -110,6 +111,29 @@ class SettingsTest {
         lead(true);
         apply(settings -> settings.setLeaseMillis(SHORT_LEASE_MILLIS).setLeaseMarginMillis(100));
         assertThat(server.state().meta().getSettings().getLeaseMillis()).isEqualTo(SHORT_LEASE_MILLIS);
+        assertThat(lossMillis()).isGreaterThanOrEqualTo(agent.leaseEndMillis + LoneServer.MARGIN_MILLIS);
+    }
+
+    @Test
+    void changesBackAndForthDoNotAddUp() {
+        lead(true);
+        for (int round = 0; round < 4; round++) {
+            apply(settings -> settings.setLeaseMillis(40_000));
+            agent.beat();
+            apply(settings -> settings.setLeaseMillis(20_000));
+        }
+        assertThat(lossMillis())
+                .isBetween(
+                        agent.leaseEndMillis + LoneServer.MARGIN_MILLIS,
+                        agent.leaseEndMillis + 2 * LoneServer.MARGIN_MILLIS);
+    }
+
+    @Test
+    void aLeaseThatGrowsDuringAFreezeIsWaitedFor() {
+        lead(true);
+        submit(Envelope.newBuilder().setFreezeCluster(FreezeCluster.newBuilder().setForMillis(20_000)));
+        apply(settings -> settings.setLeaseMillis(40_000));
+        agent.beat();
         assertThat(lossMillis()).isGreaterThanOrEqualTo(agent.leaseEndMillis + LoneServer.MARGIN_MILLIS);
     }
 

@@ -41,6 +41,9 @@ public final class FailureDetector implements Controller {
 
     private long graceUntilNanos;
     private long lastPollNanos;
+    /** The interval at that poll; the setting may have changed since. */
+    private long lastHeartbeatNanos;
+
     private CorrelatedFailureGuard masses = new CorrelatedFailureGuard();
 
     public FailureDetector(ControllerContext at, AgentHub hub) {
@@ -74,7 +77,9 @@ public final class FailureDetector implements Controller {
         if (now - lastPollNanos < heartbeatNanos / 4) {
             return;
         }
-        if (now - lastPollNanos > heartbeatNanos) {
+        long expectedNanos = Math.max(heartbeatNanos, lastHeartbeatNanos);
+        lastHeartbeatNanos = heartbeatNanos;
+        if (now - lastPollNanos > expectedNanos) {
             LOG.warn(
                     "Failure detection paused: the leader loop was delayed by {} ms",
                     (now - lastPollNanos) / NANOS_PER_MILLI);
