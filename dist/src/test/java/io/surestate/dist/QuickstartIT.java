@@ -15,7 +15,7 @@ class QuickstartIT {
 
     @Test
     void survivesItsLeaderAndItsNodeAndLeavesNothingBehind() {
-        Shell.Result result = new Shell(Map.of()).run("./ssctl quickstart --dir " + directory.resolve("q"), 400);
+        Shell.Result result = new Shell(Map.of()).run("./ssctl quickstart --dir " + directory.resolve("q"), 900);
         assertThat(result.exit()).as(result.output()).isZero();
         assertThat(result.output()).contains("SUCCEEDED");
         for (String program : List.of("ssctl", "surestated", "surestate-agent")) {

@@ -20,7 +20,11 @@ class ReadmeIT {
         Shell shell = new Shell(Map.of());
         Shell.Running dev = shell.start(DEV);
         try {
-            await().atMost(Duration.ofMinutes(3)).until(() -> dev.text().contains("is ready"));
+            // The first start after a build makes the class-data archives.
+            await().atMost(Duration.ofMinutes(10))
+                    .until(() ->
+                            dev.text().contains("is ready") || !dev.process().isAlive());
+            assertThat(dev.text()).contains("is ready");
             for (String command : commands.subList(3, commands.size())) {
                 Shell.Result result = shell.run(command, 60);
                 assertThat(result.exit()).as(command + "\n" + result.output()).isZero();

@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "Examples:",
-            "  ssctl apply -f cluster/",
+            "  ssctl apply -f config/",
             "  echo 'tenant: {name: vision, weight: 2}' | ssctl apply -f -"
         })
 public final class ResourceApply extends ClusterCommand {

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 /** Deletes objects ({@code ssctl delete}). */
 @Command(
         description = "Delete objects, such as tenants and reservations: all of them, or none. A token is revoked.",
-        footer = {"", "Examples:", "  ssctl delete reservation firmware", "  ssctl delete -f cluster/old.yaml"})
+        footer = {"", "Examples:", "  ssctl delete reservation firmware", "  ssctl delete -f config/old.yaml"})
 public final class ResourceDelete extends ClusterCommand {
     @Parameters(
             paramLabel = "KIND NAME",

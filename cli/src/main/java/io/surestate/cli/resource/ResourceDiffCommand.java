@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 @Command(
         description =
                 "Show what ssctl apply would change, or why it would be refused. Prints nothing if the cluster matches the files.",
-        footer = {"", "Example:", "  ssctl diff -f cluster/"})
+        footer = {"", "Example:", "  ssctl diff -f config/"})
 public final class ResourceDiffCommand extends ClusterCommand {
     @Option(
             names = {"-f", "--file"},
