@@ -16,10 +16,14 @@ import io.surestate.testkit.cluster.ClusterLayout;
 import io.surestate.testkit.cluster.Digests;
 import io.surestate.testkit.cluster.ProcessCluster;
 import io.surestate.testkit.cluster.SubmitLoad;
+import io.surestate.testkit.compat.CommandOutput;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,6 +60,9 @@ class RollingUpgradeTest {
                     assertRaiseRefused(api);
                     upgradeServer(cluster, (leader + step) % 3);
                     awaitMore(load);
+                    if (release.hasLevel(FeatureLevels.TENANTS)) {
+                        changeTenantsAndReservations(layout, "t" + step);
+                    }
                     Digests.awaitEqual(layout);
                 }
                 cluster.stopAgent(AGENT);
@@ -73,6 +80,25 @@ class RollingUpgradeTest {
             Digests.awaitEqual(layout);
             assertReleasedServerStops(cluster, released, api);
         }
+    }
+
+    /** Old and new servers must store the same rows for these, and the same refusals. */
+    private static void changeTenantsAndReservations(ClusterLayout layout, String name) {
+        Map<String, Integer> codes = new LinkedHashMap<>();
+        codes.put("tenant create NAME --guaranteed gpu=2", 0);
+        codes.put("tenant create NAME-child --parent NAME --guaranteed gpu=3", 1);
+        codes.put("tenant create NAME-child --parent NAME", 0);
+        codes.put("tenant set NAME --parent NAME-child", 1);
+        codes.put("tenant delete NAME", 1);
+        codes.put("tenant delete NAME-child", 0);
+        codes.put("reservation create NAME --nodes n1 --start 2099-01-01T00:00:00Z --duration 1h", 0);
+        codes.put("reservation create NAME-bad --nodes absent --duration 1h", 1);
+        String servers = layout.endpoints().stream().map(Object::toString).collect(Collectors.joining(","));
+        codes.forEach((line, code) -> {
+            CommandOutput done =
+                    CommandOutput.of(servers, ("--timeout 2m " + line.replace("NAME", name)).split(" ", -1));
+            assertThat(done.code()).as(line + ": " + done.err()).isEqualTo(code);
+        });
     }
 
     private static void upgradeServer(ProcessCluster cluster, int server) {
@@ -102,6 +128,7 @@ class RollingUpgradeTest {
                         RaiseFeatureLevelRequest.newBuilder()
                                 .setHeader(RequestHeader.newBuilder()
                                         .setRequestId(UUID.randomUUID().toString()))
+                                .setLevel(FeatureLevels.NEWEST)
                                 .build(),
                         SOON)
                 .getMeta()
