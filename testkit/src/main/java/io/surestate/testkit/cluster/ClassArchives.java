@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * cluster before the first other one, and only where the programs lie in jars, as the virtual machine wants it. Thread-safe.
  */
 final class ClassArchives {
-    private static final Duration SOON = Duration.ofMinutes(3);
+    private static final Duration SOON = Duration.ofMinutes(10);
     private static final String CLASS_PATH = System.getProperty("java.class.path");
     private static final List<String> JARS = Arrays.stream(CLASS_PATH.split(File.pathSeparator, -1))
             .filter(entry -> entry.endsWith(".jar"))

@@ -135,13 +135,16 @@ class RollingUpgradeTest {
                 .getFeatureLevel();
     }
 
-    /** By a leader that knows no levels, or because another server does not support it. */
+    /** By a leader that knows no levels or not this one, or because another server does not support it. */
     private static void assertRaiseRefused(Api api) {
         assertThatThrownBy(() -> raise(api))
                 .isInstanceOfSatisfying(
                         SurestateException.class,
                         refused -> assertThat(refused.code())
-                                .isIn(ErrorCode.ERROR_CODE_UNSUPPORTED, ErrorCode.ERROR_CODE_ILLEGAL_STATE));
+                                .isIn(
+                                        ErrorCode.ERROR_CODE_UNSUPPORTED,
+                                        ErrorCode.ERROR_CODE_INVALID_ARGUMENT,
+                                        ErrorCode.ERROR_CODE_ILLEGAL_STATE));
     }
 
     private static void awaitPhase(Api api, String job, JobPhase phase) {
