@@ -26,7 +26,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Servers start from what a crash or a bad disk left of their snapshots. */
-@Tag("safety")
 class SnapshotCrashTest {
     private static final Duration SOON = Duration.ofMinutes(3);
     private static final int VICTIM = 2;
@@ -42,6 +41,7 @@ class SnapshotCrashTest {
     }
 
     @Test
+    @Tag("safety")
     void aServerWhoseSnapshotsShareADamagedFileFetchesOne() throws Exception {
         try (JvmCluster cluster = JvmCluster.start(layout);
                 Api api = Api.of(layout)) {
@@ -66,6 +66,7 @@ class SnapshotCrashTest {
     }
 
     @Test
+    @Tag("replication")
     void aKillBetweenAnyTwoFileOperationsLeavesTheOldSnapshotOrTheNew() throws Exception {
         assumeTrue(run("sh", "-c", "command -v cc") == 0, "needs a C compiler (Debian: gcc)");
         List<Path> images = recordInstallAndSnapshots();
