@@ -51,7 +51,7 @@ public final class NodeScope {
         return new NodeScope(nodes.and(filter::allows), names);
     }
 
-    /** Narrows a search to some nodes by name. A constraint that users must be told of is a {@link NodeFilter} instead. */
+    /** Narrows a search to some nodes by name. A constraint that needs an explanation is a {@link NodeFilter} instead. */
     public NodeScope filter(Predicate<String> allowed) {
         return new NodeScope(nodes.and(node -> allowed.test(node.name())), withheld);
     }

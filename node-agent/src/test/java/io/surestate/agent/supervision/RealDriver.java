@@ -97,7 +97,7 @@ final class RealDriver implements AutoCloseable {
         }
     }
 
-    /** Those that are told of the directory: spawner and launchers. */
+    /** Those whose command line names the directory: spawner and launchers. */
     List<ProcessHandle> processes() {
         return ProcessHandle.allProcesses()
                 .filter(process -> process.info().commandLine().orElse("").contains(root.toString()))
