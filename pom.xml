@@ -612,6 +612,12 @@
       </properties>
     </profile>
     <profile>
+      <id>operations</id>
+      <properties>
+        <groups>operations</groups>
+      </properties>
+    </profile>
+    <profile>
       <id>packaging</id>
       <properties>
         <groups>packaging</groups>

@@ -24,8 +24,8 @@ public final class Ranges {
                 : Optional.empty();
     }
 
-    /** In the largest unit of which it is a whole number; a day is 24 h. */
-    private static String describe(long millis) {
+    /** In the largest unit of which it is a whole number; a day is 24 h. Apply stores this text, so it is frozen. */
+    public static String describe(long millis) {
         if (millis % DAY_MILLIS == 0 && millis > DAY_MILLIS) {
             return millis / DAY_MILLIS + " days";
         }

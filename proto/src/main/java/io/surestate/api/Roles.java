@@ -14,6 +14,9 @@ public final class Roles {
     /** The principal of the cluster's own decisions. */
     public static final String LEADER = "leader";
 
+    /** The roles of people and programs, for messages and help texts. */
+    public static final String CLIENT_ROLES = "admin, operator, scheduler, user, viewer or metrics";
+
     private static final Pattern PRINCIPAL = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9._@-]{0,63}");
 
     private Roles() {}
@@ -24,7 +27,7 @@ public final class Roles {
     }
 
     public static Optional<Role> named(String name) {
-        return EnumSet.range(Role.ROLE_ADMIN, Role.ROLE_SERVER).stream()
+        return EnumSet.range(Role.ROLE_ADMIN, Role.ROLE_METRICS).stream()
                 .filter(role -> name(role).equals(name))
                 .findFirst();
     }
@@ -36,7 +39,7 @@ public final class Roles {
                     "name", name, "1-64 letters, digits or . _ @ -, other than " + ANONYMOUS + " and " + LEADER));
         }
         return switch (role) {
-            case ROLE_ADMIN, ROLE_OPERATOR ->
+            case ROLE_ADMIN, ROLE_OPERATOR, ROLE_METRICS ->
                 tenant.isEmpty()
                         ? Optional.empty()
                         : Optional.of(Names.message("tenant", tenant, "none: role " + name(role) + " is cluster-wide"));
@@ -46,7 +49,7 @@ public final class Roles {
                 tenant.isEmpty()
                         ? Optional.of("tenant: absent (expected: the tenant of the user)")
                         : Names.subdomainProblem("tenant", tenant);
-            default -> Optional.of(Names.message("role", name(role), "admin, operator, scheduler, user or viewer"));
+            default -> Optional.of(Names.message("role", name(role), CLIENT_ROLES));
         };
     }
 }

@@ -32,16 +32,13 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  ssctl token create alice --role user --tenant vision",
-            "  ssctl token create prometheus --role viewer --ttl 365d"
+            "  ssctl token create prometheus --role metrics --ttl 365d"
         })
 public final class TokenCreate extends ClusterCommand {
     @Parameters(paramLabel = "NAME", description = "The principal, usually the account name on the nodes.")
     private String name = "";
 
-    @Option(
-            names = "--role",
-            paramLabel = "ROLE",
-            description = "admin, operator, scheduler, user or viewer. Default: user.")
+    @Option(names = "--role", paramLabel = "ROLE", description = "One of " + Roles.CLIENT_ROLES + ". Default: user.")
     private String role = "user";
 
     @Option(names = "--ttl", paramLabel = "DURATION", description = "Lifetime, 1s to 3650d. Default: 90d.")
@@ -57,8 +54,7 @@ public final class TokenCreate extends ClusterCommand {
     @Override
     protected int execute(Session session) {
         Role parsed = Roles.named(role.toLowerCase(Locale.ROOT))
-                .orElseThrow(() -> CliException.usage(
-                        Names.message("--role", role, "admin, operator, scheduler, user or viewer")));
+                .orElseThrow(() -> CliException.usage(Names.message("--role", role, Roles.CLIENT_ROLES)));
         if (parsed == Role.ROLE_USER && session.tenant().isEmpty()) {
             throw CliException.usage("--tenant: absent (expected: the user's tenant, such as --tenant default)");
         }

@@ -1,9 +1,11 @@
 package io.surestate.cli.queue;
 
 import io.surestate.api.Names;
+import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.GetQueueRequest;
 import io.surestate.api.v1.SchedulingGrpc;
 import io.surestate.api.v1.Tenant;
+import io.surestate.api.v1.TenantLimits;
 import io.surestate.api.v1.TenantStatus;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.CliException;
@@ -14,6 +16,7 @@ import io.surestate.cli.connect.Session;
 import io.surestate.cli.output.OutputOption;
 import io.surestate.cli.output.Resource;
 import io.surestate.cli.output.Table;
+import io.surestate.manifest.Quantity;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -21,7 +24,7 @@ import picocli.CommandLine.Parameters;
 
 /** Shows a tenant with its usage ({@code ssctl tenant get}). */
 @Command(
-        description = "Show a tenant's quotas, usage and share.",
+        description = "Show a tenant's quotas, limits, usage and share.",
         footer = {"", "Example:", "  ssctl tenant get vision"})
 public final class TenantGet extends ClusterCommand {
     @Parameters(paramLabel = "NAME", description = "A tenant that was created or has jobs.")
@@ -60,6 +63,20 @@ public final class TenantGet extends ClusterCommand {
                 .row("Share:", QueueView.percent(status.getSharePpm()))
                 .row("Target share:", QueueView.percent(status.getFairSharePpm()))
                 .row("Queued jobs:", status.getPendingJobs());
+        TenantLimits limits = status.getEffectiveLimits();
+        head.pair("Max pending jobs:", limits.hasMaxPendingJobs() ? count(limits.getMaxPendingJobs()) : "")
+                .pair("Max pending tasks:", limits.hasMaxPendingTasks() ? count(limits.getMaxPendingTasks()) : "")
+                .pair("Max priority:", limits.hasMaxPriority() ? count(limits.getMaxPriority()) : "")
+                .pair("Default time limit:", duration(limits.getDefaultTimeLimitMillis()))
+                .pair("Max time limit:", duration(limits.getMaxTimeLimitMillis()));
         return head + (status.getResourcesCount() == 0 ? "" : "\n" + QueueView.usage(List.of(status)));
+    }
+
+    private static String count(int limit) {
+        return limit == SchedulingLimits.PENDING_LIMIT_MAX ? "unlimited" : Integer.toString(limit);
+    }
+
+    private static String duration(long millis) {
+        return millis == 0 ? "" : Quantity.formatDuration(millis);
     }
 }

@@ -1,6 +1,7 @@
 package io.surestate.cli.queue;
 
 import io.surestate.api.v1.PutTenantRequest;
+import io.surestate.api.v1.PutTenantResponse;
 import io.surestate.api.v1.SchedulingGrpc;
 import io.surestate.api.v1.TenantUpdate;
 import io.surestate.cli.CliContext;
@@ -55,6 +56,9 @@ public abstract class TenantPut extends ClusterCommand {
     private Optional<Boolean> preempt = Optional.empty();
 
     @Mixin
+    private final LimitOptions limits = new LimitOptions();
+
+    @Mixin
     private final RequestIdOption mutation = new RequestIdOption();
 
     private final boolean create;
@@ -72,23 +76,28 @@ public abstract class TenantPut extends ClusterCommand {
         guaranteed.map(text -> QuotaText.parse("--guaranteed", text)).ifPresent(update::setGuaranteed);
         max.map(text -> QuotaText.parse("--max", text)).ifPresent(update::setMax);
         preempt.ifPresent(update::setPreemptLowerPriority);
+        limits.addTo(update);
         if (!create && update.build().equals(TenantUpdate.getDefaultInstance())) {
             throw CliException.usage(
-                    "options: none (expected: --parent, --weight, --guaranteed, --max or --preempt-lower-priority)");
+                    "options: none (expected: --parent, --weight, --guaranteed, --max, --preempt-lower-priority or a limit)");
         }
-        session.call(
+        PutTenantResponse done = session.call(
                 create ? SchedulingGrpc.getCreateTenantMethod() : SchedulingGrpc.getUpdateTenantMethod(),
                 PutTenantRequest.newBuilder()
                         .setHeader(session.header(mutation.requestId()))
                         .setTenant(update.setName(name))
                         .build());
+        if (update.hasLimits() && !done.getTenant().hasLimits()) {
+            throw CliException.refused(
+                    "limits: not stored, although the rest was (expected: servers of version 0.3.0 or later)");
+        }
         context.out().println("tenant " + name + (create ? " created" : " changed"));
         return ExitCode.DONE;
     }
 
     /** {@code ssctl tenant create}. */
     @Command(
-            description = "Create a tenant with a weight and quotas.",
+            description = "Create a tenant with a weight, quotas and limits.",
             footer = {
                 "",
                 "Examples:",
@@ -104,7 +113,12 @@ public abstract class TenantPut extends ClusterCommand {
     /** {@code ssctl tenant set}. */
     @Command(
             description = "Change a tenant. What is not given stays. Lowering a maximum stops no job.",
-            footer = {"", "Example:", "  ssctl tenant set vision --weight 2 --max none"})
+            footer = {
+                "",
+                "Examples:",
+                "  ssctl tenant set vision --weight 2 --max none",
+                "  ssctl tenant set vision --max-pending-jobs 5000 --max-priority 0 --max-time 2d"
+            })
     public static final class Update extends TenantPut {
         public Update(CliContext context, Connection connection) {
             super(context, connection, false);

@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
             "  ssctl cluster enrol alice --role user --tenant vision"
         })
 public final class ClusterEnrol implements Callable<Integer> {
-    private static final String ROLES = "agent, server, admin, operator, scheduler, user or viewer";
+    private static final String ROLES = "agent, server, " + Roles.CLIENT_ROLES;
 
     private final CliContext context;
     private final Connection connection;

@@ -82,6 +82,8 @@ public interface JobLimits {
 
     long TIME_LIMIT_MILLIS_MAX = 3_650 * 86_400_000L;
 
+    long TIME_LIMIT_MILLIS_MIN = 1_000;
+
     int LIVE_TASKS_MAX = 1_000_000;
 
     /** Between the stop signal and the kill. */

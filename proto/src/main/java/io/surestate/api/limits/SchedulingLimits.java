@@ -51,4 +51,7 @@ public interface SchedulingLimits {
 
     /** Kinds of jobs whose run times a scheduling queue remembers. */
     int RUN_KINDS_MAX = 100_000;
+
+    /** The largest limit on the pending jobs or tasks of a tenant. */
+    int PENDING_LIMIT_MAX = 1_000_000_000;
 }

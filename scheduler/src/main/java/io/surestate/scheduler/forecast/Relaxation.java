@@ -8,10 +8,12 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Resources;
 import io.surestate.api.v1.TaskGroup;
+import io.surestate.api.v1.TenantLimits;
 import io.surestate.api.v1.Topology;
 import io.surestate.scheduler.cluster.BackfillReservation;
 import io.surestate.scheduler.filter.NodeFilters;
 import io.surestate.scheduler.pool.TaskFilter;
+import io.surestate.statemachine.state.ClusterState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -41,9 +43,10 @@ record Relaxation(
     private static final long LIMIT_MINUTES_MAX = 30 * 24 * 60;
 
     /** The changes that the job's owner can make. */
-    static List<Relaxation> of(Job job, Optional<BackfillReservation> head) {
+    static List<Relaxation> of(ClusterState state, Job job, Optional<BackfillReservation> head) {
         List<Relaxation> all = new ArrayList<>();
         JobSpec spec = job.getSpec();
+        TenantLimits limits = state.policy().limits(job.getTenant());
         for (int group = 0; group < Math.min(GROUPS_MAX, spec.getGroupsCount()); group++) {
             GroupChanges changes = new GroupChanges(job, group, all);
             changes.addAmounts();
@@ -52,16 +55,22 @@ record Relaxation(
         if (!spec.getTopology().equals(Topology.getDefaultInstance())) {
             all.add(single("topology", with(job, JobSpec.Builder::clearTopology), "drop the job's topology", DROPPED));
         }
-        long minutes =
+        long stated =
                 spec.getTimeLimitMillis() == 0 ? LIMIT_MINUTES_MAX + 1 : up(spec.getTimeLimitMillis(), MINUTE_MILLIS);
+        long minutes = limits.getMaxTimeLimitMillis() == 0
+                ? stated
+                : Math.min(stated, limits.getMaxTimeLimitMillis() / MINUTE_MILLIS + 1);
         all.add(new Relaxation(
                 "timeLimit",
                 (int) minutes - 1,
                 step -> with(job, changed -> changed.setTimeLimitMillis((minutes - step) * MINUTE_MILLIS)),
                 step -> "set timeLimit to " + duration(minutes - step),
                 step -> spec.getTimeLimitMillis() == 0 ? DROPPED - 0.1 : (double) step / (double) minutes));
+        // Priority comes before fair share, so a higher one would outbid any other tenant that waits.
+        boolean waitsAlone = state.backlogs().keySet().stream().allMatch(job.getTenant()::equals);
+        int highest = limits.hasMaxPriority() ? limits.getMaxPriority() : JobLimits.PRIORITY_ABSOLUTE_MAX;
         head.map(reservation -> reservation.job().getSpec().getPriority() + 1)
-                .filter(priority -> priority > spec.getPriority() && priority <= JobLimits.PRIORITY_ABSOLUTE_MAX)
+                .filter(priority -> waitsAlone && priority > spec.getPriority() && priority <= highest)
                 .ifPresent(priority -> all.add(single(
                         "priority",
                         with(job, changed -> changed.setPriority(priority)),

@@ -49,7 +49,9 @@ public final class StartTrials {
         Optional<Suggestion> best = Optional.empty();
         double bestSize = Double.MAX_VALUE;
         for (Relaxation relaxation : Relaxation.of(
-                job, queue.head().filter(head -> !head.job().getUid().equals(job.getUid())))) {
+                snapshot.state(),
+                job,
+                queue.head().filter(head -> !head.job().getUid().equals(job.getUid())))) {
             OptionalInt step = starts(relaxation.job().apply(relaxation.steps()))
                     ? Bisection.first(
                             1,

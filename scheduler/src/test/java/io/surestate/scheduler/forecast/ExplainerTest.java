@@ -32,6 +32,8 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Tag;
 import net.jqwik.api.statistics.Statistics;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ExplainerTest {
     private final TestCluster cluster = new TestCluster().nodes(2, "h", 8).nodes(1, "a", 2);
@@ -68,6 +70,25 @@ class ExplainerTest {
         assertThat(before.getSuggestion()).isEqualTo("set timeLimit to 1h30m");
         assertThat(before.getPosition()).isEqualTo(2);
         assertThat(before.getExpectedStartMillis()).isEqualTo(START + 91 * MINUTE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"t,1000,set priority to 6", "t,5,''", "other,1000,''"})
+    void suggestsAPriorityOnlyWithinTheTenantAndItsLimit(String tenantOfHead, int highest, String suggestion) {
+        cluster.tenant("t", tenant -> tenant.getLimitsBuilder().setMaxPriority(highest));
+        cluster.run(job("t", "running", 1, 8, 30_000));
+        Job.Builder head = job(tenantOfHead, "head", 2, 8, HOUR);
+        head.getSpecBuilder().setPriority(5);
+        cluster.run(head);
+        Job.Builder behind = job("t", "behind", 1, 1, HOUR);
+        cluster.reserve(AdvanceReservation.newBuilder()
+                .setName("other-model")
+                .addNodes("a-0")
+                .setStartMillis(START)
+                .setDurationMillis(9 * HOUR));
+        cluster.run(behind);
+
+        assertThat(explain("behind").getSuggestion()).isEqualTo(suggestion);
     }
 
     @Test

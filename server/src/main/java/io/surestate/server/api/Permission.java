@@ -12,9 +12,9 @@ import java.util.stream.Stream;
 /** The access policy: each RPC and HTTP route needs one permission, and each permission names the roles that have it. */
 public enum Permission {
     STATUS("admin operator scheduler user viewer server", "Cluster/GetStatus Cluster/ListServers Cluster/GetDigest"),
-    HEALTH("admin operator scheduler user viewer agent server", "Health/Check Health/Watch /healthz /readyz /"),
-    METRICS("admin operator viewer", "/metrics /metrics/nodes"),
-    IDENTITY("admin operator scheduler user viewer agent server", "Access/WhoAmI"),
+    HEALTH("admin operator scheduler user viewer agent server metrics", "Health/Check Health/Watch /healthz /readyz /"),
+    METRICS("admin operator viewer metrics", "/metrics /metrics/nodes"),
+    IDENTITY("admin operator scheduler user viewer agent server metrics", "Access/WhoAmI"),
     READ("admin operator scheduler user viewer", """
             Jobs/GetJob Jobs/ListJobs Jobs/ListJobEvents
             Nodes/GetNode Nodes/ListNodes Nodes/ListTelemetry Nodes/ListRefusedAgents
@@ -23,7 +23,8 @@ public enum Permission {
             Configuration/GetResource Configuration/ListResources Configuration/DiffResources
             Watch/WatchChanges ServerReflection/ServerReflectionInfo"""),
     OWN_REQUESTS("admin operator scheduler user", "Requests/GetOutcome Requests/AcknowledgeOutcomes"),
-    JOBS("admin user", "Jobs/SubmitJob Jobs/CancelJob Jobs/ResizeJob Jobs/UpdateJob Jobs/ReadOutput Jobs/FetchFiles"),
+    JOBS("admin user", "Jobs/SubmitJob Jobs/ResizeJob Jobs/UpdateJob Jobs/ReadOutput Jobs/FetchFiles"),
+    CANCEL("admin operator user", "Jobs/CancelJob"),
     EXEC("admin user", "Jobs/Exec"),
     PLANS(
             "admin scheduler",

@@ -50,6 +50,12 @@ public final class FeatureLevels {
     /** Objects of every resource kind are put and deleted by the same commands, and record their revision. */
     public static final int RESOURCE_KINDS = 8;
 
+    /** Tenants have limits on pending jobs, priority and time limits. */
+    public static final int TENANT_LIMITS = 8;
+
+    /** A token can have the role {@code metrics}. */
+    public static final int METRICS_ROLE = 8;
+
     /** Highest level whose entries this build applies; of new clusters. */
     public static final int NEWEST = 8;
 

@@ -23,7 +23,9 @@ import java.util.TreeSet;
 public final class SubmitJobHandler {
     public Outcome decide(StateTransaction txn, SubmitJob command) {
         Job request = command.getJob();
-        return refusal(txn, request).orElseGet(() -> Outcomes.job(create(txn, request)));
+        return refusal(txn, request)
+                .or(() -> SubmissionLimits.refusal(txn.state(), request))
+                .orElseGet(() -> Outcomes.job(create(txn, request)));
     }
 
     static Optional<Outcome> refusal(StateTransaction txn, Job job) {

@@ -9,6 +9,7 @@ import io.surestate.api.v1.ClusterSettings;
 import io.surestate.api.v1.ConfigResource.KindCase;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Settings;
+import io.surestate.api.v1.TenantLimits;
 import io.surestate.log.v1.Outcome;
 import io.surestate.statemachine.decision.Caller;
 import io.surestate.statemachine.decision.StateTransaction;
@@ -68,7 +69,9 @@ public final class SettingsKind extends ResourceKind<ClusterSettings> {
                 settings.getHoldDownMillis(),
                 NodeLimits.HOLD_DOWN_MILLIS_MIN,
                 NodeLimits.HOLD_DOWN_MILLIS_MAX));
-        return settings.toBuilder().setPending(true).build();
+        ClusterSettings.Builder admitted = settings.toBuilder().setPending(true);
+        TenantLimits limits = TenantLimitsAdmission.admit("tenantLimits", requested.getTenantLimits());
+        return (limits.getSerializedSize() == 0 ? admitted : admitted.setTenantLimits(limits)).build();
     }
 
     /** Until the first put, the object shows the settings of the bootstrap. */

@@ -3,6 +3,7 @@ package io.surestate.statemachine.resource;
 import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Tenant;
+import io.surestate.api.v1.TenantLimits;
 import io.surestate.api.v1.TenantUpdate;
 import io.surestate.log.v1.Outcome;
 import io.surestate.log.v1.PutTenant;
@@ -17,10 +18,10 @@ import java.util.Optional;
 /** The commands of {@code ssctl tenant}, which change single fields. The leader has checked names and ranges. */
 public final class TenantHandler {
     public Outcome put(StateTransaction txn, PutTenant command) {
-        if (!txn.hasLevel(FeatureLevels.TENANTS)) {
-            return Outcomes.needsLevel(txn.state().meta(), FeatureLevels.TENANTS);
-        }
         TenantUpdate update = command.getTenant();
+        if (!txn.hasLevel(levelFor(update))) {
+            return Outcomes.needsLevel(txn.state().meta(), levelFor(update));
+        }
         SchedulingPolicy policy = txn.state().policy();
         Optional<Tenant> before = policy.tenant(update.getName());
         if (command.getCreate() && before.isPresent()) {
@@ -72,7 +73,28 @@ public final class TenantHandler {
         if (update.hasPreemptLowerPriority()) {
             tenant.setPreemptLowerPriority(update.getPreemptLowerPriority());
         }
+        if (changesLimits(update)) {
+            TenantLimits.Builder limits = tenant.getLimits().toBuilder();
+            update.getInheritedLimitsList()
+                    .forEach(name ->
+                            limits.clearField(TenantLimits.getDescriptor().findFieldByName(name)));
+            limits.mergeFrom(update.getLimits());
+            if (limits.getAllFields().isEmpty()) {
+                tenant.clearLimits();
+            } else {
+                tenant.setLimits(limits);
+            }
+        }
         return tenant.setName(update.getName());
+    }
+
+    /** The feature level from which all servers apply this update alike. */
+    public static int levelFor(TenantUpdate update) {
+        return changesLimits(update) ? FeatureLevels.TENANT_LIMITS : FeatureLevels.TENANTS;
+    }
+
+    private static boolean changesLimits(TenantUpdate update) {
+        return update.hasLimits() || update.getInheritedLimitsCount() > 0;
     }
 
     public Outcome delete(StateTransaction txn, String name) {

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Tenants, with their weights and quotas. */
+/** Tenants, with their weights, quotas and limits. */
 public final class TenantKind extends ResourceKind<Tenant> {
     TenantKind() {
         super(KindCase.TENANT, Tenant.class, Tenant.parser(), Tenant::getName, SchedulingLimits.TENANTS_MAX);
@@ -32,12 +32,13 @@ public final class TenantKind extends ResourceKind<Tenant> {
         }
         long weight = tenant.getWeight() == 0 ? 1 : tenant.getWeight();
         require(Ranges.problem("weight", weight, 1, Long.MAX_VALUE));
-        return withoutEmptyQuotas(Tenant.newBuilder()
+        return withoutEmptyParts(Tenant.newBuilder()
                 .setName(tenant.getName())
                 .setParent(tenant.getParent())
                 .setWeight(weight)
                 .setGuaranteed(quota("guaranteed", tenant.getGuaranteed()))
                 .setMax(quota("max", tenant.getMax()))
+                .setLimits(TenantLimitsAdmission.admit("limits", tenant.getLimits()))
                 .setPreemptLowerPriority(tenant.getPreemptLowerPriority()));
     }
 
@@ -67,12 +68,15 @@ public final class TenantKind extends ResourceKind<Tenant> {
                 .build();
     }
 
-    private static Tenant withoutEmptyQuotas(Tenant.Builder tenant) {
+    private static Tenant withoutEmptyParts(Tenant.Builder tenant) {
         if (tenant.getGuaranteed().getSerializedSize() == 0) {
             tenant.clearGuaranteed();
         }
         if (tenant.getMax().getSerializedSize() == 0) {
             tenant.clearMax();
+        }
+        if (tenant.getLimits().getSerializedSize() == 0) {
+            tenant.clearLimits();
         }
         return tenant.build();
     }
@@ -87,7 +91,7 @@ public final class TenantKind extends ResourceKind<Tenant> {
     @Override
     protected Tenant merge(StateTransaction txn, Caller caller, Optional<Tenant> before, Tenant admitted) {
         return before.filter(present ->
-                        withoutEmptyQuotas(present.toBuilder().clearRevision()).equals(admitted))
+                        withoutEmptyParts(present.toBuilder().clearRevision()).equals(admitted))
                 .orElse(admitted);
     }
 

@@ -12,6 +12,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SortedMap;
 import java.util.SortedSet;
 
 /** The live cluster state at one revision. Immutable. */
@@ -129,6 +130,11 @@ public final class ClusterState {
     /** Schedulable jobs by priority, then age. */
     public SortedSet<PendingJob> pending() {
         return jobs.pending();
+    }
+
+    /** By tenant, of those with pending jobs. */
+    public SortedMap<String, Backlog> backlogs() {
+        return jobs.backlogs();
     }
 
     /** Running jobs below their desired tasks or spares, in queue order. */

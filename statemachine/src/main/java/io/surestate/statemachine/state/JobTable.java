@@ -13,6 +13,7 @@ import org.pcollections.TreePSet;
 /**
  * All live jobs with the indexes that decisions need. Immutable.
  *
+ * @param backlogs by tenant, of those with pending jobs
  * @param bytes estimated heap of all jobs, without their tasks
  */
 record JobTable(
@@ -20,13 +21,14 @@ record JobTable(
         TreePMap<String, String> uidByName,
         TreePSet<PendingJob> pending,
         TreePSet<PendingJob> growing,
+        TreePMap<String, Backlog> backlogs,
         int running,
         int stopping,
         int nominated,
         int tasks,
         long bytes) {
-    static final JobTable EMPTY =
-            new JobTable(TreePMap.empty(), TreePMap.empty(), TreePSet.empty(), TreePSet.empty(), 0, 0, 0, 0, 0);
+    static final JobTable EMPTY = new JobTable(
+            TreePMap.empty(), TreePMap.empty(), TreePSet.empty(), TreePSet.empty(), TreePMap.empty(), 0, 0, 0, 0, 0);
 
     Optional<JobEntry> job(String uid) {
         return Optional.ofNullable(byUid.get(uid));
@@ -93,6 +95,7 @@ record JobTable(
                 uidByName,
                 pending,
                 more,
+                backlogs,
                 running,
                 stopping,
                 nominated,
@@ -114,6 +117,7 @@ record JobTable(
                 names,
                 JobGates.isSchedulable(job) ? pending.plus(PendingJob.of(job)) : pending,
                 entry.wantsMore() ? growing.plus(PendingJob.of(job)) : growing,
+                backlogsPlus(job.getTenant(), Backlog.of(job)),
                 running + (phase == JobPhase.JOB_PHASE_RUNNING ? 1 : 0),
                 stopping + (JobGates.isStopping(phase) ? 1 : 0),
                 nominated + (phase == JobPhase.JOB_PHASE_NOMINATED ? 1 : 0),
@@ -134,11 +138,20 @@ record JobTable(
                 names,
                 JobGates.isSchedulable(job) ? pending.minus(PendingJob.of(job)) : pending,
                 entry.wantsMore() ? growing.minus(PendingJob.of(job)) : growing,
+                backlogsPlus(job.getTenant(), Backlog.of(job).negated()),
                 running - (phase == JobPhase.JOB_PHASE_RUNNING ? 1 : 0),
                 stopping - (JobGates.isStopping(phase) ? 1 : 0),
                 nominated - (phase == JobPhase.JOB_PHASE_NOMINATED ? 1 : 0),
                 tasks - entry.tasks().size(),
                 bytes - entry.heapBytes());
+    }
+
+    private TreePMap<String, Backlog> backlogsPlus(String tenant, Backlog more) {
+        if (more.jobs() == 0) {
+            return backlogs;
+        }
+        Backlog sum = backlogs.getOrDefault(tenant, Backlog.NONE).plus(more);
+        return sum.jobs() == 0 ? backlogs.minus(tenant) : backlogs.plus(tenant, sum);
     }
 
     /** Neither part may hold a slash. */

@@ -1,8 +1,10 @@
 package io.surestate.statemachine.state;
 
 import io.surestate.api.v1.AdvanceReservation;
+import io.surestate.api.v1.ClusterSettings;
 import io.surestate.api.v1.ConfigResource.KindCase;
 import io.surestate.api.v1.Tenant;
+import io.surestate.api.v1.TenantLimits;
 import java.util.Collection;
 import java.util.Optional;
 
@@ -16,6 +18,27 @@ public final class SchedulingPolicy {
 
     public Optional<Tenant> tenant(String name) {
         return Optional.ofNullable(table.of(KindCase.TENANT, Tenant.class).get(name));
+    }
+
+    /** The limits in effect for a tenant: each is its own, or the nearest ancestor's, or that of the cluster's settings. */
+    public TenantLimits limits(String name) {
+        TenantLimits limits = TenantLimits.getDefaultInstance();
+        for (Optional<Tenant> at = tenant(name);
+                at.isPresent();
+                at = tenant(at.get().getParent())) {
+            limits = overriding(at.get().getLimits(), limits);
+        }
+        for (ClusterSettings settings :
+                table.of(KindCase.SETTINGS, ClusterSettings.class).values()) {
+            limits = overriding(settings.getTenantLimits(), limits);
+        }
+        return limits;
+    }
+
+    private static TenantLimits overriding(TenantLimits inherited, TenantLimits own) {
+        return inherited.getSerializedSize() == 0
+                ? own
+                : inherited.toBuilder().mergeFrom(own).build();
     }
 
     /** By name. */

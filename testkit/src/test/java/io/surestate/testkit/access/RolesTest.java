@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("safety")
 class RolesTest {
     private static final List<String> ROLES =
-            List.of("admin", "operator", "scheduler", "user", "viewer", "agent", "server");
+            List.of("admin", "operator", "scheduler", "user", "viewer", "agent", "server", "metrics");
 
     @Test
     void everyRpcAllowsTheRolesThatTheManualStates(@TempDir Path directory) throws IOException {

@@ -20,7 +20,7 @@ enum Category {
     /** Of a call that was allowed; empty if it is not recorded. */
     static Optional<Category> of(Permission permission) {
         return switch (permission) {
-            case JOBS, EXEC, PLANS -> Optional.of(WORKLOAD);
+            case JOBS, CANCEL, EXEC, PLANS -> Optional.of(WORKLOAD);
             case OPERATE, TOKENS, AUDIT, BACKUP -> Optional.of(ADMINISTRATION);
             case AGENT -> Optional.of(AGENTS);
             case STATUS, HEALTH, METRICS, IDENTITY, READ, OWN_REQUESTS, PEER, NONE -> Optional.empty();

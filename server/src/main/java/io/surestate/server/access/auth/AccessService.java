@@ -29,6 +29,7 @@ import io.surestate.server.api.Problems;
 import io.surestate.server.api.Reads;
 import io.surestate.server.api.Replies;
 import io.surestate.server.api.request.Mutations;
+import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -70,6 +71,9 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
                     Authorizer.tenant(request.getHeader().getTenant()),
                     Envelope.newBuilder()
                             .setCreateToken(CreateToken.newBuilder().setToken(validated(request))),
+                    view -> request.getRole() == Role.ROLE_METRICS
+                            ? Problems.belowLevel(view, FeatureLevels.METRICS_ROLE)
+                            : Optional.empty(),
                     done -> CreateTokenResponse.newBuilder()
                             .setToken(done.outcome().getToken())
                             .setRevision(done.revision())

@@ -37,7 +37,7 @@ public record OidcIssuer(
      * Grants a role to a group.
      *
      * @param group Group name, exactly as in the groups claim. Required.
-     * @param role One of {@code admin}, {@code operator}, {@code scheduler}, {@code user} and {@code viewer}. Required.
+     * @param role One of {@code admin}, {@code operator}, {@code scheduler}, {@code user}, {@code viewer} and {@code metrics}. Required.
      * @param tenant Tenant to which the role is confined; {@code user} needs one, {@code admin} and {@code operator} take none. Default: all tenants.
      */
     public record Binding(String group, String role, String tenant) {
@@ -47,7 +47,7 @@ public record OidcIssuer(
             tenant = orDefault(tenant, "");
             Optional<Role> known = Roles.named(role);
             if (known.isEmpty()) {
-                throw invalid(Names.message("bindings.role", role, "admin, operator, scheduler, user or viewer"));
+                throw invalid(Names.message("bindings.role", role, Roles.CLIENT_ROLES));
             }
             Roles.clientProblem("oidc", known.get(), tenant).ifPresent(problem -> {
                 throw invalid("bindings." + problem);

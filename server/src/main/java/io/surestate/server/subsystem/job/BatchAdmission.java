@@ -25,7 +25,6 @@ import java.util.Optional;
 
 /** Validates the fields that say when and on which nodes a job runs: times, dependencies, arrays and node selectors. */
 final class BatchAdmission {
-    private static final long TIME_LIMIT_MILLIS_MIN = 1_000;
     private static final Instant LATEST = Instant.parse("9999-12-31T23:59:59Z");
 
     private BatchAdmission() {}
@@ -34,7 +33,10 @@ final class BatchAdmission {
         JobSpec spec = job.getSpec();
         if (spec.getTimeLimitMillis() != 0) {
             Problems.duration(
-                    "timeLimit", spec.getTimeLimitMillis(), TIME_LIMIT_MILLIS_MIN, JobLimits.TIME_LIMIT_MILLIS_MAX);
+                    "timeLimit",
+                    spec.getTimeLimitMillis(),
+                    JobLimits.TIME_LIMIT_MILLIS_MIN,
+                    JobLimits.TIME_LIMIT_MILLIS_MAX);
         }
         if (spec.getStopGraceMillis() != 0) {
             Problems.duration(

@@ -65,6 +65,7 @@ import io.surestate.server.subsystem.scheduling.Feasibility;
 import io.surestate.server.subsystem.scheduling.SchedulingLoop;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.job.SubmissionLimits;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -115,7 +116,9 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                     JobsGrpc.getSubmitJobMethod(),
                     request,
                     view -> JobTarget.dependenciesAreLive(view, admitted),
-                    view -> submission(request, JobTarget.withDependencyUids(view, admitted)));
+                    view -> submission(
+                            request,
+                            SubmissionLimits.withDefaults(view.state(), JobTarget.withDependencyUids(view, admitted))));
         });
     }
 
@@ -125,7 +128,11 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                 request,
                 admitted.getTenant(),
                 Envelope.newBuilder().setSubmitJob(SubmitJob.newBuilder().setJob(admitted)),
-                view -> BatchAdmission.refusal(view, admitted)
+                view -> SubmissionLimits.refusal(view.state(), admitted)
+                        .map(outcome -> Refused.of(
+                                outcome.getRejected().getCode(),
+                                outcome.getRejected().getMessage()))
+                        .or(() -> BatchAdmission.refusal(view, admitted))
                         .or(() -> request.getAllowFuture() ? Optional.empty() : feasibility.refusal(view, admitted)),
                 done -> SubmitJobResponse.newBuilder()
                         // A job that is only validated has no uid.

@@ -1,11 +1,15 @@
 package io.surestate.server.subsystem.queue;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.UnknownFieldSet;
+import io.surestate.api.Names;
 import io.surestate.api.v1.QueueSettings;
 import io.surestate.api.v1.Tenant;
+import io.surestate.api.v1.TenantLimits;
 import io.surestate.api.v1.TenantUpdate;
 import io.surestate.server.api.Problems;
 import io.surestate.statemachine.resource.ResourceKinds;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Validates and normalizes changes of tenants and queue settings. Pure. The tree is checked by apply. */
@@ -20,7 +24,8 @@ final class PolicyAdmission {
                 .setName(requested.getName())
                 .setParent(requested.getParent())
                 .setGuaranteed(requested.getGuaranteed())
-                .setMax(requested.getMax());
+                .setMax(requested.getMax())
+                .setLimits(requested.getLimits());
         Tenant admitted = Problems.admit(ResourceKinds.TENANT, whole.build());
         if (requested.hasWeight()) {
             Problems.range("weight", requested.getWeight(), 1, Long.MAX_VALUE);
@@ -32,7 +37,21 @@ final class PolicyAdmission {
         if (requested.hasMax()) {
             update.setMax(admitted.getMax());
         }
+        if (requested.hasLimits()) {
+            update.setLimits(admitted.getLimits());
+        }
+        inheritedLimits(requested.getInheritedLimitsList());
         return update.build();
+    }
+
+    private static void inheritedLimits(List<String> names) {
+        List<String> known = TenantLimits.getDescriptor().getFields().stream()
+                .map(FieldDescriptor::getName)
+                .toList();
+        Problems.range("inheritedLimits entries", names.size(), 0, known.size());
+        names.stream().filter(name -> !known.contains(name)).findFirst().ifPresent(name -> {
+            throw Problems.invalid(Names.message("inheritedLimits", name, "one of " + String.join(", ", known)));
+        });
     }
 
     static QueueSettings settings(QueueSettings requested) {

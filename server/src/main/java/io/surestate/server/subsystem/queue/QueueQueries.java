@@ -10,6 +10,7 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobExplanation;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.QueueEntry;
+import io.surestate.api.v1.TenantLimits;
 import io.surestate.api.v1.TenantStatus;
 import io.surestate.scheduler.cluster.ClusterQueue;
 import io.surestate.scheduler.cluster.JobFacts;
@@ -132,8 +133,13 @@ public final class QueueQueries {
         long bytes = 0;
         for (TenantStatus status : snapshot.tenants()) {
             if ((tenant.isEmpty() || status.getTenant().getName().equals(tenant)) && bytes < ApiLimits.PAGE_BYTES_MAX) {
-                bytes += status.getSerializedSize();
-                response.addTenants(status);
+                TenantLimits limits =
+                        snapshot.state().policy().limits(status.getTenant().getName());
+                bytes += status.getSerializedSize() + limits.getSerializedSize();
+                response.addTenants(
+                        limits.getSerializedSize() == 0
+                                ? status
+                                : status.toBuilder().setEffectiveLimits(limits).build());
             }
         }
         if (!snapshot.selected().isEmpty()) {

@@ -48,7 +48,9 @@ import io.surestate.server.subsystem.job.JobAdmission;
 import io.surestate.server.subsystem.job.batch.JobScope;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.job.SubmissionLimits;
 import io.surestate.statemachine.resource.ResourceKinds;
+import io.surestate.statemachine.resource.TenantHandler;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -204,12 +206,15 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
             RequestHeader header,
             Envelope.Builder command,
             Function<CommandOutcome, R> reply) {
+        int level = command.hasPutTenant()
+                ? TenantHandler.levelFor(command.getPutTenant().getTenant())
+                : FeatureLevels.TENANTS;
         return mutations.submit(new Mutations.Mutation<>(
                 method,
                 request,
                 Authorizer.tenant(header.getTenant()),
                 command,
-                view -> Problems.belowLevel(view, FeatureLevels.TENANTS),
+                view -> Problems.belowLevel(view, level),
                 reply));
     }
 
@@ -233,10 +238,12 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
             }
             return onLeader(SchedulingGrpc.getExplainJobMethod(), request, view -> {
                 Job job = request.hasDraft()
-                        ? JobAdmission.admit(
-                                request.getDraft(),
-                                scope.tenant(),
-                                Callers.current().getPrincipal())
+                        ? SubmissionLimits.withDefaults(
+                                view.state(),
+                                JobAdmission.admit(
+                                        request.getDraft(),
+                                        scope.tenant(),
+                                        Callers.current().getPrincipal()))
                         : scope.require(view, request.getJob());
                 return (request.hasDraft() ? queries.explainDraft(view, job) : queries.explain(view, job))
                         .thenApply(explanation -> ExplainJobResponse.newBuilder()
