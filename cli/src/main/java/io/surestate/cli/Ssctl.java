@@ -47,6 +47,7 @@ import io.surestate.cli.node.NodeCordon;
 import io.surestate.cli.node.NodeDrain;
 import io.surestate.cli.node.NodeFence;
 import io.surestate.cli.node.NodeGet;
+import io.surestate.cli.node.NodeLabel;
 import io.surestate.cli.node.NodeList;
 import io.surestate.cli.node.NodeRegister;
 import io.surestate.cli.node.NodeRemove;
@@ -270,6 +271,7 @@ public final class Ssctl {
         commands.put("top", () -> new NodeTop(context, connection));
         commands.put("register", () -> new NodeRegister(context, connection));
         commands.put("remove", () -> new NodeRemove(context, connection));
+        commands.put("label", () -> new NodeLabel(context, connection));
         commands.put("cordon", () -> new NodeCordon(context, connection));
         commands.put("uncordon", () -> new NodeUncordon(context, connection));
         commands.put("drain", () -> new NodeDrain(context, connection));

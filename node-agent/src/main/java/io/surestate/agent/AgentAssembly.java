@@ -184,6 +184,13 @@ final class AgentAssembly {
                         scans.table().identify(ProcessHandle.current().pid()).orElseThrow(),
                         ownWatchdog),
                 scans.table());
+        HooksAssembly hooks = HooksAssembly.of(
+                set(config.hooks()),
+                identity.nodeName(),
+                dataDir.path().resolve("hooks"),
+                settings,
+                () -> devices.snapshot().spec(),
+                driver);
         ClusterClient client = client();
         Set<String> running = ConcurrentHashMap.newKeySet();
         OutputStreams output = new OutputStreams(
@@ -195,7 +202,7 @@ final class AgentAssembly {
                 identity,
                 new AgentCore.Parts(
                         new GrpcAgentLink(client, threads.agent(), clock),
-                        driver,
+                        hooks.driver(),
                         watchdog,
                         new TaskStreams(
                                 output,
@@ -203,7 +210,8 @@ final class AgentAssembly {
                                 new ArchiveStreams(client, new TaskArchive(settings), threads.commands())),
                         devices::snapshot,
                         telemetry(() -> nvlinks.with(readings(devices, settings.mps())), threads),
-                        random),
+                        random,
+                        hooks.health()),
                 0);
         Runnable publish = () -> {
             Set<String> now = driver.tasks().stream()

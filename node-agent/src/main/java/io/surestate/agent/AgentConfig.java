@@ -49,6 +49,7 @@ import org.jspecify.annotations.Nullable;
  * @param tls This node's certificate, with the subject {@code CN=nodeName,O=agent}. Relative paths start at this file's
  *     directory; changed files are reloaded. Default: no encryption.
  * @param retention How long the logs and files of tasks stay on this node.
+ * @param hooks Health checks, prolog, epilog and repair.
  */
 public record AgentConfig(
         @Nullable String clusterId,
@@ -68,7 +69,8 @@ public record AgentConfig(
         @Nullable String address,
         @Nullable String masterPorts,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable TlsFiles tls,
-        @Nullable Retention retention) {
+        @Nullable Retention retention,
+        @Nullable HooksConfig hooks) {
     private static final String MASTER_PORTS_DEFAULT = "20000-29999";
     private static final Duration STOP_GRACE_MAX = Duration.ofMillis(JobLimits.STOP_GRACE_MILLIS_MAX);
 
@@ -317,6 +319,10 @@ public record AgentConfig(
         }
         discovery = discovery == null ? new Discovery(null, null, null) : discovery;
         retention = retention == null ? new Retention(null, null, null, null) : retention;
+        hooks = hooks == null ? HooksConfig.NONE : hooks;
+        if (!fakeNodes.isEmpty() && !hooks.equals(HooksConfig.NONE)) {
+            throw new IllegalArgumentException("hooks: set (expected: none with fakeNodes, which run no programs)");
+        }
         address = orEmpty(address);
         if (!address.matches("[A-Za-z0-9._:-]{0," + ApiLimits.NAME_CHARS_MAX + "}")) {
             throw new IllegalArgumentException(Names.message("address", address, "a host name or an IP address"));
@@ -376,7 +382,8 @@ public record AgentConfig(
                 address,
                 masterPorts,
                 files,
-                retention);
+                retention,
+                hooks);
     }
 
     static <T> T set(@Nullable T value) {

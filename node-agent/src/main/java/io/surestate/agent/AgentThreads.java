@@ -1,10 +1,13 @@
 package io.surestate.agent;
 
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,6 +52,14 @@ record AgentThreads(
 
     private static ScheduledExecutorService threads(String name, int count) {
         return Executors.newScheduledThreadPool(count, named(name));
+    }
+
+    /** A pool for hooks. It is never interrupted, since a hook may outlive the agent. */
+    static Executor hooks(String name, int count) {
+        ThreadPoolExecutor pool =
+                new ThreadPoolExecutor(count, count, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), named(name));
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
     }
 
     private static ThreadFactory named(String name) {

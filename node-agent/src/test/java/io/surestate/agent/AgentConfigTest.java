@@ -72,6 +72,7 @@ class AgentConfigTest {
                         "10.0.0.7",
                         "100-200",
                         null,
+                        null,
                         null));
     }
 
@@ -114,6 +115,10 @@ class AgentConfigTest {
                 "discovery: {plugins: [qpus]}|discovery.plugins: \"qpus\" (expected: an absolute path",
                 "discovery: {plugins: [/a/x, /b/x]}|discovery.plugins: \"/b/x\" (expected: an absolute path",
                 "discovery: {programLimit: 2h}|discovery.programLimit",
+                "hooks: {prolog: {program: p}}|program: \"p\" (expected: an absolute path)",
+                "hooks: {checks: [{name: a, program: /a}, {name: a, program: /b}]}|hooks.checks.name",
+                "hooks: {checks: [{name: a, program: /a, interval: 0s}]}|hooks.checks.interval",
+                "hooks: {repair: {program: /r, attempts: 0}}|hooks.repair.attempts",
             })
     void aBadValueIsNamed(String line, String message) {
         String base = LEAST.lines()

@@ -1,11 +1,13 @@
 package io.surestate.cli.node;
 
+import io.surestate.api.HookFailures;
 import io.surestate.api.v1.Cordon;
 import io.surestate.api.v1.DrainWait;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.GetNodeRequest;
 import io.surestate.api.v1.GetNodeResponse;
 import io.surestate.api.v1.Node;
+import io.surestate.api.v1.NodeHealth;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NodeStatus;
 import io.surestate.api.v1.NodeUsage;
@@ -99,6 +101,7 @@ public final class NodeGet extends ClusterCommand {
                 .row("State:", NodeText.condition(node))
                 .pair("Reason:", node.getStatus().getReason())
                 .pair("Topology:", NodeText.location(node))
+                .pair("Labels:", NodeText.labels(node))
                 .pair("Host:", node.getSpec().getHostname())
                 .pair("System:", node.getSpec().getOs())
                 .pair("Processor:", node.getSpec().getCpuModel())
@@ -134,6 +137,7 @@ public final class NodeGet extends ClusterCommand {
                         condition.getName() + ", " + ages.since(condition.getSinceMillis()) + " ago: "
                                 + condition.getReason()));
         cordon(table, node.getStatus(), ages);
+        health(table, node.getStatus().getHealth(), ages);
         waits.forEach(wait -> table.row("Still here:", DrainProgress.summary(wait)));
         refused.ifPresent(agent -> table.row("Refused:", RefusedAgents.summary(agent)));
         table.pair("Fenced:", ages.since(node.getStatus().getFencedMillis()));
@@ -162,13 +166,28 @@ public final class NodeGet extends ClusterCommand {
         return end.equals("over") ? "over" : "over " + end;
     }
 
+    private static void health(Table table, NodeHealth health, Ages ages) {
+        health.getFailuresList().forEach(failure -> table.row("Unhealthy:", HookFailures.describe(failure)));
+        if (health.getRepairs() == 0 && health.getRepairId() == 0) {
+            return;
+        }
+        boolean givenUp = health.getFailuresCount() > 0 && health.getRepairs() >= health.getRepairsMax();
+        table.row(
+                "Repairs:",
+                health.getRepairs() + " of " + health.getRepairsMax() + ", the last began "
+                        + ages.since(health.getRepairStartedMillis()) + " ago"
+                        + (health.getRepairError().isEmpty() ? "" : " and failed: " + health.getRepairError())
+                        + (health.getRepairId() != 0 ? "; in progress" : givenUp ? "; no attempt is left" : ""));
+    }
+
     private static void cordon(Table table, NodeStatus status, Ages ages) {
         if (status.hasCordon()) {
             Cordon cordon = status.getCordon();
             String deadline = ages.until(cordon.getDeadlineMillis());
             table.row(
                     cordon.getDrain() ? "Draining:" : "Cordoned:",
-                    "for " + ages.since(cordon.getSinceMillis()) + ", by " + cordon.getPrincipal()
+                    "for " + ages.since(cordon.getSinceMillis())
+                            + (cordon.getAutomatic() ? ", automatically" : ", by " + cordon.getPrincipal())
                             + (cordon.getReason().isEmpty() ? "" : ": " + cordon.getReason())
                             + (deadline.isEmpty() ? "" : "; deadline " + deadline));
         }

@@ -1,6 +1,7 @@
 package io.surestate.cli.node;
 
 import io.surestate.api.limits.ApiLimits;
+import io.surestate.api.v1.Cordon;
 import io.surestate.api.v1.NodesGrpc;
 import io.surestate.api.v1.UncordonNodeRequest;
 import io.surestate.api.v1.UncordonNodeResponse;
@@ -49,9 +50,13 @@ final class NodeNames {
                             .setName(target.node())
                             .setDrain(drain)
                             .build());
+            Cordon kept = reply.getNode().getStatus().getCordon();
             context.out()
-                    .println(target.node() + " is no longer " + (drain ? "drained" : "cordoned") + ", at revision "
-                            + reply.getRevision());
+                    .println(target.node()
+                            + (kept.getAutomatic()
+                                    ? " stays cordoned until it is healthy (" + kept.getReason() + ")"
+                                    : " is no longer " + (drain ? "drained" : "cordoned"))
+                            + ", at revision " + reply.getRevision());
         }
     }
 

@@ -13,10 +13,16 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Removes a planned node ({@code ssctl node remove}). */
+/** Removes a lost or planned node ({@code ssctl node remove}). */
 @Command(
-        description = "Remove a planned node; nodes registered by an agent cannot be removed.",
-        footer = {"", "Example:", "  ssctl node remove planned-1"})
+        description = "Remove a node that is LOST or PLANNED.",
+        footer = {
+            "",
+            "A lost node that still has allocations must be fenced first. If its agent comes back, it registers as a new node.",
+            "",
+            "Example:",
+            "  ssctl node remove node-17"
+        })
 public final class NodeRemove extends ClusterCommand {
 
     @Parameters(paramLabel = "NODE", description = "Node name.")

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /** Formats node fields for display. */
 final class NodeText {
@@ -28,6 +29,8 @@ final class NodeText {
         NodeStatus status = node.getStatus();
         return state(node)
                 + (status.hasCordon() ? status.getCordon().getDrain() ? ",DRAINING" : ",CORDONED" : "")
+                + (status.getHealth().getFailuresCount() == 0 ? "" : ",UNHEALTHY")
+                + (status.getHealth().getRepairId() == 0 ? "" : ",REPAIRING")
                 + (status.getFencedMillis() == 0 ? "" : ",FENCED")
                 + (status.getOversubscribedCount() == 0 ? "" : ",OVERSUBSCRIBED")
                 + (status.getQuarantinedCount() == 0 ? "" : ",QUARANTINED:" + status.getQuarantinedCount())
@@ -55,6 +58,13 @@ final class NodeText {
                 node.getSpec().getDomainsList().stream()
                         .map(domain -> domain.getLevel() + "=" + domain.getName())
                         .toList());
+    }
+
+    /** {@code pool=training, rack=r7}. */
+    static String labels(Node node) {
+        return node.getSpec().getLabelsList().stream()
+                .map(label -> label.getKey() + "=" + label.getValue())
+                .collect(Collectors.joining(", "));
     }
 
     /** Empty = none or unknown. */

@@ -49,6 +49,7 @@ public final class AgentCore implements AgentLink.Events {
     private final Supplier<NodeSnapshot> snapshot;
     private final Supplier<Optional<TelemetrySample>> telemetry;
     private final RandomGenerator random;
+    private final NodeHealthService health;
     private final Reconciler reconciler;
     private final Reports reports = new Reports();
     private final Lease lease;
@@ -63,6 +64,7 @@ public final class AgentCore implements AgentLink.Events {
     private int hintsFollowed;
     private boolean watchdogAlive;
     private long reportedTelemetry;
+    private int featureLevel = -1;
 
     /**
      * The core's dependencies.
@@ -77,7 +79,21 @@ public final class AgentCore implements AgentLink.Events {
             OutputService output,
             Supplier<NodeSnapshot> snapshot,
             Supplier<Optional<TelemetrySample>> telemetry,
-            RandomGenerator random) {}
+            RandomGenerator random,
+            NodeHealthService health) {
+
+        /** Of a node without hooks. */
+        public Parts(
+                AgentLink link,
+                TaskDriver driver,
+                TaskWatchdog watchdog,
+                OutputService output,
+                Supplier<NodeSnapshot> snapshot,
+                Supplier<Optional<TelemetrySample>> telemetry,
+                RandomGenerator random) {
+            this(link, driver, watchdog, output, snapshot, telemetry, random, NodeHealthService.NONE);
+        }
+    }
 
     /** @param firstOpenMillis when to open the first stream, on the boot clock */
     public AgentCore(AgentIdentity identity, Parts parts, long firstOpenMillis) {
@@ -89,6 +105,7 @@ public final class AgentCore implements AgentLink.Events {
         this.snapshot = parts.snapshot();
         this.telemetry = parts.telemetry();
         this.random = parts.random();
+        this.health = parts.health();
         this.reconciler = new Reconciler(driver);
         this.lease = new Lease(watchdog.lastDeadlineMillis());
         this.session = new Idle(firstOpenMillis);
@@ -101,6 +118,7 @@ public final class AgentCore implements AgentLink.Events {
      */
     public void poll(long nowMillis) {
         watchdogAlive = watchdog.alive(nowMillis);
+        health.poll(nowMillis);
         driver.poll(nowMillis);
         endLease(nowMillis);
         converse(nowMillis);
@@ -136,6 +154,7 @@ public final class AgentCore implements AgentLink.Events {
         if (now.conditions().getConditionsCount() > 0) {
             hello.setConditions(now.conditions());
         }
+        health.report().ifPresent(hello::setHealth);
         link.send(stream, AgentMessage.newBuilder().setHello(hello).build());
     }
 
@@ -161,7 +180,7 @@ public final class AgentCore implements AgentLink.Events {
         serving.desired()
                 .ifPresent(
                         desired -> reconciler.reconcile(desired, task -> mayStart(task, nowMillis), reports::forget));
-        reports.next(reconciler.reports(), now, nowMillis)
+        reports.next(reconciler.reports(), now, health.report(), nowMillis)
                 .ifPresent(report -> link.send(
                         serving.stream(),
                         AgentMessage.newBuilder().setReport(report).build()));
@@ -256,6 +275,12 @@ public final class AgentCore implements AgentLink.Events {
 
     private void renew(HeartbeatAck ack) {
         lease.acknowledged(ack.getSequence(), ack.getLeaseMillis());
+        if (ack.getFeatureLevel() != featureLevel) {
+            featureLevel = ack.getFeatureLevel();
+            health.featureLevel(featureLevel);
+            // Servers at a lower level acknowledge the node's health without storing it.
+            reports.repeatHealth();
+        }
     }
 
     private void desire(Serving serving, DesiredState desired) {
@@ -264,6 +289,7 @@ public final class AgentCore implements AgentLink.Events {
                 .orElse(true);
         if (newer) {
             lastDesired = desired;
+            health.order(desired.hasRepair() ? Optional.of(desired.getRepair()) : Optional.empty());
             session = serving.with(desired);
         }
     }

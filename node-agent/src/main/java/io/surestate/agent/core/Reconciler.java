@@ -100,6 +100,9 @@ final class Reconciler {
             } else if (here != null && task.getStop() && !here.ended()) {
                 end(task);
                 acted = true;
+            } else if (here != null && here.awaitsStart()) {
+                resume(withGang(task, gangs), leftovers, mayStart);
+                acted = true;
             }
         }
         for (KnownTask peer : new SharedDevices(now.tasks(), resolvedStates.values()).toStop()) {
@@ -145,12 +148,9 @@ final class Reconciler {
             resolve(task, TaskState.TASK_STATE_CANCELLED, "stopped before it started");
         } else if (isStale(task)) {
             resolve(task, TaskState.TASK_STATE_LOST, "a newer allocation of this task was seen on this node");
-        } else if (task.getAllocation().getState() == AllocationState.ALLOCATION_STATE_BOUND
-                && startsLeft > 0
-                && driver.acceptsStarts()
+        } else if (startsLeft > 0
                 && !running.contains(Member.of(task.getAllocation().getTask()))
-                && leftovers.stream().noneMatch(used -> Claims.overlap(used, SharedDevices.accessible(task)))
-                && mayStart.test(task)) {
+                && canStart(task, leftovers, mayStart)) {
             LOG.info(
                     "Starting task: allocation={} job={} task={}",
                     task.getAllocation().getId(),
@@ -159,6 +159,22 @@ final class Reconciler {
             driver.start(task);
             startsLeft--;
         }
+    }
+
+    /** A prolog takes time, in which the lease may have ended. */
+    private void resume(DesiredTask task, List<Claim> leftovers, Predicate<DesiredTask> mayStart) {
+        if (task.getStarted()) {
+            driver.fence(task.getAllocation().getId());
+        } else if (canStart(task, leftovers, mayStart)) {
+            driver.start(task);
+        }
+    }
+
+    private boolean canStart(DesiredTask task, List<Claim> leftovers, Predicate<DesiredTask> mayStart) {
+        return task.getAllocation().getState() == AllocationState.ALLOCATION_STATE_BOUND
+                && driver.acceptsStarts()
+                && leftovers.stream().noneMatch(used -> Claims.overlap(used, SharedDevices.accessible(task)))
+                && mayStart.test(task);
     }
 
     private static DesiredTask withGang(DesiredTask task, Map<String, Gang> gangs) {
@@ -219,7 +235,10 @@ final class Reconciler {
 
     /** The states of this node's tasks, as the servers may know them. */
     List<TaskReport> reports() {
-        return new SharedDevices(driver.tasks(), resolvedStates.values()).reports(isListed);
+        return new SharedDevices(driver.tasks(), resolvedStates.values())
+                .reports(isListed).stream()
+                        .filter(report -> !TaskStates.waits(report.getState()))
+                        .toList();
     }
 
     /** Known tasks that run and must not outlive the lease, as the ledger wants it now or else as it was at their start. */
@@ -238,6 +257,7 @@ final class Reconciler {
                 .forEach(task -> newest.put(task.getAllocation().getId(), task));
         return now.tasks().stream()
                 .filter(task -> !task.ended()
+                        && !task.waits()
                         && TaskStates.stopsAtLeaseEnd(newest.getOrDefault(task.allocationId(), task.desired())))
                 .toList();
     }

@@ -4,6 +4,7 @@ import io.surestate.agent.driver.TaskStates;
 import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.DeviceHealth;
 import io.surestate.api.v1.DeviceReport;
+import io.surestate.api.v1.HealthReport;
 import io.surestate.api.v1.NodeConditionList;
 import io.surestate.api.v1.StatusReport;
 import io.surestate.api.v1.TaskReport;
@@ -31,6 +32,9 @@ final class Reports {
     private final Map<Integer, DeviceHealth> reportedHealth = new HashMap<>();
 
     private NodeConditionList reportedConditions = NodeConditionList.getDefaultInstance();
+    private Optional<HealthReport> reportedHooks = Optional.empty();
+    private boolean healthInFlight;
+
     /** The last node snapshot that was fully reported. */
     private Optional<NodeSnapshot> settled = Optional.empty();
 
@@ -53,22 +57,31 @@ final class Reports {
         reportedHealth.putAll(NodeSnapshot.byOrdinal(snapshot.health()));
         reportedConditions = snapshot.conditions();
         sentMillis = Long.MIN_VALUE;
+        repeatHealth();
+    }
+
+    /** Sends the findings of the hooks again, even if they have not changed. */
+    void repeatHealth() {
+        reportedHooks = Optional.empty();
+        healthInFlight = false;
     }
 
     /** What to send now, if anything. */
-    Optional<StatusReport> next(List<TaskReport> current, NodeSnapshot snapshot, long nowMillis) {
+    Optional<StatusReport> next(
+            List<TaskReport> current, NodeSnapshot snapshot, Optional<HealthReport> hooks, long nowMillis) {
         if (inFlight.isPresent()) {
             if (sentMillis != Long.MIN_VALUE && nowMillis - sentMillis < AgentLimits.REPORT_RESEND_MILLIS) {
                 return Optional.empty();
             }
         } else {
-            inFlight = difference(current, snapshot, nowMillis);
+            inFlight = difference(current, snapshot, hooks, nowMillis);
         }
         sentMillis = nowMillis;
         return inFlight;
     }
 
-    private Optional<StatusReport> difference(List<TaskReport> current, NodeSnapshot snapshot, long nowMillis) {
+    private Optional<StatusReport> difference(
+            List<TaskReport> current, NodeSnapshot snapshot, Optional<HealthReport> hooks, long nowMillis) {
         List<TaskReport> changed = new ArrayList<>();
         for (TaskReport report : current) {
             if (changed.size() < AgentLimits.REPORTS_PER_MESSAGE_MAX
@@ -79,6 +92,8 @@ final class Reports {
         }
         StatusReport.Builder report = StatusReport.newBuilder().addAllTasks(changed);
         addChanges(report, snapshot);
+        hooks.filter(any -> !hooks.equals(reportedHooks)).ifPresent(report::setHealth);
+        healthInFlight = report.hasHealth();
         if (report.build().equals(StatusReport.getDefaultInstance())) {
             return Optional.empty();
         }
@@ -121,6 +136,9 @@ final class Reports {
             reportedHealth.putAll(NodeSnapshot.byOrdinal(report.getDevicesList()));
             if (report.hasConditions()) {
                 reportedConditions = report.getConditions();
+            }
+            if (healthInFlight) {
+                reportedHooks = Optional.of(report.getHealth());
             }
             inFlight = Optional.empty();
         });

@@ -3,6 +3,7 @@ package io.surestate.agent.driver;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.TaskReport;
+import io.surestate.api.v1.TaskState;
 
 /**
  * A task that exists on the node or ended here and is not forgotten yet.
@@ -21,6 +22,16 @@ public record KnownTask(DesiredTask desired, TaskReport report) {
 
     public String allocationId() {
         return report.getAllocationId();
+    }
+
+    /** Whether it waits for its job's prolog, or for the second start. The servers hear nothing of it yet. */
+    public boolean waits() {
+        return TaskStates.waits(report.getState());
+    }
+
+    /** Whether its job's prolog has passed. It must be started again, under the same conditions as at first. */
+    public boolean awaitsStart() {
+        return report.getState() == TaskState.TASK_STATE_PENDING;
     }
 
     /** Its process tree is proven empty; nothing of it will ever run again. */

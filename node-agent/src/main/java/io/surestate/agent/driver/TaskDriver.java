@@ -11,7 +11,7 @@ import java.util.List;
  * tree is proven empty. Every call may be repeated.
  */
 public interface TaskDriver {
-    /** Starts it, unless its allocation is known. What keeps it from starting becomes its final state. */
+    /** Starts it, unless it is known and not {@link KnownTask#awaitsStart}. What keeps it from starting becomes its final state. */
     void start(DesiredTask task);
 
     /** False while earlier starts that are still being prepared take too much memory. */
@@ -45,6 +45,6 @@ public interface TaskDriver {
      */
     void poll(long nowMillis);
 
-    /** Every known task, ordered by allocation id. */
+    /** Every known task, in the order in which the servers should hear of them; otherwise by allocation id. */
     List<KnownTask> tasks();
 }

@@ -4,7 +4,7 @@ import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.LeaseEnd;
 import io.surestate.api.v1.TaskState;
 
-/** The two rules about tasks that every part of the agent shares. */
+/** The rules about tasks that every part of the agent shares. */
 public final class TaskStates {
     private TaskStates() {}
 
@@ -14,6 +14,11 @@ public final class TaskStates {
                 true;
             default -> false;
         };
+    }
+
+    /** Whether a known task has yet to be launched. */
+    public static boolean waits(TaskState state) {
+        return state == TaskState.TASK_STATE_ALLOCATED || state == TaskState.TASK_STATE_PENDING;
     }
 
     /** Whether the task must die when the lease ends: as asked, or else where it has a checkpoint to come back from. */

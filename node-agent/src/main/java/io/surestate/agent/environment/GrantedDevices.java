@@ -95,7 +95,7 @@ public record GrantedDevices(
     }
 
     /** What the vendors' libraries read to see these devices only. */
-    Map<String, String> environment() {
+    public Map<String, String> environment() {
         return VisibleDevices.environment(this);
     }
 }

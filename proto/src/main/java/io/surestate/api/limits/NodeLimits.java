@@ -71,6 +71,30 @@ public interface NodeLimits {
     /** What a condition says. */
     int CONDITION_REASON_CHARS_MAX = 256;
 
+    /** What a failed hook says. */
+    int HOOK_REASON_CHARS_MAX = 512;
+
+    /** Health checks of one agent. */
+    int CHECKS_PER_NODE_MAX = 16;
+
+    /** Repairs in a row that an agent may allow. */
+    int REPAIRS_MAX = 100;
+
+    /** A failure this long after the last repair begins a new count. */
+    long REPAIRS_REMEMBERED_MILLIS = 24L * 3_600_000;
+
+    /** Share of the nodes that may be in repair at one time. */
+    int REPAIR_PERCENT_DEFAULT = 10;
+
+    /** Share of the nodes whose checks may fail before automatic drains pause. */
+    int DRAIN_PERCENT_DEFAULT = 25;
+
+    /** Nodes on which a job's prolog must fail, while it passes on none, for the job to be held. */
+    int PROLOG_FAILURES_MAX = 3;
+
+    /** Labels of one node that the operator has set or removed. */
+    int LABEL_OVERRIDES_MAX = 64;
+
     /** What the leader's means and greatest values of readings cover. */
     long TELEMETRY_WINDOW_MILLIS = 60_000;
 }

@@ -30,7 +30,7 @@ public enum Permission {
             "admin scheduler",
             "Ledger/CommitPlan Ledger/HoldPlan Ledger/ConfirmHold Ledger/ReleaseHold Ledger/ReleaseAllocations Jobs/SetPendingReason"),
     OPERATE("admin operator", """
-            Nodes/FenceNode Nodes/CordonNode Nodes/UncordonNode Nodes/PlanNode Nodes/RemoveNode
+            Nodes/FenceNode Nodes/CordonNode Nodes/UncordonNode Nodes/PlanNode Nodes/RemoveNode Nodes/LabelNode
             Cluster/AddServer Cluster/RemoveServer Cluster/Freeze Cluster/Unfreeze Cluster/SetAccelerator
             Cluster/SetCountable Cluster/SetRules Cluster/RaiseFeatureLevel Cluster/SetHistoryLimits
             Configuration/ApplyResources Configuration/DeleteResources

@@ -56,6 +56,9 @@ public final class FeatureLevels {
     /** A token can have the role {@code metrics}. */
     public static final int METRICS_ROLE = 8;
 
+    /** Failed hooks cordon nodes, repairs and changed labels are stored, and lost nodes can be removed. */
+    public static final int NODE_HEALTH = 8;
+
     /** Highest level whose entries this build applies; of new clusters. */
     public static final int NEWEST = 8;
 

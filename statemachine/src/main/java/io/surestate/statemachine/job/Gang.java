@@ -69,6 +69,7 @@ public final class Gang {
             started(txn, entry.job());
         }
         if (entry.allFinal()) {
+            PrologFailures.attemptEnded(txn, entry);
             conclude(txn, entry(txn, uid));
         }
     }

@@ -88,6 +88,9 @@ public final class TaskReports {
         }
         if (moves && TaskTransitions.isFinal(report.getState())) {
             boolean denied = report.getDenied() && txn.hasLevel(FeatureLevels.DENIED_TASKS_FAIL_JOB);
+            if (txn.hasLevel(FeatureLevels.NODE_HEALTH)) {
+                PrologFailures.reported(txn, jobOf(txn, allocation).orElseThrow(), after, report);
+            }
             Task ended = Tasks.end(txn, after, allocation);
             if (!denied && txn.hasLevel(FeatureLevels.FAILED_NODES)) {
                 NodeStarts.ended(txn, jobOf(txn, allocation).orElseThrow().job(), ended, allocation);

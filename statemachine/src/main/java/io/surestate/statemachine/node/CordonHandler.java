@@ -5,17 +5,22 @@ import io.surestate.api.v1.Cordon;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeState;
+import io.surestate.api.v1.NodeStatus;
 import io.surestate.log.v1.CordonNode;
 import io.surestate.log.v1.Outcome;
 import io.surestate.log.v1.UncordonNode;
 import io.surestate.statemachine.decision.Caller;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
+import io.surestate.statemachine.health.HealthEdit;
 import io.surestate.statemachine.job.NodeStarts;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.Optional;
 
-/** Cordons, drains, uncordons and undrains a node. A drain implies a cordon and ends only by undrain. Opening a node also forgets its failed starts. Idempotent. */
+/**
+ * Cordons, drains, uncordons and undrains a node. A drain implies a cordon and ends only by undrain. Either replaces an automatic
+ * cordon. Opening a node also forgets its failed starts, prologs, epilogs and repairs; a failing check keeps it cordoned. Idempotent.
+ */
 public final class CordonHandler {
     public Outcome cordon(StateTransaction txn, Caller caller, CordonNode command) {
         long after = command.getDeadlineAfterMillis();
@@ -32,7 +37,7 @@ public final class CordonHandler {
 
     private static Outcome cordon(StateTransaction txn, Caller caller, CordonNode command, Node node) {
         Cordon before = node.getStatus().getCordon();
-        if (before.getDrain() && !command.getDrain()) {
+        if (before.getDrain() && !command.getDrain() && !before.getAutomatic()) {
             return Outcomes.node(node);
         }
         long after = command.getDeadlineAfterMillis();
@@ -43,7 +48,9 @@ public final class CordonHandler {
                         Math.max(1, node.getStatus().hasCordon() ? before.getSinceMillis() : txn.timestampMillis()))
                 .setDrain(command.getDrain())
                 .setDeadlineMillis(after == 0 ? 0 : txn.timeMillis() + after);
-        return put(txn, node, Optional.of(cordon.build()));
+        Node.Builder cordoned = node.toBuilder();
+        cordoned.getStatusBuilder().setCordon(cordon);
+        return put(txn, node, cordoned);
     }
 
     public Outcome uncordon(StateTransaction txn, UncordonNode command) {
@@ -53,21 +60,26 @@ public final class CordonHandler {
 
     private static Outcome uncordon(StateTransaction txn, UncordonNode command, Node node) {
         boolean drains = node.getStatus().getCordon().getDrain();
-        if (node.getStatus().hasCordon() && drains != command.getDrain()) {
+        if (node.getStatus().hasCordon()
+                && !node.getStatus().getCordon().getAutomatic()
+                && drains != command.getDrain()) {
             return Outcomes.rejected(
                     ErrorCode.ERROR_CODE_ILLEGAL_STATE,
                     "node " + node.getName(),
                     drains ? "is being drained" : "is cordoned, not drained",
                     drains ? "undrain, which ends the drain and the cordon" : "uncordon");
         }
-        return put(txn, node, Optional.empty());
+        Node.Builder opened = node.toBuilder();
+        NodeStatus.Builder status = opened.getStatusBuilder();
+        if (!status.getCordon().getAutomatic()) {
+            status.clearCordon();
+        }
+        NodeStarts.clear(status);
+        new HealthEdit(txn, status).reset().commit();
+        return put(txn, node, opened);
     }
 
-    private static Outcome put(StateTransaction txn, Node node, Optional<Cordon> cordon) {
-        Node.Builder changed = node.toBuilder();
-        changed.getStatusBuilder().clearCordon();
-        cordon.ifPresentOrElse(
-                changed.getStatusBuilder()::setCordon, () -> NodeStarts.clear(changed.getStatusBuilder()));
+    private static Outcome put(StateTransaction txn, Node node, Node.Builder changed) {
         return Outcomes.node(changed.getStatus().equals(node.getStatus()) ? node : txn.put(changed));
     }
 

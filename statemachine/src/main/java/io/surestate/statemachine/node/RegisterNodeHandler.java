@@ -2,14 +2,17 @@ package io.surestate.statemachine.node;
 
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.HealthReport;
 import io.surestate.api.v1.Hello;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.NodeStatus;
 import io.surestate.log.v1.Outcome;
 import io.surestate.log.v1.RegisterNode;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
+import io.surestate.statemachine.health.HealthEdit;
 import io.surestate.statemachine.job.TaskReports;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.List;
@@ -21,6 +24,9 @@ import java.util.Optional;
  * the inventory keep their allocations until reported ended.
  */
 public final class RegisterNodeHandler {
+    private static final HealthReport NO_HOOKS =
+            HealthReport.newBuilder().setChecked(true).build();
+
     private final TaskReports reports = new TaskReports();
 
     public Outcome decide(StateTransaction txn, RegisterNode command) {
@@ -122,12 +128,19 @@ public final class RegisterNodeHandler {
                 .setSpec(hello.getSpec())
                 .setStatus(status(txn, hello, before.map(entry -> entry.node().getStatus())));
         hello.getDevicesList().forEach(device -> ReportTasksHandler.health(txn, heard, device));
+        before.ifPresent(entry ->
+                LabelNodeHandler.override(heard, entry.node().getStatus().getLabelOverrides()));
+        if (txn.hasLevel(FeatureLevels.NODE_HEALTH)) {
+            new HealthEdit(txn, heard.getStatusBuilder())
+                    .reported(hello.hasHealth() ? hello.getHealth() : NO_HOOKS)
+                    .commit();
+        }
         Node node = txn.put(heard);
         reports.apply(txn, hello.getNodeName(), hello.getInventoryList());
         return Outcomes.node(node);
     }
 
-    /** Carries quarantines, the cordon, the start times of conditions, and failed starts of this boot over a registration. */
+    /** Carries quarantines, health, the cordon, the start times of conditions, and failed starts of this boot over a registration. */
     private static NodeStatus status(StateTransaction txn, Hello hello, Optional<NodeStatus> before) {
         NodeStatus.Builder status = NodeStatus.newBuilder()
                 .setState(NodeState.NODE_STATE_READY)
@@ -140,6 +153,9 @@ public final class RegisterNodeHandler {
             status.addAllQuarantined(last.getQuarantinedList())
                     .addAllDeviceFalls(last.getDeviceFallsList())
                     .addAllConditions(last.getConditionsList());
+            if (last.hasHealth()) {
+                status.setHealth(last.getHealth());
+            }
             if (last.hasCordon()) {
                 status.setCordon(last.getCordon());
             }

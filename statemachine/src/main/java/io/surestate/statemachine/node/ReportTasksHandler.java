@@ -8,8 +8,10 @@ import io.surestate.api.v1.StatusReport;
 import io.surestate.log.v1.Outcome;
 import io.surestate.log.v1.ReportTasks;
 import io.surestate.log.v1.Reported;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
+import io.surestate.statemachine.health.HealthEdit;
 import io.surestate.statemachine.job.TaskReports;
 import java.util.List;
 
@@ -33,6 +35,11 @@ public final class ReportTasksHandler {
         report.getDevicesList().forEach(device -> health(txn, heard, device));
         if (report.hasConditions()) {
             ReportedConditions.replace(heard.getStatusBuilder(), report.getConditions(), txn.timestampMillis());
+        }
+        if (report.hasHealth() && txn.hasLevel(FeatureLevels.NODE_HEALTH)) {
+            new HealthEdit(txn, heard.getStatusBuilder())
+                    .reported(report.getHealth())
+                    .commit();
         }
         txn.put(heard);
         List<String> stale = reports.apply(txn, name, report.getTasksList());

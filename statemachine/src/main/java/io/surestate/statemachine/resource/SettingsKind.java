@@ -70,6 +70,14 @@ public final class SettingsKind extends ResourceKind<ClusterSettings> {
                 NodeLimits.HOLD_DOWN_MILLIS_MIN,
                 NodeLimits.HOLD_DOWN_MILLIS_MAX));
         ClusterSettings.Builder admitted = settings.toBuilder().setPending(true);
+        if (requested.hasRepairPercent()) {
+            require(Ranges.problem("repairPercent", requested.getRepairPercent(), 0, 100));
+            admitted.setRepairPercent(requested.getRepairPercent());
+        }
+        if (requested.hasDrainPercent()) {
+            require(Ranges.problem("drainPercent", requested.getDrainPercent(), 0, 100));
+            admitted.setDrainPercent(requested.getDrainPercent());
+        }
         TenantLimits limits = TenantLimitsAdmission.admit("tenantLimits", requested.getTenantLimits());
         return (limits.getSerializedSize() == 0 ? admitted : admitted.setTenantLimits(limits)).build();
     }

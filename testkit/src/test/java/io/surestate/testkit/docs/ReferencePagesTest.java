@@ -91,6 +91,12 @@ class ReferencePagesTest {
                 // The other backup keys are refused without dir.
                 String yaml = key.getKey().replace(".", ":\n  ").replace("backup:", "backup:\n  dir: ''");
                 String section = yaml.startsWith("auth:") ? "auth: {}" : "";
+                if (yaml.startsWith("hooks:")) {
+                    // A hook is refused without its program.
+                    String[] path = key.getKey().split("\\.", -1);
+                    section = "hooks:\n  " + path[1] + ":\n    program: /p";
+                    yaml = section + "\n    " + path[2];
+                }
                 Record defaults = ConfigFile.read(Files.writeString(file, minimal + section), type);
                 Record explicit =
                         ConfigFile.read(Files.writeString(file, minimal + yaml + ": " + literal.group(1)), type);

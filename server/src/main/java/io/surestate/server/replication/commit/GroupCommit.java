@@ -124,6 +124,8 @@ public final class GroupCommit {
                     REGISTER_NODE,
                     PLAN_NODE,
                     REMOVE_NODE,
+                    LABEL_NODE,
+                    REMEDIATE_NODE,
                     FREEZE_CLUSTER,
                     UNFREEZE_CLUSTER,
                     SET_ACCELERATOR,

@@ -3,6 +3,7 @@ package io.surestate.server.subsystem.node;
 import io.surestate.api.v1.CordonNodeRequest;
 import io.surestate.api.v1.CordonNodeResponse;
 import io.surestate.api.v1.FenceNodeResponse;
+import io.surestate.api.v1.LabelNodeResponse;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeResource;
 import io.surestate.api.v1.NodesGrpc;
@@ -55,6 +56,13 @@ final class NodeRoutes {
                         .bind("node=name")
                         .takes(Route.Body.ARGUMENTS)
                         .returns(Node.getDescriptor(), FenceNodeResponse::getNode),
+                new Route<>(
+                                "POST /v1/nodes/{node}:label",
+                                NodesGrpc.getLabelNodeMethod(),
+                                "Change the labels of a node")
+                        .bind("node=name")
+                        .takes(Route.Body.ARGUMENTS)
+                        .returns(Node.getDescriptor(), LabelNodeResponse::getNode),
                 new Route<>("GET /v1/telemetry", NodesGrpc.getListTelemetryMethod(), "List node telemetry")
                         .bind("node=name")
                         .returns(TelemetryPage.getDescriptor(), Representations::telemetry));

@@ -2,6 +2,7 @@ package io.surestate.server.subsystem.node;
 
 import io.grpc.BindableService;
 import io.surestate.server.access.auth.JobTokenKeys;
+import io.surestate.server.controller.Controller;
 import io.surestate.server.subsystem.ServerContext;
 import io.surestate.server.subsystem.Subsystem;
 import io.surestate.server.subsystem.node.relay.ExecRelay;
@@ -12,11 +13,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** The agents' streams, and cordoning, draining and fencing of nodes. */
+/** The agents' streams, and cordoning, draining, repairing and fencing of nodes. */
 public final class NodeSubsystem implements Subsystem {
     private final OutputRelay outputs;
     private final ExecRelay execs;
     private final List<BindableService> services;
+    private final Controller remediation;
 
     public NodeSubsystem(
             ServerContext server,
@@ -25,6 +27,7 @@ public final class NodeSubsystem implements Subsystem {
             JobTokenKeys keys) {
         outputs = new OutputRelay(agents, server.serverId());
         execs = new ExecRelay(agents, server.serverId());
+        remediation = new RemediationController(server.controllers());
         services = List.of(
                 new NodesService(server.mutations(), agents, migrationReason, server.api()),
                 new AgentsService(agents, outputs, execs, server.api().leader(), keys));
@@ -46,5 +49,10 @@ public final class NodeSubsystem implements Subsystem {
     @Override
     public List<Route<?, ?>> routes() {
         return NodeRoutes.all();
+    }
+
+    @Override
+    public List<Controller> controllers() {
+        return List.of(remediation);
     }
 }

@@ -11,6 +11,8 @@ import io.surestate.api.v1.FenceNodeRequest;
 import io.surestate.api.v1.FenceNodeResponse;
 import io.surestate.api.v1.GetNodeRequest;
 import io.surestate.api.v1.GetNodeResponse;
+import io.surestate.api.v1.LabelNodeRequest;
+import io.surestate.api.v1.LabelNodeResponse;
 import io.surestate.api.v1.ListNodesRequest;
 import io.surestate.api.v1.ListNodesResponse;
 import io.surestate.api.v1.ListRefusedAgentsRequest;
@@ -50,6 +52,7 @@ import io.surestate.server.subsystem.node.session.AgentHub;
 import io.surestate.server.subsystem.node.session.RefusedAgents;
 import io.surestate.server.subsystem.node.telemetry.TelemetryCache;
 import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.List;
 import java.util.Optional;
@@ -245,6 +248,23 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
                             .setRevision(done.revision())
                             .build()));
         });
+    }
+
+    @Override
+    public void labelNode(LabelNodeRequest request, StreamObserver<LabelNodeResponse> caller) {
+        Replies.mutation(
+                request,
+                caller,
+                () -> mutations.submit(new Mutations.Mutation<>(
+                        NodesGrpc.getLabelNodeMethod(),
+                        request,
+                        Authorizer.tenant(request.getHeader().getTenant()),
+                        Envelope.newBuilder().setLabelNode(NodeLabelAdmission.admit(request)),
+                        view -> Problems.belowLevel(view, FeatureLevels.NODE_HEALTH),
+                        done -> LabelNodeResponse.newBuilder()
+                                .setNode(done.outcome().getNode())
+                                .setRevision(done.revision())
+                                .build())));
     }
 
     private ListNodesResponse list(NodeFilter filter, Pages.Start start) {

@@ -325,7 +325,10 @@ public final class AgentHub implements Controller {
             return;
         }
         boolean withheld = session.leaseWithheld() || state == NodeState.NODE_STATE_SUSPECTED;
-        session.acknowledgeHeartbeat(sequence, withheld ? 0 : leaseMillis());
+        session.acknowledgeHeartbeat(
+                sequence,
+                withheld ? 0 : leaseMillis(),
+                views.newest().state().meta().getFeatureLevel());
         if (withheld && session.beginClearing()) {
             clear(session);
         }

@@ -108,9 +108,12 @@ final class AgentSession {
                 .build());
     }
 
-    void acknowledgeHeartbeat(long sequence, long leaseMillis) {
+    void acknowledgeHeartbeat(long sequence, long leaseMillis, int featureLevel) {
         link.send(ServerMessage.newBuilder()
-                .setHeartbeatAck(HeartbeatAck.newBuilder().setSequence(sequence).setLeaseMillis(leaseMillis))
+                .setHeartbeatAck(HeartbeatAck.newBuilder()
+                        .setSequence(sequence)
+                        .setLeaseMillis(leaseMillis)
+                        .setFeatureLevel(featureLevel))
                 .build());
     }
 

@@ -99,7 +99,7 @@ final class DesiredStateUpdates {
             return false;
         }
         session.sendDesiredState(desired, nowNanos);
-        if (desired.getTasksList().stream().allMatch(DesiredStateUpdates::runs)) {
+        if (!desired.hasRepair() && desired.getTasksList().stream().allMatch(DesiredStateUpdates::runs)) {
             resends.remove(session.node());
         } else {
             resends.put(session.node(), new Resend(nowNanos + resendMillis * NANOS_PER_MILLI, resendMillis));

@@ -11,7 +11,9 @@ import io.surestate.api.v1.Gang;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Label;
+import io.surestate.api.v1.NodeHealth;
 import io.surestate.api.v1.Rank;
+import io.surestate.api.v1.RepairOrder;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.TaskRef;
@@ -40,7 +42,21 @@ final class DesiredTasks {
                     .map(task -> ranked(task, rankCache, gangs))
                     .forEach(task -> desired.addTasks(task.hasRank() ? peers.addTo(task) : task));
         });
+        rankCache
+                .state()
+                .node(node)
+                .map(entry -> entry.node().getStatus().getHealth())
+                .filter(health -> health.getRepairId() != 0)
+                .ifPresent(health -> desired.setRepair(repair(health)));
         return DesiredStateLimit.apply(desired.addAllGangs(gangs.values()).build());
+    }
+
+    private static RepairOrder repair(NodeHealth health) {
+        return RepairOrder.newBuilder()
+                .setId(health.getRepairId())
+                .setAttempt(health.getRepairs())
+                .addAllFailures(health.getFailuresList())
+                .build();
     }
 
     /** Gang membership is large, so only tasks that have yet to start get it. */

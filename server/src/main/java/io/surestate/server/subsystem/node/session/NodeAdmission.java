@@ -9,13 +9,17 @@ import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceReport;
 import io.surestate.api.v1.DeviceTelemetry;
+import io.surestate.api.v1.HealthReport;
 import io.surestate.api.v1.Hello;
+import io.surestate.api.v1.HookFailure;
+import io.surestate.api.v1.HookKind;
 import io.surestate.api.v1.Label;
 import io.surestate.api.v1.NodeCondition;
 import io.surestate.api.v1.NodeConditionList;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NumaNode;
 import io.surestate.api.v1.PcieSwitch;
+import io.surestate.api.v1.PrologResult;
 import io.surestate.api.v1.StatusReport;
 import io.surestate.api.v1.TaskReport;
 import io.surestate.api.v1.Telemetry;
@@ -41,6 +45,7 @@ final class NodeAdmission {
         hello.getInventoryList().forEach(NodeAdmission::check);
         reportedDevices("devices", hello.getDevicesList());
         conditions("conditions", hello.getConditions());
+        check(hello.getHealth());
         check(hello.getSpec());
     }
 
@@ -50,6 +55,27 @@ final class NodeAdmission {
         report.getTasksList().forEach(NodeAdmission::check);
         reportedDevices("report.devices", report.getDevicesList());
         conditions("report.conditions", report.getConditions());
+        check(report.getHealth());
+    }
+
+    private static void check(HealthReport health) {
+        range("health.failedChecks", health.getFailedChecksCount(), NodeLimits.CHECKS_PER_NODE_MAX);
+        for (HookFailure failure : health.getFailedChecksList()) {
+            if (failure.getHook() != HookKind.HOOK_KIND_CHECK) {
+                throw Problems.invalid(Names.message(
+                        "health.failedChecks.hook", failure.getHook().name(), "a check"));
+            }
+            Problems.require(Names.labelProblem("health.failedChecks.name", failure.getName()));
+            hookReason("health.failedChecks.reason", failure.getReason());
+        }
+        range("health.repairsMax", health.getRepairsMax(), NodeLimits.REPAIRS_MAX);
+        hookReason("health.repairError", health.getRepairError());
+        hookReason("health.epilogError", health.getEpilogError());
+        Problems.length("health.epilogId", health.getEpilogId(), ApiLimits.NAME_CHARS_MAX);
+    }
+
+    private static void hookReason(String field, String value) {
+        Problems.length(field, value, NodeLimits.HOOK_REASON_CHARS_MAX);
     }
 
     static void check(Telemetry telemetry) {
@@ -77,6 +103,12 @@ final class NodeAdmission {
         length("report.reason", report.getReason());
         range("report.checkpointStep", report.getCheckpointStep(), Long.MAX_VALUE);
         range("report.pid", report.getPid(), Long.MAX_VALUE);
+        if (report.getProlog() == PrologResult.PROLOG_RESULT_FAILED) {
+            hookReason("report.reason", report.getReason());
+        }
+        if (report.getProlog() == PrologResult.UNRECOGNIZED) {
+            throw Problems.invalid("report.prolog: " + report.getPrologValue() + " (expected: a known result)");
+        }
     }
 
     private static void check(NodeSpec spec) {

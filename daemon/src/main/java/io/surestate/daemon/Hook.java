@@ -1,0 +1,186 @@
+package io.surestate.daemon;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+
+/**
+ * An operator's program, named in the configuration file of this host. It gets a JSON object on standard input and a few variables,
+ * and passes by exiting with 0. It may answer with a JSON object or with plain text.
+ *
+ * <p>A run has a time limit, after which its process group is killed, as are the processes that it leaves in that group. Only the end
+ * of its output is kept. A supervisor process sees to both, so they hold after this process has died. Immutable; calls block.
+ *
+ * @param program an absolute path
+ * @param timeLimit of one run
+ */
+public record Hook(Path program, Duration timeLimit) {
+    /** Of the input; the kernel takes no variable of 128 KiB. */
+    public static final int INPUT_BYTES_MAX = 100 << 10;
+
+    /** Kept of standard output, and of standard error. */
+    public static final int OUTPUT_BYTES_MAX = 256 << 10;
+
+    /** Of {@link Result#failure()}. */
+    public static final int FAILURE_CHARS_MAX = 400;
+
+    /** What the supervisor may take beyond waiting for the lock and running the hook. */
+    private static final Duration SUPERVISION = Duration.ofSeconds(30);
+
+    private static final JsonMapper JSON = JsonMapper.builder()
+            .enable(JsonWriteFeature.ESCAPE_NON_ASCII)
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .build();
+
+    private static final String SUPERVISOR = supervisor();
+
+    public Hook {
+        if (!program.isAbsolute()) {
+            throw new IllegalArgumentException("program: " + program + " (expected: an absolute path)");
+        }
+    }
+
+    /**
+     * One call of a hook.
+     *
+     * @param event what it is called for, such as {@code prolog}
+     * @param idempotencyKey the same if a call is repeated, as after a crash
+     * @param lock an existing file or directory; runs with the same one never overlap, even if another process started them
+     * @param input further members of the JSON object
+     * @param environment further variables
+     */
+    public record Call(
+            String event, String idempotencyKey, Path lock, Map<String, ?> input, Map<String, String> environment) {}
+
+    /**
+     * How a run ended.
+     *
+     * @param failure one line with the exit status and the end of the output, or the answer's {@code message}; empty = it passed
+     * @param signalled whether a signal from elsewhere ended it
+     * @param answer its standard output if that is a JSON object, else an empty one
+     */
+    public record Result(String failure, boolean signalled, JsonNode answer) {
+        /** Of a hook that could not be run. */
+        public static Result notRun(String reason) {
+            return of(line("cannot be run", reason));
+        }
+
+        /** With this failure, or passed if that is empty, and without an answer. */
+        public static Result of(String failure) {
+            return new Result(failure, false, JSON.createObjectNode());
+        }
+
+        public boolean passed() {
+            return failure.isEmpty();
+        }
+    }
+
+    /** Runs the hook and waits for its end. */
+    public Result run(Call call) {
+        ObjectNode input =
+                JSON.createObjectNode().put("event", call.event()).put("idempotencyKey", call.idempotencyKey());
+        call.input().forEach((name, value) -> input.set(name, JSON.valueToTree(value)));
+        String text;
+        try {
+            text = JSON.writeValueAsString(input) + "\n";
+        } catch (JsonProcessingException e) {
+            throw new UncheckedIOException(e);
+        }
+        if (text.length() > INPUT_BYTES_MAX) {
+            return Result.notRun("input: " + text.length() + " bytes (expected: at most " + INPUT_BYTES_MAX + ")");
+        }
+        Map<String, String> environment = new HashMap<>();
+        call.environment().forEach((name, value) -> environment.put(name, value.replace('\0', ' ')));
+        environment.put("SURESTATE_HOOK", call.event());
+        environment.put("SURESTATE_IDEMPOTENCY_KEY", call.idempotencyKey());
+        environment.put("HOOK_INPUT", text);
+        return supervise(List.of(call.lock().toString(), program.toString()), environment);
+    }
+
+    /** Waits until a run with this lock has ended, such as one that an earlier process started. Fails if it does not. */
+    public Result await(Path lock) {
+        return supervise(List.of(lock.toString()), Map.of());
+    }
+
+    private Result supervise(List<String> lockAndProgram, Map<String, String> environment) {
+        List<String> arguments = new ArrayList<>(List.of(
+                "-e", SUPERVISOR, Double.toString(timeLimit.toMillis() / 1e3), Integer.toString(OUTPUT_BYTES_MAX)));
+        arguments.addAll(lockAndProgram);
+        Duration limit = timeLimit.multipliedBy(2).plus(SUPERVISION);
+        Program.Bounds bounds =
+                new Program.Bounds(Program.Bounds.ofSystem(limit).searchPath(), limit, 3 * OUTPUT_BYTES_MAX);
+        Program.Result result = new Program("perl", bounds, environment).run(arguments);
+        if (result instanceof Program.Output output) {
+            String[] parts = output.text().split("\0", -1);
+            return parts.length == 3
+                    ? result(parts[0], parts[1], parts[2])
+                    : Result.notRun("its supervisor gave no result");
+        }
+        return Result.notRun(
+                result instanceof Program.Failed failed
+                        ? failed.reason().replace(SUPERVISOR, program.toString())
+                        : "perl: no such program (expected: one in " + bounds.searchPath() + ")");
+    }
+
+    private Result result(String end, String errors, String output) {
+        JsonNode answer = answer(output);
+        if (end.equals("exit 0")) {
+            return new Result("", false, answer);
+        }
+        String how = switch (end) {
+            case "timeout" -> "timed out after " + timeLimit.toMillis() + " ms";
+            case "busy" -> "an earlier run has not ended";
+            default -> end.replace("exit", "exit code").replace("signal", "killed by signal");
+        };
+        String said =
+                answer.path("message").isTextual() ? answer.path("message").asText() : output + "\n" + errors;
+        return new Result(line(how, said), end.startsWith("signal"), answer);
+    }
+
+    private static JsonNode answer(String output) {
+        try {
+            return JSON.readTree(output) instanceof ObjectNode object ? object : JSON.createObjectNode();
+        } catch (JsonProcessingException plainText) {
+            return JSON.createObjectNode();
+        }
+    }
+
+    /** Keeps the end, where scripts say why they gave up. The line reaches terminals, so it has no control characters. */
+    private static String line(String how, String said) {
+        String plain = said.lines()
+                .map(part -> part.replaceAll("\\e\\[[0-9;]*m", "")
+                        .replaceAll("[\\p{Cc}\\p{Cf}\\p{Cs}]", " ")
+                        .strip())
+                .filter(part -> !part.isEmpty())
+                .collect(Collectors.joining("; "));
+        int room = FAILURE_CHARS_MAX - how.length() - ": ...".length();
+        if (plain.length() > room) {
+            int from = plain.length() - room;
+            plain = "..." + plain.substring(Character.isLowSurrogate(plain.charAt(from)) ? from + 1 : from);
+        }
+        return plain.isEmpty() ? how : how + ": " + plain;
+    }
+
+    private static String supervisor() {
+        try (InputStream script = Objects.requireNonNull(Hook.class.getResourceAsStream("hook.pl"))) {
+            return new String(script.readAllBytes(), StandardCharsets.US_ASCII);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

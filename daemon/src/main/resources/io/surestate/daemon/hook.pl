@@ -1,0 +1,89 @@
+# Supervises one run of a hook. It outlives the daemon that started it, so the time limit holds and the hook's output has a reader.
+#   perl -e THIS SECONDS BYTES LOCK PROGRAM    with the hook's standard input in HOOK_INPUT; without PROGRAM it only waits for LOCK
+# Prints how the hook ended, the last BYTES of its standard error and those of its standard output, separated by NUL.
+use strict;
+use warnings;
+use Fcntl qw(LOCK_EX LOCK_NB);
+use POSIX qw(WNOHANG);
+
+use constant { STEP_SECONDS => 0.02, KILL_SECONDS => 1, READ_BYTES => 65536 };
+
+my ($seconds, $bytes, $lock, $program) = @ARGV;
+my $input = delete $ENV{HOOK_INPUT} // '';
+my $tick = POSIX::sysconf(POSIX::_SC_CLK_TCK());
+
+# Monotonic.
+sub now { return (POSIX::times())[0] / $tick }
+
+sub pause { select undef, undef, undef, STEP_SECONDS }
+
+# Programs do not inherit the lock, so a daemon that the hook leaves does not hold it. A full disk may have left nothing to lock.
+my $locked;
+if (open $locked, '<', $lock) {
+    my $until = now() + $seconds + 2 * KILL_SECONDS;
+    until (flock $locked, LOCK_EX | LOCK_NB) {
+        print "busy\0\0" and exit if now() > $until;
+        pause();
+    }
+}
+print "exit 0\0\0" and exit unless defined $program;
+
+pipe my $in, my $in_end or die "pipe: $!\n";
+pipe my $out, my $out_end or die "pipe: $!\n";
+pipe my $err, my $err_end or die "pipe: $!\n";
+my $hook = fork // die "fork: $!\n";
+if (!$hook) {
+    POSIX::setsid();
+    open STDIN, '<&', $in and open STDOUT, '>&', $out_end and open STDERR, '>&', $err_end or POSIX::_exit(126);
+    no warnings 'exec';
+    exec { $program } $program;
+    my $status = $! == POSIX::ENOENT() ? 127 : 126;
+    syswrite STDERR, "$program: $!\n";
+    POSIX::_exit($status);
+}
+close $_ for $in, $out_end, $err_end;
+$SIG{PIPE} = 'IGNORE';
+fcntl $in_end, Fcntl::F_SETFL(), Fcntl::O_NONBLOCK();
+
+my @outputs = map { { from => $_, tail => '' } } $err, $out;
+
+# Feeds the hook and reads from it once. Returns whether there was output.
+sub exchange {
+    my ($wait) = @_;
+    if ($in_end) {
+        substr $input, 0, syswrite($in_end, $input) // 0, '';
+        undef $in_end unless length $input;
+    }
+    my @open = grep { $_->{from} } @outputs;
+    my $ready = '';
+    vec($ready, fileno $_->{from}, 1) = 1 for @open;
+    return 0 if select($ready, undef, undef, $wait) <= 0;
+    for my $output (grep { vec $ready, fileno $_->{from}, 1 } @open) {
+        delete $output->{from} unless sysread $output->{from}, $output->{tail}, READ_BYTES, length $output->{tail};
+        $output->{tail} = substr $output->{tail}, -$bytes if length $output->{tail} > $bytes;
+    }
+    return 1;
+}
+
+my ($end, $until) = ('', now() + $seconds);
+while (!$end && now() < $until) {
+    exchange(STEP_SECONDS);
+    $end = $? & 127 ? 'signal ' . ($? & 127) : 'exit ' . ($? >> 8) if waitpid($hook, WNOHANG) == $hook;
+}
+kill KILL => -$hook;
+kill KILL => $hook unless $end;
+
+# A process that has left the hook's session may write for ever, or never close its end.
+for (1 .. 32) { exchange(0) or last }
+
+$until = now() + KILL_SECONDS;
+pause() while (waitpid($hook, WNOHANG), kill 0, -$hook) && !$end && now() < $until;
+if (!$end && kill(0, -$hook) && !(fork // 1)) {
+    # Stuck in the kernel. Holding the lock keeps further runs from piling up behind it.
+    close STDOUT;
+    close STDERR;
+    POSIX::setsid();
+    sleep 1 while kill 0, -$hook;
+    POSIX::_exit(0);
+}
+print join "\0", $end || 'timeout', map { $_->{tail} =~ tr/\0/ /r } @outputs;

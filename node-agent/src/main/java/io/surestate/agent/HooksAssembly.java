@@ -1,0 +1,102 @@
+package io.surestate.agent;
+
+import static io.surestate.agent.AgentConfig.set;
+
+import io.surestate.agent.core.NodeHealthService;
+import io.surestate.agent.driver.TaskDriver;
+import io.surestate.agent.hooks.HealthChecks;
+import io.surestate.agent.hooks.HookHost;
+import io.surestate.agent.hooks.JobFacts;
+import io.surestate.agent.hooks.JobScripts;
+import io.surestate.agent.hooks.NodeHooks;
+import io.surestate.agent.hooks.Repairs;
+import io.surestate.agent.host.Account;
+import io.surestate.agent.host.DurableFiles;
+import io.surestate.agent.launch.DriverSettings;
+import io.surestate.api.v1.DesiredTask;
+import io.surestate.api.v1.NodeSpec;
+import io.surestate.daemon.Hook;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Wires a node's hooks. Without any, the driver is left as it is.
+ *
+ * @param driver runs tasks between their prolog and epilog
+ */
+record HooksAssembly(TaskDriver driver, NodeHealthService health) {
+    /** Prologs and epilogs that run at one time; further ones wait. */
+    private static final int JOB_HOOKS_MAX = 16;
+
+    static HooksAssembly of(
+            HooksConfig config,
+            String nodeName,
+            Path directory,
+            DriverSettings settings,
+            Supplier<NodeSpec> node,
+            TaskDriver tasks)
+            throws IOException {
+        if (config.equals(HooksConfig.NONE)) {
+            // Hooks that are configured later must not take up jobs that ended long ago.
+            DurableFiles.removeTree(directory);
+            return new HooksAssembly(tasks, NodeHealthService.NONE);
+        }
+        List<HealthChecks.Check> checks = set(config.checks()).stream()
+                .map(check -> new HealthChecks.Check(
+                        set(check.name()),
+                        hook(check.program(), check.timeout()),
+                        set(check.interval()),
+                        set(check.drain())))
+                .toList();
+        HookHost health =
+                new HookHost(nodeName, settings.bootId(), directory, AgentThreads.hooks("health", checks.size() + 1));
+        HookHost jobs =
+                new HookHost(nodeName, settings.bootId(), directory, AgentThreads.hooks("job-hooks", JOB_HOOKS_MAX));
+        HooksConfig.Repair repair = config.repair();
+        NodeHooks hooks = new NodeHooks(
+                new HealthChecks(health, checks),
+                repair == null
+                        ? Optional.empty()
+                        : Optional.of(new Repairs(
+                                health,
+                                new Repairs.Settings(
+                                        hook(repair.program(), repair.timeout()),
+                                        set(repair.attempts()),
+                                        set(repair.reboots())))),
+                new JobScripts(
+                        jobs,
+                        hook(config.prolog()),
+                        hook(config.epilog()),
+                        new JobFacts(node, task -> account(settings, task))),
+                tasks);
+        return new HooksAssembly(hooks.driver(), hooks);
+    }
+
+    private static Optional<Hook> hook(HooksConfig.@Nullable JobHook config) {
+        return Optional.ofNullable(config).map(given -> hook(given.program(), given.timeout()));
+    }
+
+    private static Hook hook(@Nullable String program, @Nullable Duration timeout) {
+        return new Hook(Path.of(set(program)), set(timeout));
+    }
+
+    /** Only one that this node permits: a hook acts on it with the agent's rights. */
+    private static Optional<Account> account(DriverSettings settings, DesiredTask task) {
+        String requested = task.getGroup().getUser();
+        try {
+            if (!task.getPrincipal().isEmpty()) {
+                return Optional.of(
+                        settings.sandbox().accounts().resolve(task.getPrincipal(), task.getTenant(), requested));
+            }
+            settings.accounts().check(requested);
+            return Account.find(settings.accounts().of(requested).orElse(System.getProperty("user.name")));
+        } catch (IOException | IllegalArgumentException taskWillFail) {
+            return Optional.empty();
+        }
+    }
+}

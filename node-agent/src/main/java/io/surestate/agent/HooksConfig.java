@@ -1,0 +1,123 @@
+package io.surestate.agent;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.surestate.api.Names;
+import io.surestate.api.Ranges;
+import io.surestate.api.limits.NodeLimits;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The operator's programs that guard this node. They run with the agent's rights.
+ *
+ * @param checks At most 16 periodic health checks. Default: none.
+ * @param prolog Runs before the first task of each job on this node.
+ * @param epilog Runs after the last task of each job on this node.
+ * @param repair Runs once a node that a hook has cordoned is empty.
+ */
+public record HooksConfig(
+        @Nullable List<Check> checks,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable JobHook prolog,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable JobHook epilog,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Repair repair) {
+    static final HooksConfig NONE = new HooksConfig(null, null, null, null);
+
+    /**
+     * One health check.
+     *
+     * @param name Name of the check, a DNS label that no other check has. Required.
+     * @param program Absolute path of the program. Required.
+     * @param interval Time from the end of one run to the start of the next; 1s to 1d. Default: {@code 1m}.
+     * @param timeout Time after which a run is killed and has failed; 1s to 1d. Default: {@code 30s}.
+     * @param drain Move running jobs away when the check has failed twice in a row. Default: {@code true}.
+     */
+    public record Check(
+            @Nullable String name,
+            @Nullable String program,
+            @Nullable Duration interval,
+            @Nullable Duration timeout,
+            @Nullable Boolean drain) {
+        public Check {
+            Names.labelProblem("hooks.checks.name", name == null ? "" : name).ifPresent(HooksConfig::refuse);
+            absolute("hooks.checks.program", program);
+            interval = time("hooks.checks.interval", interval, Duration.ofMinutes(1));
+            timeout = time("hooks.checks.timeout", timeout, Duration.ofSeconds(30));
+            drain = drain == null || drain;
+        }
+    }
+
+    /**
+     * A prolog or an epilog.
+     *
+     * @param program Absolute path of the program. Required for this hook.
+     * @param timeout Time after which a run is killed and has failed; 1s to 1d. Default: {@code 5m}.
+     */
+    public record JobHook(
+            @Nullable String program, @Nullable Duration timeout) {
+        public JobHook {
+            absolute("program", program);
+            timeout = time("timeout", timeout, Duration.ofMinutes(5));
+        }
+    }
+
+    /**
+     * The repair hook.
+     *
+     * @param program Absolute path of the program. Required for this hook.
+     * @param timeout Time after which a run is killed and has failed, and the longest wait for a reboot to begin; 1s to 1d.
+     *     Default: {@code 15m}.
+     * @param attempts Repairs in a row, after which the node waits for an operator; 1 to 100. Default: {@code 3}.
+     * @param reboots The program reboots the machine, so the node stays cordoned until it has booted. Default: {@code false}.
+     */
+    public record Repair(
+            @Nullable String program,
+            @Nullable Duration timeout,
+            @Nullable Integer attempts,
+            @Nullable Boolean reboots) {
+        public Repair {
+            absolute("hooks.repair.program", program);
+            timeout = time("hooks.repair.timeout", timeout, Duration.ofMinutes(15));
+            attempts = attempts == null ? 3 : attempts;
+            Ranges.problem("hooks.repair.attempts", attempts, 1, NodeLimits.REPAIRS_MAX)
+                    .ifPresent(HooksConfig::refuse);
+            reboots = reboots != null && reboots;
+        }
+    }
+
+    public HooksConfig {
+        checks = checks == null ? List.of() : List.copyOf(checks);
+        Ranges.problem("hooks.checks", checks.size(), 0, NodeLimits.CHECKS_PER_NODE_MAX)
+                .ifPresent(HooksConfig::refuse);
+        Set<String> names = new HashSet<>();
+        for (Check check : checks) {
+            if (!names.add(String.valueOf(check.name()))) {
+                refuse(Names.message(
+                        "hooks.checks.name", String.valueOf(check.name()), "a name that no other check has"));
+            }
+        }
+    }
+
+    private static void absolute(String field, @Nullable String program) {
+        if (program == null || !program.startsWith("/") || program.contains("\0")) {
+            refuse(Names.message(field, program == null ? "" : program, "an absolute path"));
+        }
+    }
+
+    private static Duration time(String field, @Nullable Duration given, Duration otherwise) {
+        Duration time = given == null ? otherwise : given;
+        Ranges.durationProblem(
+                        field,
+                        time.toMillis(),
+                        Duration.ofSeconds(1).toMillis(),
+                        Duration.ofDays(1).toMillis())
+                .ifPresent(HooksConfig::refuse);
+        return time;
+    }
+
+    private static void refuse(String message) {
+        throw new IllegalArgumentException(message);
+    }
+}

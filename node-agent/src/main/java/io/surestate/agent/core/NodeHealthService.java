@@ -1,0 +1,23 @@
+package io.surestate.agent.core;
+
+import io.surestate.api.v1.HealthReport;
+import io.surestate.api.v1.RepairOrder;
+import java.util.Optional;
+
+/** The node's health checks and repairs, as the protocol sees them. Agent thread only. */
+public interface NodeHealthService {
+    /** Of a node without hooks. */
+    NodeHealthService NONE = Optional::empty;
+
+    /** What the servers should know; empty = the node has no hooks. */
+    Optional<HealthReport> report();
+
+    /** The repair that the servers want, as of their newest desired state. */
+    default void order(Optional<RepairOrder> repair) {}
+
+    /** The cluster's feature level; 0 = that of 0.2.0 or older. */
+    default void featureLevel(int level) {}
+
+    /** Starts what is due at this time of the boot clock, and collects results. */
+    default void poll(long nowMillis) {}
+}

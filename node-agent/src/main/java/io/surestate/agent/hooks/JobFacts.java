@@ -1,0 +1,76 @@
+package io.surestate.agent.hooks;
+
+import io.surestate.agent.environment.GrantedDevices;
+import io.surestate.agent.host.Account;
+import io.surestate.api.JobNumbers;
+import io.surestate.api.v1.Claim;
+import io.surestate.api.v1.DesiredTask;
+import io.surestate.api.v1.NetworkMode;
+import io.surestate.api.v1.NodeSpec;
+import io.surestate.api.v1.TaskRef;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * What a prolog or epilog learns of its job, under Slurm's names too. Never the job's own variables: the hook has the agent's rights.
+ * May block.
+ *
+ * @param accounts the account that a task runs as; empty = it has none here
+ */
+public record JobFacts(Supplier<NodeSpec> node, Function<DesiredTask, Optional<Account>> accounts) {
+
+    /** @param tasks of one job; not empty */
+    Map<String, ?> input(List<DesiredTask> tasks) {
+        DesiredTask first = tasks.get(0);
+        Map<String, Object> job = new TreeMap<>();
+        job.put("name", first.getJobName());
+        job.put("uid", first.getAllocation().getTask().getJobUid());
+        job.put("tenant", first.getTenant());
+        job.put("principal", first.getPrincipal());
+        job.put("attempt", first.getAllocation().getTask().getAttempt());
+        job.put("tasks", tasks.size());
+        List<Map<String, Object>> devices = devices(tasks).devices().stream()
+                .map(device -> Map.<String, Object>of(
+                        "ordinal", device.getOrdinal(), "id", device.getHardwareId(), "model", device.getModel()))
+                .toList();
+        return Map.of("job", job, "devices", devices);
+    }
+
+    Map<String, String> environment(String event, List<DesiredTask> tasks) {
+        DesiredTask first = tasks.get(0);
+        TaskRef ref = first.getAllocation().getTask();
+        GrantedDevices devices = devices(tasks);
+        String ordinals = devices.devices().stream()
+                .map(device -> Integer.toString(device.getOrdinal()))
+                .collect(Collectors.joining(","));
+        Map<String, String> env = new TreeMap<>(devices.environment());
+        env.put("SURESTATE_JOB", first.getJobName());
+        env.put("SURESTATE_JOB_UID", ref.getJobUid());
+        env.put("SURESTATE_TENANT", first.getTenant());
+        env.put("SURESTATE_PRINCIPAL", first.getPrincipal());
+        env.put("SURESTATE_ATTEMPT", Integer.toString(ref.getAttempt()));
+        env.put("SURESTATE_DEVICES", ordinals);
+        env.put("SLURM_SCRIPT_CONTEXT", event + "_slurmd");
+        env.put("SLURM_JOB_ID", JobNumbers.of(ref.getJobUid()));
+        env.put("SLURM_JOBID", JobNumbers.of(ref.getJobUid()));
+        env.put("SLURM_JOB_ACCOUNT", first.getTenant());
+        env.put("SLURM_JOB_GPUS", ordinals);
+        accounts.apply(first).ifPresent(account -> {
+            env.put("SLURM_JOB_USER", account.name());
+            env.put("SLURM_JOB_UID", Long.toString(account.uid()));
+            env.put("SLURM_JOB_GID", Long.toString(account.gid()));
+        });
+        return env;
+    }
+
+    private GrantedDevices devices(List<DesiredTask> tasks) {
+        Claim.Builder all = Claim.newBuilder();
+        tasks.forEach(task -> all.addAllDevices(task.getAllocation().getClaim().getDevicesList()));
+        return GrantedDevices.of(all.build(), NetworkMode.NETWORK_MODE_HOST, node.get());
+    }
+}

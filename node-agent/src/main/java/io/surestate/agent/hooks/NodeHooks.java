@@ -1,0 +1,95 @@
+package io.surestate.agent.hooks;
+
+import io.surestate.agent.core.NodeHealthService;
+import io.surestate.agent.driver.KnownTask;
+import io.surestate.agent.driver.TaskDriver;
+import io.surestate.api.HookFailures;
+import io.surestate.api.v1.HealthReport;
+import io.surestate.api.v1.RepairOrder;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/** Puts the hooks of a node in order: a repair runs alone, checks follow it, and no job starts before they have. Agent thread only. */
+public final class NodeHooks implements NodeHealthService, JobHooks.Node {
+    /** From this feature level on, servers cordon a node for a failed hook. */
+    private static final int CORDONS_LEVEL = 8;
+
+    private final HealthChecks checks;
+    private final Optional<Repairs> repairs;
+    private final JobHooks jobs;
+    private Optional<RepairOrder> order = Optional.empty();
+    private OptionalInt level = OptionalInt.empty();
+
+    public NodeHooks(HealthChecks checks, Optional<Repairs> repairs, JobScripts scripts, TaskDriver tasks)
+            throws IOException {
+        this.checks = checks;
+        this.repairs = repairs;
+        this.jobs = new JobHooks(tasks, scripts, this);
+    }
+
+    /** The driver that runs tasks between their prolog and epilog. */
+    public TaskDriver driver() {
+        return jobs;
+    }
+
+    @Override
+    public void poll(long nowMillis) {
+        repairs.ifPresent(repair -> {
+            repair.poll(nowMillis);
+            // Tasks that the ledger has dropped may still be ending.
+            if (isOrdered()
+                    && !repair.inProgress()
+                    && checks.idle()
+                    && jobs.tasks().stream().allMatch(KnownTask::ended)) {
+                checks.reset();
+                repair.begin(order.orElseThrow());
+            }
+        });
+        checks.poll(nowMillis, isRepairing());
+    }
+
+    private boolean isOrdered() {
+        return repairs.flatMap(repair -> order.filter(repair::isNew)).isPresent();
+    }
+
+    private boolean isRepairing() {
+        return isOrdered() || repairs.filter(Repairs::inProgress).isPresent();
+    }
+
+    @Override
+    public void order(Optional<RepairOrder> repair) {
+        order = repair;
+    }
+
+    @Override
+    public void featureLevel(int present) {
+        level = OptionalInt.of(present);
+    }
+
+    @Override
+    public Optional<HealthReport> report() {
+        HealthReport.Builder report = HealthReport.newBuilder();
+        if (isChecked()) {
+            report.setChecked(true).addAllFailedChecks(checks.failures());
+        }
+        repairs.ifPresent(repair -> repair.addTo(report));
+        jobs.addTo(report);
+        return Optional.of(report.build());
+    }
+
+    @Override
+    public boolean isChecked() {
+        return checks.complete() && !isRepairing();
+    }
+
+    @Override
+    public Optional<Boolean> cordons() {
+        return level.isPresent() ? Optional.of(level.getAsInt() >= CORDONS_LEVEL) : Optional.empty();
+    }
+
+    @Override
+    public Optional<String> failure() {
+        return checks.failures().stream().findFirst().map(HookFailures::describe);
+    }
+}

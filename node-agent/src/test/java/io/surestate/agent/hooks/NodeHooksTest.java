@@ -1,0 +1,138 @@
+package io.surestate.agent.hooks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.surestate.agent.driver.KnownTask;
+import io.surestate.agent.driver.Tasks;
+import io.surestate.agent.fake.SimulatedDriver;
+import io.surestate.agent.fake.TaskScript;
+import io.surestate.api.v1.DesiredTask;
+import io.surestate.api.v1.NodeSpec;
+import io.surestate.api.v1.RepairOrder;
+import io.surestate.api.v1.TaskState;
+import io.surestate.daemon.Hook;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Real scripts around simulated tasks. Hooks run only when the test lets them. */
+class NodeHooksTest {
+    private final Queue<Runnable> work = new ArrayDeque<>();
+    private final SimulatedDriver tasks =
+            new SimulatedDriver(task -> task.getGroup().getCommandList().contains("fail")
+                    ? new TaskScript.Run(1, 1, 0)
+                    : new TaskScript.Run(1_000_000, 0, 0));
+
+    @TempDir
+    Path dir;
+
+    private NodeHooks hooks;
+    private long now;
+
+    /** Logs its call, and fails while a file named like it exists. */
+    private Hook hook(String name) throws IOException {
+        Path file = dir.resolve(name + ".sh");
+        Files.writeString(
+                file,
+                "#!/bin/sh\ncd " + dir + "\necho $SURESTATE_HOOK $SURESTATE_JOB >>calls\n[ ! -e " + name
+                        + " ] || { echo broken; exit 1; }\n");
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
+        return new Hook(file, Duration.ofMinutes(2));
+    }
+
+    private void startAgent(String boot, int level) throws IOException {
+        work.clear();
+        HookHost host = new HookHost("n", boot, dir.resolve("hooks"), work::add);
+        hooks = new NodeHooks(
+                new HealthChecks(host, List.of()),
+                Optional.of(new Repairs(host, new Repairs.Settings(hook("repair"), 2, true))),
+                new JobScripts(
+                        host,
+                        Optional.of(hook("prolog")),
+                        Optional.of(hook("epilog")),
+                        new JobFacts(NodeSpec::getDefaultInstance, task -> Optional.empty())),
+                tasks);
+        hooks.featureLevel(level);
+    }
+
+    private void poll() {
+        for (int i = 0; i < 3; i++) {
+            hooks.poll(++now);
+            hooks.driver().poll(now);
+        }
+    }
+
+    private void runHooks() {
+        poll();
+        while (!work.isEmpty()) {
+            work.remove().run();
+            poll();
+        }
+    }
+
+    private List<TaskState> states() {
+        return hooks.driver().tasks().stream()
+                .map(task -> task.report().getState())
+                .toList();
+    }
+
+    @Test
+    void aJobHasOnePrologAndItsTasksEndOnlyAfterItsEpilogEvenAcrossARestart() throws IOException {
+        startAgent("b", 8);
+        List<DesiredTask> job = List.of(Tasks.shell(1, "long"), Tasks.shell(2, "fail"));
+        job.forEach(hooks.driver()::start);
+        poll();
+        job.forEach(hooks.driver()::start);
+        assertThat(tasks.tasks()).isEmpty();
+        runHooks();
+        job.forEach(hooks.driver()::start);
+        poll();
+        poll();
+        assertThat(tasks.tasks()).hasSize(2).allMatch(KnownTask::ended);
+        assertThat(hooks.driver().tasks()).noneMatch(KnownTask::ended);
+
+        startAgent("b", 8);
+        Files.createFile(dir.resolve("epilog"));
+        assertThat(hooks.driver().tasks()).noneMatch(KnownTask::ended);
+        runHooks();
+
+        assertThat(states()).containsExactly(TaskState.TASK_STATE_FAILED, TaskState.TASK_STATE_CANCELLED);
+        assertThat(hooks.report().orElseThrow().getEpilogError()).isEqualTo("exit code 1: broken");
+        assertThat(Files.readAllLines(dir.resolve("calls"))).containsExactly("prolog j", "epilog j");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8,TASK_STATE_LOST", "0,TASK_STATE_FAILED"})
+    void aFailedPrologLosesTheTaskOnlyIfTheServersCordonTheNode(int level, TaskState end) throws IOException {
+        startAgent("b", level);
+        Files.createFile(dir.resolve("prolog"));
+        hooks.driver().start(Tasks.shell(1, "long"));
+        runHooks();
+
+        assertThat(states()).containsExactly(end);
+        assertThat(tasks.tasks()).isEmpty();
+    }
+
+    @Test
+    void aRepairThatRebootsEndsWithTheNextBootAndIsNotRepeated() throws IOException {
+        Optional<RepairOrder> order =
+                Optional.of(RepairOrder.newBuilder().setId(9).build());
+        for (String boot : List.of("b1", "b1", "b2")) {
+            startAgent(boot, 8);
+            hooks.order(order);
+            runHooks();
+            assertThat(hooks.report().orElseThrow().getRepairedId()).isEqualTo(boot.equals("b2") ? 9 : 0);
+        }
+        assertThat(Files.readAllLines(dir.resolve("calls"))).containsExactly("repair");
+    }
+}

@@ -1,0 +1,32 @@
+package io.surestate.statemachine.health;
+
+import io.surestate.api.v1.HookKind;
+import io.surestate.api.v1.NodeHealth;
+import io.surestate.api.v1.NodeStatus;
+import io.surestate.statemachine.state.NodeEntry;
+
+/** When a node that a failed hook has cordoned is due for a drain or a repair. How many nodes may be is up to the leader. */
+public final class Remediation {
+    private Remediation() {}
+
+    /** A failed prolog or epilog drains nothing: one job could otherwise restart those of others. */
+    public static boolean needsDrain(NodeEntry node) {
+        NodeStatus status = node.node().getStatus();
+        return status.getCordon().getAutomatic()
+                && !node.draining()
+                && status.getHealth().getFailuresList().stream()
+                        .anyMatch(failure -> failure.getConfirmed() && failure.getDrain());
+    }
+
+    public static boolean needsRepair(NodeEntry node) {
+        NodeStatus status = node.node().getStatus();
+        NodeHealth health = status.getHealth();
+        return status.getCordon().getAutomatic()
+                && node.ready()
+                && node.allocations().isEmpty()
+                && health.getRepairId() == 0
+                && health.getRepairs() < health.getRepairsMax()
+                && health.getFailuresList().stream()
+                        .anyMatch(failure -> failure.getConfirmed() || failure.getHook() != HookKind.HOOK_KIND_CHECK);
+    }
+}
