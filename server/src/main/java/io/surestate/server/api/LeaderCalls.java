@@ -34,6 +34,8 @@ public final class LeaderCalls {
             Metadata.Key.of("surestate-forwarded", Metadata.ASCII_STRING_MARSHALLER);
     private static final Context.Key<Boolean> IS_FORWARDED = Context.keyWithDefault("surestate-forwarded", false);
 
+    private static final long REPLACED_POLL_MILLIS = 200;
+
     private final ReplicatedLog log;
     private final String self;
     private final ServerChannels channels;
@@ -65,7 +67,27 @@ public final class LeaderCalls {
                 answer.completeExceptionally(attributed(failure, leader));
             }
         });
+        failOnceReplaced(answer, leader);
         return answer;
+    }
+
+    /**
+     * A leader that is frozen or cut off closes no connection. The failure is that of a closed one, so the client knows
+     * that the request may have taken effect, and repeats it.
+     */
+    private void failOnceReplaced(CompletableFuture<?> answer, String leader) {
+        answer.copy().orTimeout(REPLACED_POLL_MILLIS, TimeUnit.MILLISECONDS).whenComplete((reply, failure) -> {
+            if (answer.isDone()) {
+                return;
+            }
+            if (log.leadership().leaderId().filter(id -> !id.equals(leader)).isPresent()) {
+                answer.completeExceptionally(Status.UNAVAILABLE
+                        .withDescription("leader " + leader + " was replaced before it answered")
+                        .asRuntimeException());
+            } else {
+                failOnceReplaced(answer, leader);
+            }
+        });
     }
 
     /** A client would blame a bare UNIMPLEMENTED on the server that it asked, so the leader is named here. */
