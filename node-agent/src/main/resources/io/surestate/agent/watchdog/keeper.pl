@@ -3,13 +3,16 @@
 # In the directory's "state": a deadline in milliseconds since boot, the agent's process and its start, then one line for each guarded task: its token and its
 # directory. In "deadline": the renewed deadline, twice, and the agent that wrote it.
 # Files that change often are written in place: a task may have filled the disk.
+# Once it runs, only its children write there: a write to a hung disk would keep it from killing.
 use strict;
 use warnings;
-use Fcntl qw(O_CREAT O_WRONLY);
+use Fcntl qw(F_SETFL O_CREAT O_NONBLOCK O_WRONLY);
 
 use constant {
     LOOK_SECONDS => 0.4,
     KILL_SECONDS => 0.05,
+    MARK_WAITS => 20,
+    WNOHANG => 1,
 };
 
 my ($home, $stay) = @ARGV;
@@ -88,10 +91,45 @@ sub members {
     return keys %members;
 }
 
+# The child that writes marks, while it has not ended.
+my $marker;
+
+# Waits for the marks for at most a second.
+sub mark {
+    my (@tasks) = @_;
+    return if $marker && !waitpid $marker, WNOHANG;
+    $marker = fork;
+    if (!$marker) {
+        overwrite("$_->{directory}/fenced", '') for @tasks;
+        exit 0 if defined $marker;
+        return;
+    }
+    for (1 .. MARK_WAITS) {
+        select undef, undef, undef, KILL_SECONDS;
+        return undef $marker if waitpid $marker, WNOHANG;
+    }
+}
+
+# A pipe whose lines a child writes to "beat". If that child dies, so does the watchdog, which is then replaced.
+sub beats {
+    pipe my $from, my $to or exit 1;
+    my $child = fork // exit 1;
+    if (!$child) {
+        close $to;
+        $0 = 'surestate-keeper-beat';
+        while (my $beat = <$from>) {
+            overwrite('beat', $beat);
+        }
+        exit 0;
+    }
+    fcntl $to, F_SETFL, O_NONBLOCK;
+    return $to;
+}
+
 sub fence {
     my (@tasks) = @_;
     # The marks come first, so that an agent that sees the tasks die knows why.
-    overwrite("$_->{directory}/fenced", '') for @tasks;
+    mark(@tasks);
     my $choked = 0;
     while (my @members = members($choked, @tasks)) {
         kill KILL => @members;
@@ -131,12 +169,13 @@ open STDOUT, '>', '/dev/null';
 open STDERR, '>', 'keeper.err' or open STDERR, '>', '/dev/null';
 overwrite('/proc/self/oom_score_adj', '-900');
 my $me = join ' ', $$, (look($$))[1];
+my $beats = beats();
 overwrite('pid', sprintf "%-40s\n", $me) or exit 1;
 # Until a newer watchdog has taken over.
 while (text('pid') =~ /\A\Q$me\E *\n/) {
     my ($seconds, $hundredths) = text('/proc/uptime') =~ /\A(\d+)\.(\d\d)/;
     my $now = "$seconds${hundredths}0";
-    overwrite('beat', "$now\n");
+    syswrite $beats, "$now\n";
     round($now) or exit 0;
     select undef, undef, undef, LOOK_SECONDS;
 }

@@ -97,6 +97,44 @@ class ProcessWatchdogTest {
         }
     }
 
+    /** The servers give a task's resources away after the lease, whatever its node's disk does. */
+    @Test
+    void aTaskDoesNotOutliveItsLeaseWhileTheDiskHangs() throws IOException, InterruptedException {
+        String disk = Files.createDirectories(root.resolve("disk")).toString();
+        String mount = "mkfs.ext4 -q \"$0.img\" 16M && mount -o loop \"$0.img\" \"$0\"";
+        Assumptions.assumeTrue(run("sh", "-c", mount, disk), "cannot mount here");
+        String nodeId = UUID.randomUUID().toString();
+        ProcessBuilder builder = new ProcessBuilder("cat");
+        builder.environment().put("SURESTATE_TOKEN", "a-1/7/" + nodeId);
+        Process task = builder.start();
+        try {
+            Path directory = Files.createDirectories(Path.of(disk, "tasks/a-1"));
+            Path keeper = Files.createDirectories(Path.of(disk, "keeper"));
+            // On another disk, so that the test can end the lease.
+            Files.createSymbolicLink(keeper.resolve("deadline"), root.resolve("deadline"));
+            Files.writeString(keeper.resolve("boot"), "boot\n");
+            ProcessWatchdog watchdog = new ProcessWatchdog(
+                    new ProcessWatchdog.Settings(keeper, directory.getParent(), nodeId, "boot", NOBODY, true),
+                    new ProcessTable(Path.of("/proc")));
+            List<GuardedTask> guarded = List.of(new GuardedTask("a-1", 7));
+            watchdog.update(1, guarded);
+            watchdog.update(upMillis() + 3_600_000, guarded);
+            RealProcesses.await("a keeper", () -> watchdog.alive(upMillis()));
+
+            assertThat(run("fsfreeze", "--freeze", disk)).isTrue();
+            assertThat(task.isAlive()).isTrue();
+            watchdog.update(1, guarded);
+
+            RealProcesses.await("its end", () -> !task.isAlive());
+            run("fsfreeze", "--unfreeze", disk);
+            RealProcesses.await("the mark", () -> Files.exists(directory.resolve("fenced")));
+        } finally {
+            run("fsfreeze", "--unfreeze", disk);
+            run("umount", "--lazy", disk);
+            task.destroyForcibly();
+        }
+    }
+
     /** More than fits in what a file has of the disk already. */
     private static List<GuardedTask> many() {
         return IntStream.range(0, 1_000)
