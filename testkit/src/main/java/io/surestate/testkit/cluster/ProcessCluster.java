@@ -36,6 +36,7 @@ public final class ProcessCluster implements AutoCloseable {
     private final Map<String, String> agentConfigs = new LinkedHashMap<>();
     private final Map<String, String> extraAgentConfigs = new HashMap<>();
     private final Map<String, Host> hosts = new HashMap<>();
+    private final Map<String, List<String>> wrappers = new HashMap<>();
     private final Map<String, String> classPaths = new HashMap<>();
     private final Map<String, Map<String, String>> environments = new HashMap<>();
 
@@ -71,6 +72,11 @@ public final class ProcessCluster implements AutoCloseable {
     /** From its next start on, a server or agent runs on a host of its own. */
     public void useHost(String name, Host host) {
         hosts.put(name, host);
+    }
+
+    /** From its next start on, a server or agent is started on its host by this command, which must exec its further arguments. */
+    public void useWrapper(String name, List<String> command) {
+        wrappers.put(name, command);
     }
 
     /** The first start of one server of a new cluster. */
@@ -345,6 +351,7 @@ public final class ProcessCluster implements AutoCloseable {
     private void start(String name, String mainClass, List<String> arguments) {
         List<String> command =
                 new ArrayList<>(hosts.containsKey(name) ? hosts.get(name).within() : List.of());
+        command.addAll(wrappers.getOrDefault(name, List.of()));
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of(JVM_FLAGS.strip().split(" +", -1)));
         command.addAll(

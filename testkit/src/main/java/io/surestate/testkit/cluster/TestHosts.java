@@ -48,7 +48,7 @@ public final class TestHosts implements AutoCloseable {
             return "10.78.0." + number;
         }
 
-        private String namespace() {
+        public String namespace() {
             return "surestate-" + number;
         }
 
@@ -72,7 +72,7 @@ public final class TestHosts implements AutoCloseable {
         }
 
         /** Words before a program that shall run there. */
-        List<String> within() {
+        public List<String> within() {
             String named = "hostname " + namespace() + "; exec \"$@\"";
             return List.of("ip", "netns", "exec", namespace(), "unshare", "--uts", "sh", "-c", named, "sh");
         }

@@ -6,16 +6,14 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.surestate.tls.TlsContexts;
 import io.surestate.tls.TlsStore;
-import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,11 +46,14 @@ class SecuredHostsTest {
     private InProcessSsctl byToken;
     private InProcessSsctl byCertificate;
 
+    private final Map<String, WallClock> clocks = new HashMap<>();
+    private Path clockLibrary;
+
     @BeforeAll
     void start() throws Exception {
         assumeTrue(TestHosts.missing().isEmpty(), () -> TestHosts.missing().orElseThrow());
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/cc")), "no C compiler here");
-        exec("cc", "-shared", "-fPIC", "-o", directory + "/clock.so", "src/test/c/wall_clock.c", "-ldl");
+        clockLibrary = WallClock.compile(directory);
         exec("chmod", "755", directory.toString());
         cluster = ProcessCluster.of(ClusterLayout.of(directory, 3));
         hosts = Optional.of(TestHosts.open(NAMES.size()));
@@ -184,13 +185,8 @@ class SecuredHostsTest {
                                 cluster.agentDirectory(name).toString())
                         .replace("/var/lib/surestate", directory.resolve(name).toString())
                         .replace("admin: nobody", "alice: nobody"));
-        cluster.useEnvironment(
-                name,
-                Map.of(
-                        "LD_PRELOAD",
-                        directory + "/clock.so",
-                        "WALL_CLOCK_DAYS",
-                        setClock(name, 0).toString()));
+        clocks.put(name, new WallClock(clockLibrary, directory.resolve(name + ".clock")));
+        cluster.useEnvironment(name, clocks.get(name).environment());
         if (SERVERS.contains(name)) {
             cluster.startServerFrom(config, host(name), name, "--bootstrap");
         } else {
@@ -198,13 +194,8 @@ class SecuredHostsTest {
         }
     }
 
-    /** Writes in place: the process has the file mapped. */
-    private static Path setClock(String name, int daysAhead) throws IOException {
-        return Files.write(
-                directory.resolve(name + ".clock"),
-                ByteBuffer.allocate(2).putShort((short) daysAhead).array(),
-                StandardOpenOption.CREATE,
-                StandardOpenOption.WRITE);
+    private void setClock(String name, int daysAhead) {
+        clocks.get(name).shift(Duration.ofDays(daysAhead));
     }
 
     private static Path config(String name) {
