@@ -30,6 +30,7 @@ import picocli.CommandLine.Spec;
             DeviceRaceLoad.class,
             ElectionSoak.class,
             FailoverTime.class,
+            Faults.class,
             JobListTime.class,
             JobLoad.class,
             JoinLoad.class,

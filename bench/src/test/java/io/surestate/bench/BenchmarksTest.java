@@ -8,6 +8,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
+import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,7 +35,9 @@ class BenchmarksTest {
                 .filter(type -> type.isAnnotatedWith(Command.class)
                         && !type.isEquivalentTo(Benchmarks.class)
                         && !type.isEquivalentTo(JmhBenchmark.class))
-                .map(type -> type.isEquivalentTo(Compare.class) ? "compare" : type.getSimpleName())
+                .map(type -> type.isEquivalentTo(Compare.class) || type.isEquivalentTo(Faults.class)
+                        ? type.getSimpleName().toLowerCase(Locale.ROOT)
+                        : type.getSimpleName())
                 .toList();
         assertThat(run("--list")).isZero();
         List<String> lines = out.toString().lines().toList();
@@ -59,6 +62,11 @@ class BenchmarksTest {
         "CommitLoad here 1 1 1, 'server: \"here\" (expected: host:port'",
         "TopologyComparison no-such-file.csv, TRACE: no-such-file.csv: no such file",
         "TopologyComparison ., TRACE: .: cannot be read",
+        "faults --kinds kill, '--kinds: kill (expected: stop-leader, '",
+        "faults --nodes 20001, '--nodes: 20001 (expected: at most 20000)'",
+        "faults --out /, '--out: / (expected: a directory that does not exist)'",
+        "faults --check nothing.jsonl, 'HISTORY: nothing.jsonl: no such file'",
+        "faults --check pom.xml, 'HISTORY: pom.xml: line 1 is no event'",
         "PlacementBench nothing, 'JMH_OPTION: \"nothing\" (expected: a pattern that matches one of '",
         "PlacementBench (, 'JMH_OPTION: \"(\" (expected: a regular expression'",
         "PlacementBench -f many, many"
