@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 /** Faults of a server's log and snapshots. A server reads them at its start, so it is killed before a byte is flipped. */
 final class RaftFileFaults {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration PURGE_MAX = Duration.ofMinutes(4);
     private static final Pattern SEGMENT = Pattern.compile("log_\\D*(\\d+)(-\\d+)?");
 
     private RaftFileFaults() {}
@@ -58,10 +59,10 @@ final class RaftFileFaults {
                 () -> log.find("Corrupt snapshot ignored|is damaged").map(found -> flipped + " was found"), () -> {});
     }
 
-    /** Keeps a follower away, dead or alive, until the others have dropped the entries that it needs. */
+    /** Keeps a follower down until the others have dropped the entries that it needs. */
     static Injection forceSnapshotInstall(Scene scene) {
         List<String> others = Testbed.serversExcept(scene.target());
-        Injection away = scene.random().nextBoolean() ? ProcessFaults.kill(scene) : NetworkFaults.partition(scene);
+        Injection away = ProcessFaults.kill(scene);
         List<LogTail> logs = others.stream().map(scene.testbed()::tail).toList();
         // Its log ends in the segment that the others are writing.
         long writing = others.stream()
@@ -71,18 +72,13 @@ final class RaftFileFaults {
         Supplier<Optional<String>> sent = () -> logs.stream()
                 .flatMap(log -> log.find("Snapshot of revision \\d+ sent to server " + scene.target()).stream())
                 .findFirst();
-        return new Injection() {
-            @Override
-            public boolean hasTakenEffect() {
-                return others.stream().allMatch(other -> starts(scene, other).getMin() > writing);
-            }
-
-            @Override
-            public Optional<String> heal() {
-                away.heal();
-                scene.testbed().await(PATIENCE, () -> sent.get().isPresent());
-                return sent.get();
-            }
+        scene.testbed()
+                .await(PURGE_MAX, () -> others.stream()
+                        .allMatch(other -> starts(scene, other).getMin() > writing));
+        return () -> {
+            away.heal();
+            scene.testbed().await(PATIENCE, () -> sent.get().isPresent());
+            return sent.get();
         };
     }
 

@@ -21,9 +21,9 @@ public final class Availability {
 
     public static final List<Cause> CAUSES = List.of(
             new Cause("machine crash", 2, 1, List.of("power-cut")),
-            new Cause("rack failure", 0.8, 6, List.of("power-cut", "isolate")),
-            new Cause("power distribution", 0.5, 6, List.of("power-cut")),
-            new Cause("lossy rack", 0.2, 6, List.of("packet-loss")),
+            new Cause("rack failure", 0.9, 6, List.of("power-cut", "isolate")),
+            new Cause("power distribution", 0.6, 6, List.of("power-cut")),
+            new Cause("lossy rack", 0.25, 6, List.of("packet-loss")),
             new Cause(
                     "network maintenance",
                     4,
