@@ -79,7 +79,7 @@ final class CompleteWatches {
     }
 
     private void checkAllocations() {
-        Set<AllocationChange> stored = new LinkedHashSet<>(history.all(AllocationChange.class));
+        Set<AllocationChange> stored = new LinkedHashSet<>(history.ledger());
         stored.forEach(
                 change -> expect(change.revision(), got -> got.allocations().contains(change), change));
         delivered.values().stream()

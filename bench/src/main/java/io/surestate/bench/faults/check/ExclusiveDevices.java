@@ -37,7 +37,7 @@ final class ExclusiveDevices {
     }
 
     private static List<String> ledger(History history) {
-        List<AllocationChange> changes = new ArrayList<>(history.all(AllocationChange.class));
+        List<AllocationChange> changes = new ArrayList<>(history.ledger());
         // One revision may free a device and give it away.
         changes.sort(Comparator.comparingLong(AllocationChange::revision).thenComparing(ExclusiveDevices::holds));
         Map<String, String> holders = new HashMap<>();

@@ -1,7 +1,9 @@
 package io.surestate.bench.faults.history;
 
+import io.surestate.bench.faults.history.Event.AllocationChange;
 import io.surestate.bench.faults.history.Event.Write;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +31,13 @@ public final class History {
 
     public <E extends Event> List<E> all(Class<E> type) {
         return byType.getOrDefault(type, List.of()).stream().map(type::cast).toList();
+    }
+
+    /** How each revision left each allocation. The servers also store the states that it passed within a revision. */
+    public List<AllocationChange> ledger() {
+        Map<String, AllocationChange> last = new LinkedHashMap<>();
+        all(AllocationChange.class).forEach(change -> last.put(change.revision() + "/" + change.id(), change));
+        return List.copyOf(last.values());
     }
 
     public <E extends Event> Optional<E> first(Class<E> type) {

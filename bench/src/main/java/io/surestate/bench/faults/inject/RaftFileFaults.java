@@ -73,8 +73,10 @@ final class RaftFileFaults {
                 .flatMap(log -> log.find("Snapshot of revision \\d+ sent to server " + scene.target()).stream())
                 .findFirst();
         scene.testbed()
-                .await(PURGE_MAX, () -> others.stream()
-                        .allMatch(other -> starts(scene, other).getMin() > writing));
+                .await(
+                        PURGE_MAX,
+                        () -> others.stream()
+                                .allMatch(other -> starts(scene, other).getMin() > writing));
         return () -> {
             away.heal();
             scene.testbed().await(PATIENCE, () -> sent.get().isPresent());

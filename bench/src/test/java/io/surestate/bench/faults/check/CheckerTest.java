@@ -186,6 +186,12 @@ class CheckerTest {
     }
 
     @Test
+    void acceptsAStateThatAnAllocationPassedWithinARevision() {
+        events.add(0, change(4, "3-0", "RELEASING", "n1/1"));
+        assertCorrect();
+    }
+
+    @Test
     void findsATaskOnADeviceThatAClientHolds() {
         events.add(new TaskRun("other", 1, "n1", "n1/1", false, 2_500, 2_600, true));
         assertViolated(DEVICES, "holder=other");
