@@ -18,6 +18,8 @@ checkpointDir: /shared/surestate/checkpoints
 # The node's unique name, and the address at which other nodes reach its tasks. Both default to the host name.
 # nodeName: node-17
 # address: 10.0.0.17
+# The readings of each device for Prometheus, over plain HTTP.
+# metrics: 0.0.0.0:7303
 
 # Position in the topology, outermost level first.
 # domains: [{level: rack, name: r7}, {level: tray, name: t3}]

@@ -22,6 +22,7 @@ import io.surestate.cli.consumables.ConsumablesList;
 import io.surestate.cli.consumables.ConsumablesRemove;
 import io.surestate.cli.consumables.ConsumablesSet;
 import io.surestate.cli.dev.Dev;
+import io.surestate.cli.doctor.Doctor;
 import io.surestate.cli.job.JobCancel;
 import io.surestate.cli.job.JobEvents;
 import io.surestate.cli.job.JobExec;
@@ -83,6 +84,7 @@ import io.surestate.cli.slurm.SlurmCommand;
 import io.surestate.cli.units.UnitsList;
 import io.surestate.cli.units.UnitsRemove;
 import io.surestate.cli.units.UnitsSet;
+import io.surestate.cli.upgrade.UpgradeCheck;
 import io.surestate.cli.watch.WatchChanges;
 import java.io.OutputStreamWriter;
 import java.io.PrintStream;
@@ -195,6 +197,10 @@ public final class Ssctl {
                 () -> new Group("Set up a cluster, show its status and manage its settings.", clusterCommands()));
         commands.put("server", () -> new Group("List, add and remove servers.", serverCommands()));
         commands.put("status", () -> new Status(context, connection));
+        commands.put("doctor", () -> new Doctor(context, connection));
+        commands.put(
+                "upgrade",
+                () -> new Group("Prepare an upgrade.", Map.of("check", () -> new UpgradeCheck(context, connection))));
         commands.put("login", () -> new Login(context, connection));
         commands.put("logout", () -> new Logout(context, connection));
         commands.put("whoami", () -> new WhoAmI(context, connection));

@@ -37,6 +37,7 @@ import io.surestate.agent.launch.SandboxPolicy;
 import io.surestate.agent.launch.StopGrace;
 import io.surestate.agent.launch.TaskArchive;
 import io.surestate.agent.launch.TaskExec;
+import io.surestate.agent.metrics.MetricsEndpoint;
 import io.surestate.agent.net.GrpcAgentLink;
 import io.surestate.agent.net.ProcUptime;
 import io.surestate.agent.oci.AllowedDirectories;
@@ -48,9 +49,11 @@ import io.surestate.agent.output.SimulatedStreams;
 import io.surestate.agent.output.TaskStreams;
 import io.surestate.agent.proc.ProcessScans;
 import io.surestate.agent.supervision.ProcessDriver;
+import io.surestate.agent.telemetry.CertificateCheck;
 import io.surestate.agent.telemetry.DiskSpaceCheck;
 import io.surestate.agent.telemetry.MachineTelemetry;
 import io.surestate.agent.watchdog.ProcessWatchdog;
+import io.surestate.api.HostPort;
 import io.surestate.api.Names;
 import io.surestate.api.PortRange;
 import io.surestate.api.limits.AgentLimits;
@@ -77,6 +80,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -96,6 +100,7 @@ final class AgentAssembly {
     /** NVLinks, the checkpoint directory and MPS: each may block a thread. */
     private static final int OTHER_PROBES = 3;
 
+    private static final int METRICS_THREADS = 4;
     private static final int IMAGES_KEPT_MAX = 16;
     private static final long DISK_BYTES_MIN = 16L << 20;
     private static final long RETENTION_MILLIS = 10_000;
@@ -221,7 +226,39 @@ final class AgentAssembly {
             running.addAll(now);
             running.retainAll(now);
         };
-        return new AgentProcess(threads, clock, List.of(core), publish, output, List.of(client, driver));
+        List<AutoCloseable> owned = new ArrayList<>(List.of(client, driver));
+        serveMetrics(devices).ifPresent(owned::add);
+        tls.ifPresent(store ->
+                threads.repeat("certificate", () -> checkCertificate(store, devices), AgentLimits.DEVICE_LOOK_MILLIS));
+        return new AgentProcess(threads, clock, List.of(core), publish, output, owned);
+    }
+
+    /** A port that is taken must not cost the node its lease. */
+    private Optional<MetricsEndpoint> serveMetrics(DeviceWatch devices) {
+        return HostPort.parse(set(config.metrics())).flatMap(address -> {
+            try {
+                return Optional.of(new MetricsEndpoint(
+                        address,
+                        () -> devices.snapshot().spec(),
+                        devices::telemetry,
+                        Executors.newFixedThreadPool(METRICS_THREADS)));
+            } catch (IOException cannotListen) {
+                devices.setCondition(
+                        "metrics", "cannot listen on " + config.metrics() + ": " + cannotListen.getMessage());
+                return Optional.empty();
+            }
+        });
+    }
+
+    private static void checkCertificate(TlsStore store, DeviceWatch devices) {
+        store.certificate()
+                .ifPresent(own -> devices.setCondition(
+                        "certificate",
+                        store.reloadProblem()
+                                .orElseGet(() -> CertificateCheck.problem(
+                                        own.getNotBefore().toInstant(),
+                                        own.getNotAfter().toInstant(),
+                                        Instant.now()))));
     }
 
     private static void watchTaskPrerequisites(

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.surestate.agent.discovery.CpuList;
 import io.surestate.agent.fake.FakeNodes;
 import io.surestate.agent.launch.RetentionPolicy;
+import io.surestate.api.HostPort;
 import io.surestate.api.Names;
 import io.surestate.api.PortRange;
 import io.surestate.api.limits.AgentLimits;
@@ -50,6 +51,8 @@ import org.jspecify.annotations.Nullable;
  *     directory; changed files are reloaded. Default: no encryption.
  * @param retention How long the logs and files of tasks stay on this node.
  * @param hooks Health checks, prolog, epilog and repair.
+ * @param metrics Listen address for the readings of each device, as {@code host:port}, such as {@code 0.0.0.0:7303}. It
+ *     serves plain HTTP without authentication. Default: none.
  */
 public record AgentConfig(
         @Nullable String clusterId,
@@ -70,7 +73,8 @@ public record AgentConfig(
         @Nullable String masterPorts,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable TlsFiles tls,
         @Nullable Retention retention,
-        @Nullable HooksConfig hooks) {
+        @Nullable HooksConfig hooks,
+        @Nullable String metrics) {
     private static final String MASTER_PORTS_DEFAULT = "20000-29999";
     private static final Duration STOP_GRACE_MAX = Duration.ofMillis(JobLimits.STOP_GRACE_MILLIS_MAX);
 
@@ -327,6 +331,10 @@ public record AgentConfig(
         if (!address.matches("[A-Za-z0-9._:-]{0," + ApiLimits.NAME_CHARS_MAX + "}")) {
             throw new IllegalArgumentException(Names.message("address", address, "a host name or an IP address"));
         }
+        metrics = orEmpty(metrics);
+        if (!metrics.isEmpty() && HostPort.parse(metrics).isEmpty()) {
+            throw new IllegalArgumentException(Names.message("metrics", metrics, "host:port, such as 0.0.0.0:7303"));
+        }
         masterPorts = masterPorts == null ? MASTER_PORTS_DEFAULT : masterPorts;
         PortRange.parse("masterPorts", masterPorts);
     }
@@ -383,7 +391,8 @@ public record AgentConfig(
                 masterPorts,
                 files,
                 retention,
-                hooks);
+                hooks,
+                metrics);
     }
 
     static <T> T set(@Nullable T value) {

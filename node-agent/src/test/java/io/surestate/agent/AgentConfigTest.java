@@ -73,7 +73,8 @@ class AgentConfigTest {
                         "100-200",
                         null,
                         null,
-                        null));
+                        null,
+                        ""));
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.surestate.server;
 
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ReadOptions;
+import io.surestate.api.v1.StateDigest;
 import io.surestate.server.api.LeaderCalls;
 import io.surestate.server.api.Reads;
 import io.surestate.server.config.MemoryLimits;
@@ -9,12 +10,16 @@ import io.surestate.server.config.ServerConfig;
 import io.surestate.server.config.ServerTls;
 import io.surestate.server.config.Version;
 import io.surestate.server.datadir.DataDir;
+import io.surestate.server.datadir.DivergenceMarker;
 import io.surestate.server.datadir.JoinState;
 import io.surestate.server.datadir.LogAssembly;
 import io.surestate.server.error.Refused;
 import io.surestate.server.metrics.Meters;
+import io.surestate.server.metrics.Metric;
 import io.surestate.server.replication.apply.StateDirectory;
 import io.surestate.server.replication.apply.Views;
+import io.surestate.server.replication.divergence.DivergenceMonitor;
+import io.surestate.server.replication.divergence.GrpcReplicas;
 import io.surestate.server.replication.election.LeaderMonitor;
 import io.surestate.server.replication.peer.GrpcPeers;
 import io.surestate.server.replication.peer.ServerChannels;
@@ -24,11 +29,14 @@ import io.surestate.server.subsystem.backup.PeerSnapshots;
 import io.surestate.server.subsystem.cluster.ClusterSubsystem;
 import io.surestate.server.subsystem.cluster.MembershipMonitor;
 import io.surestate.server.subsystem.cluster.ServerRegistry;
+import io.surestate.server.subsystem.monitoring.ReplicaMetrics;
 import io.surestate.server.thread.ServerThreads;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -87,6 +95,7 @@ final class ReplicationAssembly implements AutoCloseable {
         Runnable startLog = () -> {
             stateDirectory.loadRocksDb();
             ratis().start();
+            ratis().observe(meters.histogram(Metric.COMMIT_DURATION), meters.histogram(Metric.FSYNC_DURATION));
         };
         joinState = new JoinState(config, dataDir, core.log(), startLog, views, threads::fault);
         ServerRegistry.Identity self = new ServerRegistry.Identity(
@@ -96,7 +105,6 @@ final class ReplicationAssembly implements AutoCloseable {
                 config.serverId(), core.log(), ratis().elections(), channels, config.electionTimeout());
         applyThread = new ApplyThread(core.applyLoop(), this::recordCommitIndex);
         core.applyLoop().afterChange(this::pollControllersSoon);
-        meters.bind(core.log(), core.applyLoop(), core.commit());
     }
 
     ServerCore core() {
@@ -115,9 +123,35 @@ final class ReplicationAssembly implements AutoCloseable {
         return reads;
     }
 
-    ClusterSubsystem.Replica replica() {
+    DivergenceMonitor divergenceMonitor() {
+        String self = config.serverId();
+        Supplier<Optional<StateDigest>> newest = () -> core.applyLoop()
+                .published()
+                .filter(engine -> engine.view().state().initialised())
+                .flatMap(engine -> engine.digest(0))
+                .map(digest -> digest.toBuilder().setServerId(self).build());
+        GrpcReplicas others = new GrpcReplicas(
+                self, channels, () -> reads.newest().state().meta().getHistoryId());
+        return new DivergenceMonitor(newest, core.log()::voters, others, diverged -> {
+            DivergenceMarker.write(dataDir.directory(), diverged);
+            threads.fault(diverged);
+        });
+    }
+
+    ClusterSubsystem.Replica replica(Consumer<String> onDivergenceReport) {
         return new ClusterSubsystem.Replica(
-                core.applyLoop(), servers, ratis().membership(), leaderMonitor, joinState::welcome);
+                core.applyLoop(), servers, ratis().membership(), leaderMonitor, joinState::welcome, onDivergenceReport);
+    }
+
+    ReplicaMetrics metrics(long stateBytesMax) {
+        return new ReplicaMetrics(new ReplicaMetrics.Sources(
+                config,
+                core.log(),
+                core.applyLoop(),
+                core.commit(),
+                ratis()::newestSnapshot,
+                ratis()::newestSnapshotIndex,
+                stateBytesMax));
     }
 
     BackupWriter backupWriter() {

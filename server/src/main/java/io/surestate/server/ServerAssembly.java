@@ -3,6 +3,7 @@ package io.surestate.server;
 import io.grpc.MethodDescriptor;
 import io.surestate.api.v1.ConfigResource;
 import io.surestate.daemon.ServiceManager;
+import io.surestate.manifest.config.ConfigFile;
 import io.surestate.server.api.ApiContext;
 import io.surestate.server.api.LeaderCalls;
 import io.surestate.server.api.Pages;
@@ -13,16 +14,22 @@ import io.surestate.server.config.MemoryLimits;
 import io.surestate.server.config.ServerConfig;
 import io.surestate.server.config.ServerTls;
 import io.surestate.server.datadir.DataDir;
+import io.surestate.server.datadir.DivergenceMarker;
 import io.surestate.server.datadir.FirstStart;
 import io.surestate.server.datadir.LogAssembly;
 import io.surestate.server.metrics.Meters;
+import io.surestate.server.metrics.Metric;
+import io.surestate.server.replication.divergence.DivergenceMonitor;
 import io.surestate.server.replication.log.ReplicatedLog;
 import io.surestate.server.subsystem.ServerContext;
 import io.surestate.server.subsystem.Subsystem;
 import io.surestate.server.subsystem.backup.BackupSubsystem;
 import io.surestate.server.subsystem.cluster.ClusterSubsystem;
+import io.surestate.server.subsystem.cluster.DivergenceSubsystem;
+import io.surestate.server.subsystem.diagnostics.DiagnosticsSubsystem;
 import io.surestate.server.subsystem.job.JobSubsystem;
 import io.surestate.server.subsystem.ledger.LedgerSubsystem;
+import io.surestate.server.subsystem.monitoring.MonitoringSubsystem;
 import io.surestate.server.subsystem.node.NodeSubsystem;
 import io.surestate.server.subsystem.queue.QueueSubsystem;
 import io.surestate.server.subsystem.request.RequestSubsystem;
@@ -41,6 +48,7 @@ import org.slf4j.LoggerFactory;
 public final class ServerAssembly implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ServerAssembly.class);
     private static final long STATUS_MILLIS = 1_000;
+    private static final double NANOS_PER_SECOND = 1e9;
 
     private final ServerConfig config;
     private final DataDir dataDir;
@@ -60,16 +68,19 @@ public final class ServerAssembly implements AutoCloseable {
         this.config = config;
         Optional<ServerTls> tls =
                 Optional.ofNullable(config.tls()).map(files -> ServerTls.load(files, config.serverId()));
+        DivergenceMarker.requireAbsent(config.dataDir());
         dataDir = DataDir.open(config, first);
         threads = new ServerThreads(onFault);
         replication = new ReplicationAssembly(config, dataDir, tls, threads, meters);
         ServerCore core = replication.core();
-        StateMemoryLimit memory =
-                new StateMemoryLimit(MemoryLimits.ofThisProcess().liveState());
+        long stateBytesMax = MemoryLimits.ofThisProcess().liveState();
+        StateMemoryLimit memory = new StateMemoryLimit(stateBytesMax);
         ServerContext server = context(memory);
 
         AccessAssembly access = new AccessAssembly(config, server);
         NodeSubsystem nodes = new NodeSubsystem(server, core.agents(), core.migration()::reason, access.jobTokenKeys());
+        DivergenceMonitor divergence = replication.divergenceMonitor();
+        MonitoringSubsystem monitoring = new MonitoringSubsystem(server, replication.metrics(stateBytesMax));
         subsystems = List.of(
                 new JobSubsystem(server, core.scheduling(), nodes),
                 nodes,
@@ -79,14 +90,19 @@ public final class ServerAssembly implements AutoCloseable {
                 settings(server),
                 new WatchSubsystem(server, core.watchFeed()),
                 new RequestSubsystem(server, core.commit(), memory),
-                new ClusterSubsystem(server, replication.replica()),
+                new ClusterSubsystem(server, replication.replica(divergence::reported)),
                 new BackupSubsystem(server, config.backup(), replication.backupWriter()),
+                new DivergenceSubsystem(server, divergence),
+                monitoring,
+                new DiagnosticsSubsystem(server, () -> ConfigFile.write(config)),
                 access);
 
         subsystems.forEach(subsystem -> subsystem.controllers().forEach(core.controllers()::add));
-        meters.bindControllers(core.controllers().busyNanos());
-        meters.bindExposure(config.exposed());
-        transport = new TransportAssembly(config, tls, server, replication, access, subsystems);
+        core.controllers()
+                .busyNanos()
+                .forEach((name, nanos) -> meters.collect(
+                        samples -> samples.add(Metric.CONTROLLER_TIME, nanos.getAsLong() / NANOS_PER_SECOND, name)));
+        transport = new TransportAssembly(config, tls, server, replication, access, monitoring, subsystems);
     }
 
     private Subsystem settings(ServerContext server) {

@@ -9,6 +9,7 @@ import io.surestate.server.config.Version;
 import io.surestate.server.datadir.DataDir;
 import io.surestate.server.datadir.Diagnosis;
 import io.surestate.server.datadir.FirstStart;
+import io.surestate.server.replication.divergence.DivergedException;
 import io.surestate.server.replication.log.DamagedLogException;
 import io.surestate.server.replication.log.RemovedException;
 import io.surestate.tls.TlsException;
@@ -31,7 +32,7 @@ import picocli.CommandLine.Option;
         description = "Run one server of a Surestate cluster.",
         footer = {
             "",
-            "Exit codes: 0 stopped by a signal, 2 configuration or data directory refused, or removed from the cluster, 70 fatal error.",
+            "Exit codes: 0 stopped by a signal, 2 configuration or data directory refused, diverged, or removed from the cluster, 70 fatal error.",
             "",
             "Example: initialize each server of a new cluster once, as the service's account:",
             "  surestated --config /etc/surestate/surestated.yaml --init",
@@ -112,7 +113,7 @@ public final class ServerMain implements Callable<Integer> {
         } catch (ConfigException | TlsException refused) {
             System.err.println("surestated: " + refused.getMessage());
             return EXIT_USAGE;
-        } catch (DamagedLogException damaged) {
+        } catch (DamagedLogException | DivergedException damaged) {
             System.err.println("surestated: " + Diagnosis.explain(damaged, dataDir, configFile));
             return EXIT_USAGE;
         } catch (RuntimeException cannotStart) {
@@ -184,9 +185,10 @@ public final class ServerMain implements Callable<Integer> {
             System.err.println("surestated: " + fault.getMessage());
             Runtime.getRuntime().halt(EXIT_USAGE);
         }
-        LOG.error("Fatal error, exiting with code {}: {}", EXIT_FAULT, Diagnosis.rootCause(fault), fault);
+        int code = fault instanceof DivergedException ? EXIT_USAGE : EXIT_FAULT;
+        LOG.error("Fatal error, exiting with code {}: {}", code, Diagnosis.rootCause(fault), fault);
         System.err.println("surestated: fatal error: " + Diagnosis.explain(fault, dataDir, configFile));
-        Runtime.getRuntime().halt(EXIT_FAULT);
+        Runtime.getRuntime().halt(code);
     }
 
     /** For {@code --version}. */

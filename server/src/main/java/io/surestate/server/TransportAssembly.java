@@ -15,8 +15,11 @@ import io.surestate.server.api.RestoreGuard;
 import io.surestate.server.config.MemoryLimits;
 import io.surestate.server.config.ServerConfig;
 import io.surestate.server.config.ServerTls;
+import io.surestate.server.metrics.RequestMetrics;
 import io.surestate.server.subsystem.ServerContext;
 import io.surestate.server.subsystem.Subsystem;
+import io.surestate.server.subsystem.monitoring.MonitoringSubsystem;
+import io.surestate.server.subsystem.monitoring.TlsMetrics;
 import io.surestate.server.transport.console.WebConsole;
 import io.surestate.server.transport.grpc.GrpcEndpoint;
 import io.surestate.server.transport.grpc.MessageMemoryLimit;
@@ -51,12 +54,14 @@ final class TransportAssembly implements AutoCloseable {
             ServerContext server,
             ReplicationAssembly replication,
             AccessAssembly access,
+            MonitoringSubsystem monitoring,
             List<Subsystem> subsystems) {
         this.config = config;
         this.tls = tls;
         this.server = server;
         long messageBytes = MemoryLimits.ofThisProcess().clientMessages();
         Executor requests = server.threads().requests();
+        RequestMetrics requestMetrics = new RequestMetrics(server.meters());
         // The last interceptor runs first. Access control needs parsed requests for the audit log.
         List<ServerServiceDefinition> services = Stream.concat(
                         subsystems.stream().flatMap(subsystem -> subsystem.services().stream()),
@@ -65,7 +70,8 @@ final class TransportAssembly implements AutoCloseable {
                         service,
                         new LeaderHeader(server.api().leader()),
                         new RestoreGuard(server.controllers().views()),
-                        access.interceptor()))
+                        access.interceptor(),
+                        requestMetrics))
                 .toList();
         grpc = GrpcEndpoint.create(
                 address(String.valueOf(config.self().client())),
@@ -77,8 +83,11 @@ final class TransportAssembly implements AutoCloseable {
                 Optional.ofNullable(config.auth()).map(AuthConfig::oidc).orElse(List.of());
         http = new HttpEndpoint(
                 address(config.http()),
-                server.meters()::scrape,
-                replication.core().agents().telemetry()::gauges,
+                new HttpEndpoint.Monitoring(
+                        server.meters()::scrape,
+                        () -> monitoring.nodeStates()
+                                + replication.core().agents().telemetry().gauges(),
+                        monitoring::agentTargets),
                 replication::ready,
                 tls.map(ServerTls::clients),
                 access.http(),
@@ -99,7 +108,7 @@ final class TransportAssembly implements AutoCloseable {
     /** Reloads the certificates when their files change. */
     void watchCertificates() {
         tls.map(ServerTls::store).ifPresent(store -> {
-            server.meters().bindTls(store);
+            server.meters().collect(samples -> TlsMetrics.sample(store, samples));
             server.threads()
                     .timers("surestate-tls", 1)
                     .scheduleWithFixedDelay(

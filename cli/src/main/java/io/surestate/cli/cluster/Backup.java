@@ -1,11 +1,7 @@
 package io.surestate.cli.cluster;
 
-import io.surestate.api.Checksums;
 import io.surestate.api.Names;
 import io.surestate.api.v1.BackupInfo;
-import io.surestate.api.v1.BackupsGrpc;
-import io.surestate.api.v1.CreateBackupRequest;
-import io.surestate.api.v1.CreateBackupResponse;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.CliException;
@@ -16,17 +12,10 @@ import io.surestate.cli.connect.Session;
 import io.surestate.cli.output.OutputOption;
 import io.surestate.cli.output.Resource;
 import io.surestate.cli.output.Sizes;
-import io.surestate.client.AnswerStream;
 import io.surestate.client.SurestateException;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.security.MessageDigest;
-import java.util.Arrays;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -64,7 +53,7 @@ public final class Backup extends ClusterCommand {
     @Override
     protected int execute(Session session) {
         try {
-            BackupInfo info = save(session, target());
+            BackupInfo info = new BackupDownload(session, stale).saveAs(target());
             String summary = "Saved cluster " + info.getClusterId() + " at revision " + info.getRevision() + " to "
                     + file + " (" + Sizes.about(Files.size(file)) + ")\n";
             printer(output).one(Resource.of(file.toString(), info), () -> summary);
@@ -87,52 +76,11 @@ public final class Backup extends ClusterCommand {
         if (file.toString().equals("-") || (Files.exists(file) && !Files.isRegularFile(file))) {
             throw CliException.usage(Names.message("FILE", file.toString(), "the name of a regular file"));
         }
-        return Files.exists(file) ? file.toRealPath() : file.toAbsolutePath();
-    }
-
-    private BackupInfo save(Session session, Path target) throws IOException {
+        Path target = Files.exists(file) ? file.toRealPath() : file.toAbsolutePath();
         Path directory = target.resolveSibling(".");
         if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
             throw CliException.usage(Names.message("FILE", file.toString(), "in an existing, writable directory"));
         }
-        Path partial = Files.createTempFile(directory, ".backup", ".partial");
-        partial.toFile().deleteOnExit();
-        try {
-            BackupInfo info = download(session, partial);
-            sync(partial);
-            Files.move(partial, target, StandardCopyOption.ATOMIC_MOVE);
-            sync(directory);
-            return info;
-        } finally {
-            Files.deleteIfExists(partial);
-        }
-    }
-
-    private BackupInfo download(Session session, Path partial) throws IOException {
-        CreateBackupRequest.Builder request = CreateBackupRequest.newBuilder();
-        if (stale) {
-            request.getReadBuilder().setStale(true);
-        }
-        MessageDigest checksum = Checksums.sha256();
-        CreateBackupResponse last = CreateBackupResponse.getDefaultInstance();
-        try (OutputStream out = Files.newOutputStream(partial);
-                AnswerStream<CreateBackupResponse> chunks =
-                        session.stream(BackupsGrpc.getCreateBackupMethod(), request.build())) {
-            while (chunks.hasNext()) {
-                last = chunks.next();
-                last.getData().writeTo(out);
-                checksum.update(last.getData().asReadOnlyByteBuffer());
-            }
-        }
-        if (!Arrays.equals(checksum.digest(), last.getChecksum().toByteArray())) {
-            throw new IOException("the received data does not match the server's checksum; try again");
-        }
-        return last.getInfo();
-    }
-
-    private static void sync(Path path) throws IOException {
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
+        return target;
     }
 }

@@ -62,6 +62,10 @@ public final class ChildProcess {
         return process.isAlive();
     }
 
+    boolean succeeded() {
+        return !process.isAlive() && process.exitValue() == 0;
+    }
+
     public Path log() {
         return log;
     }

@@ -1,5 +1,6 @@
 package io.surestate.cli.local;
 
+import io.surestate.api.Names;
 import io.surestate.cli.CliException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +22,16 @@ public record Installation(Path home) {
             throw CliException.usage(
                     VARIABLE + ": \"" + home
                             + "\" (expected: a directory with bin/surestated and bin/surestate-agent; the launcher bin/ssctl sets it)");
+        }
+        return found;
+    }
+
+    /** An installation that need have only the server. */
+    public static Installation ofServer(String option, Path home) {
+        Installation found = new Installation(home.toAbsolutePath());
+        if (!Files.isExecutable(found.server())) {
+            throw CliException.usage(Names.message(
+                    option, home.toString(), "a directory with bin/surestated, such as an unpacked archive"));
         }
         return found;
     }

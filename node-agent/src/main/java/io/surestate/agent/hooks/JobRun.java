@@ -84,7 +84,7 @@ final class JobRun {
                 .setState(state);
     }
 
-    /** What is true of its tasks. @param launched all that the node's driver knows, by allocation id */
+    /** The state of its tasks; {@code launched} has all that the driver knows, by allocation id. */
     List<KnownTask> actual(Map<String, KnownTask> launched) {
         TaskState waiting = phase == Phase.OPEN && prologError.isEmpty()
                 ? TaskState.TASK_STATE_PENDING

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 public enum Permission {
     STATUS("admin operator scheduler user viewer server", "Cluster/GetStatus Cluster/ListServers Cluster/GetDigest"),
     HEALTH("admin operator scheduler user viewer agent server metrics", "Health/Check Health/Watch /healthz /readyz /"),
-    METRICS("admin operator viewer metrics", "/metrics /metrics/nodes"),
+    METRICS("admin operator viewer metrics", "/metrics /metrics/nodes /metrics/agents"),
     IDENTITY("admin operator scheduler user viewer agent server metrics", "Access/WhoAmI"),
     READ("admin operator scheduler user viewer", """
             Jobs/GetJob Jobs/ListJobs Jobs/ListJobEvents
@@ -36,11 +36,12 @@ public enum Permission {
             Configuration/ApplyResources Configuration/DeleteResources
             Scheduling/CreateTenant Scheduling/UpdateTenant Scheduling/DeleteTenant
             Scheduling/CreateReservation Scheduling/DeleteReservation Scheduling/SetQueueSettings"""),
+    DIAGNOSTICS("admin operator server", "Diagnostics/GetDiagnostics"),
     TOKENS("admin", "Access/CreateToken Access/ListTokens Access/RevokeToken"),
     AUDIT("admin server", "Access/ListAuditRecords"),
     BACKUP("admin server", "Backups/CreateBackup"),
     AGENT("agent", "Agents/Connect Agents/SendOutput Agents/AttachExec"),
-    PEER("server", "Peers/CheckLeader Peers/GetTerm Peers/GetReadIndex Peers/Welcome"),
+    PEER("server", "Peers/CheckLeader Peers/GetTerm Peers/GetReadIndex Peers/Welcome Peers/ReportDivergence"),
     /** Of whatever is not listed above. */
     NONE("", "");
 
@@ -78,6 +79,6 @@ public enum Permission {
 
     /** Whether it serves to diagnose a cluster without a quorum, which cannot confirm that a token is still valid. */
     public boolean isDiagnostic() {
-        return this == STATUS || this == HEALTH || this == METRICS;
+        return this == STATUS || this == HEALTH || this == METRICS || this == DIAGNOSTICS;
     }
 }

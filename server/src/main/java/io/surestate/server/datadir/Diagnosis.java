@@ -1,5 +1,6 @@
 package io.surestate.server.datadir;
 
+import io.surestate.server.replication.divergence.DivergedException;
 import io.surestate.server.replication.log.DamagedLogException;
 import io.surestate.server.replication.log.LogStoppedException;
 import io.surestate.statemachine.store.DamagedFileException;
@@ -32,6 +33,10 @@ public final class Diagnosis {
         String user = System.getProperty("user.name");
         String repair = (user.equals("root") ? "" : "runuser -u " + user + " -- ") + "surestated repair --config "
                 + configFile.toAbsolutePath();
+        if (failure instanceof DivergedException) {
+            return "this server has diverged: " + failure.getMessage() + ". Keep a copy of " + dataDir
+                    + " for a bug report, then repair it from the others: " + repair;
+        }
         Optional<String> damage = failure instanceof DamagedLogException
                 ? Optional.ofNullable(failure.getMessage())
                 : DamagedFileException.causeOf(failure).map(cause -> "dataDir: " + dataDir + " is damaged: " + cause);

@@ -35,9 +35,11 @@ public final class RepairAssembly {
             new StateDirectory(directory.resolve("state")).loadRocksDb();
             CommitBarrier barrier = new CommitBarrier(channels, config.serverId());
             SnapshotSource peers = new PeerSnapshots(channels, config.clusterId(), config.serverId());
-            return StorageRepair.run(
+            long revision = StorageRepair.run(
                     LogAssembly.settings(config, dataDir, MemoryLimits.ofThisProcess()),
                     (voters, into) -> barrier.await(voters) ? peers.fetch(voters, into) : Optional.empty());
+            DivergenceMarker.delete(directory);
+            return revision;
         } catch (MembershipChangedException changed) {
             throw new ConfigException(changed.getMessage() + ". " + DataDir.wayBack(config.serverId()));
         } catch (LogStoppedException noSnapshot) {

@@ -1,43 +1,40 @@
 package io.surestate.server.metrics;
 
+import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
-import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Tag;
+import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.prometheus.metrics.model.registry.MultiCollector;
 import io.surestate.server.replication.apply.ApplyListeners;
-import io.surestate.server.replication.apply.ApplyLoop;
-import io.surestate.server.replication.apply.Views;
-import io.surestate.server.replication.commit.GroupCommit;
-import io.surestate.server.replication.log.ReplicatedLog;
 import io.surestate.statemachine.AppliedEntry;
 import io.surestate.statemachine.StateView;
-import io.surestate.statemachine.state.Counts;
-import io.surestate.tls.Certificates;
-import io.surestate.tls.TlsStore;
-import java.security.cert.X509Certificate;
-import java.time.Instant;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
-import java.util.function.ToDoubleFunction;
-import java.util.stream.Stream;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
-/** The server's Micrometer metrics. No label's cardinality grows with users, jobs or nodes. */
+/** The server's Micrometer registry, and the sources that are read at each scrape. Thread-safe. */
 public final class Meters implements ApplyListeners, AutoCloseable {
-    private static final double NANOS_PER_SECOND = 1e9;
+    private static final Duration[] LATENCY_BUCKETS = LongStream.of(
+                    1, 2, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 10_000)
+            .mapToObj(Duration::ofMillis)
+            .toArray(Duration[]::new);
 
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    private final List<Object> sources = new ArrayList<>();
+    private final List<Consumer<Samples>> sources = new CopyOnWriteArrayList<>();
     private final JvmGcMetrics gc = new JvmGcMetrics();
-    private final DistributionSummary commandsPerEntry = DistributionSummary.builder("surestate.entry.commands")
-            .description("Commands that shared one log entry")
+    private final DistributionSummary commandsPerEntry = DistributionSummary.builder(Metric.ENTRY_COMMANDS.metricName())
+            .description(Metric.ENTRY_COMMANDS.description())
             .register(registry);
 
     public Meters() {
@@ -45,112 +42,44 @@ public final class Meters implements ApplyListeners, AutoCloseable {
         new JvmMemoryMetrics().bindTo(registry);
         new JvmThreadMetrics().bindTo(registry);
         new UptimeMetrics().bindTo(registry);
+        MultiCollector sampled = () -> sample().snapshots();
+        registry.getPrometheusRegistry().register(sampled);
     }
 
-    /** Registers the gauges. */
-    public void bind(ReplicatedLog log, ApplyLoop applyLoop, GroupCommit commit) {
-        Views views = applyLoop.views();
-        gauge(
-                "surestate.leader",
-                "1 while this server leads",
-                log,
-                l -> l.leadership().leading() ? 1 : 0);
-        gauge(
-                "surestate.term",
-                "Term as this server knows it",
-                log,
-                l -> l.leadership().term());
-        gauge(
-                "surestate.revision",
-                "Newest applied log index",
-                views,
-                v -> v.newest().revision());
-        gauge("surestate.apply.backlog", "Committed entries not applied yet", applyLoop, ApplyLoop::backlog);
-        gauge("surestate.commands.pending", "Commands accepted and not answered", commit, GroupCommit::pending);
-        count(views, "surestate.jobs.pending", "Jobs that wait to be placed", Counts::pendingJobs);
-        count(views, "surestate.jobs.running", "Running jobs", Counts::runningJobs);
-        count(views, "surestate.jobs.stopping", "Jobs that are being stopped", Counts::stoppingJobs);
-        count(views, "surestate.tasks", "Tasks of live jobs", Counts::liveTasks);
-        count(views, "surestate.nodes", "Registered nodes", Counts::nodes);
-        count(views, "surestate.allocations", "Live allocations", Counts::allocations);
-        count(views, "surestate.request.outcomes", "Request outcomes kept", Counts::outcomes);
-        gauge(
-                "surestate.state.bytes",
-                "Estimated heap of the live state; jobs are refused at half of the heap",
-                views,
-                v -> v.newest().state().heapBytes());
+    /** Adds a source of gauges and counters. It runs at each scrape, on the thread of that request. */
+    public void collect(Consumer<Samples> source) {
+        sources.add(source);
     }
 
-    public void bindControllers(Map<String, LongSupplier> busyNanos) {
-        // A function counter holds its source weakly.
-        sources.add(busyNanos);
-        busyNanos.forEach((name, nanos) -> FunctionCounter.builder(
-                        "surestate.controller.seconds.total", nanos, time -> time.getAsLong() / NANOS_PER_SECOND)
-                .description("Time that each controller has spent on the leader loop")
-                .tag("controller", name)
-                .register(registry));
+    /** Reads all sources. */
+    public Samples sample() {
+        Samples samples = new Samples();
+        sources.forEach(source -> source.accept(samples));
+        return samples;
     }
 
-    public void bindBackups(Supplier<Instant> newest) {
-        gauge(
-                "surestate.backup.timestamp.seconds",
-                "Time of this server's newest scheduled backup; 0 = none",
-                newest,
-                time -> time.get().getEpochSecond());
+    /** Returns what increments the series. */
+    public Runnable counter(Metric metric, String... labelValues) {
+        return Counter.builder(metric.metricName())
+                .description(metric.description())
+                .tags(tags(metric, labelValues))
+                .register(registry)::increment;
     }
 
-    public void bindExposure(boolean exposed) {
-        gauge(
-                "surestate.insecure",
-                "1 if this server listens beyond loopback without tls and auth: anybody can run commands on every node",
-                exposed,
-                open -> open ? 1 : 0);
-    }
-
-    public void bindTls(TlsStore store) {
-        gauge(
-                "surestate.tls.certificate.expiry.timestamp.seconds",
-                "Time at which the server certificate in use expires",
-                store,
-                s -> firstExpiry(s.certificate().stream()));
-        gauge(
-                "surestate.tls.ca.expiry.timestamp.seconds",
-                "Time at which the first trusted authority expires",
-                store,
-                s -> firstExpiry(s.authorities().stream()));
-        gauge(
-                "surestate.tls.authorities",
-                "Trusted certificate authorities",
-                store,
-                s -> s.authorities().size());
-        gauge(
-                "surestate.tls.reload.failed",
-                "1 while the certificate files are unusable and the previous ones stay in use",
-                store,
-                s -> s.reloadProblem().isPresent() ? 1 : 0);
-    }
-
-    private static double firstExpiry(Stream<X509Certificate> certificates) {
-        return certificates
-                .map(Certificates::expiry)
-                .mapToDouble(Instant::getEpochSecond)
-                .min()
-                .orElse(0);
-    }
-
-    private void count(Views views, String name, String description, ToDoubleFunction<Counts> what) {
-        gauge(
-                name,
-                description,
-                views,
-                v -> what.applyAsDouble(v.newest().state().counts()));
-    }
-
-    private <T> void gauge(String name, String description, T of, ToDoubleFunction<T> what) {
-        Gauge.builder(name, of, what)
-                .description(description)
-                .strongReference(true)
+    /** Returns what records nanoseconds in the series. */
+    public LongConsumer histogram(Metric metric, String... labelValues) {
+        Timer timer = Timer.builder(metric.metricName())
+                .description(metric.description())
+                .tags(tags(metric, labelValues))
+                .serviceLevelObjectives(LATENCY_BUCKETS)
                 .register(registry);
+        return nanos -> timer.record(nanos, TimeUnit.NANOSECONDS);
+    }
+
+    private static List<Tag> tags(Metric metric, String... values) {
+        return IntStream.range(0, values.length)
+                .mapToObj(i -> Tag.of(metric.labels().get(i), values[i]))
+                .toList();
     }
 
     @Override

@@ -59,6 +59,13 @@ public final class JvmCluster implements AutoCloseable {
         return Optional.ofNullable(servers.get(server)).orElseThrow();
     }
 
+    /** The faults so far, which then no longer fail the test. */
+    public List<Throwable> takeFaults() {
+        List<Throwable> taken = List.copyOf(faults);
+        faults.removeAll(taken);
+        return taken;
+    }
+
     public ClusterLayout layout() {
         return layout;
     }

@@ -145,7 +145,7 @@ public final class SecuredCluster implements AutoCloseable {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         Map<String, String> environment = Map.of(
                 "SSCTL_SERVER",
-                layout.endpoint(follower()).toString(),
+                line.startsWith("--server ") ? "" : layout.endpoint(follower()).toString(),
                 "SSCTL_CA",
                 layout.pki().ca().toString(),
                 "SSCTL_TOKEN",

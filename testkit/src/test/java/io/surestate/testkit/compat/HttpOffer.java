@@ -27,8 +27,12 @@ final class HttpOffer {
 
     private static void add(String when, CompletableFuture<?> read, Offer offer) {
         InetSocketAddress free = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        try (HttpEndpoint endpoint =
-                new HttpEndpoint(free, () -> "", () -> "", () -> read, Optional.empty(), HttpAccess.OPEN)) {
+        try (HttpEndpoint endpoint = new HttpEndpoint(
+                free,
+                new HttpEndpoint.Monitoring(() -> "", () -> "", () -> ""),
+                () -> read,
+                Optional.empty(),
+                HttpAccess.OPEN)) {
             endpoint.start();
             for (String path : endpoint.paths()) {
                 HttpResponse<String> reply = get("http://127.0.0.1:" + endpoint.port() + path);

@@ -38,6 +38,7 @@ final class JsonOffer {
             entry("countables list", List.of("")),
             entry("delete", List.of("tenant x")),
             entry("diff", List.of("-f OBJECTS")),
+            entry("doctor", List.of("")),
             entry("get", List.of("", "tenant x")),
             entry("hold confirm", List.of("x")),
             entry("hold list", List.of("--all")),

@@ -21,7 +21,7 @@ enum Category {
     static Optional<Category> of(Permission permission) {
         return switch (permission) {
             case JOBS, CANCEL, EXEC, PLANS -> Optional.of(WORKLOAD);
-            case OPERATE, TOKENS, AUDIT, BACKUP -> Optional.of(ADMINISTRATION);
+            case OPERATE, TOKENS, AUDIT, BACKUP, DIAGNOSTICS -> Optional.of(ADMINISTRATION);
             case AGENT -> Optional.of(AGENTS);
             case STATUS, HEALTH, METRICS, IDENTITY, READ, OWN_REQUESTS, PEER, NONE -> Optional.empty();
         };

@@ -4,6 +4,7 @@ import io.surestate.log.v1.SnapshotManifest;
 import io.surestate.server.replication.apply.CommittedQueue.Item;
 import io.surestate.server.replication.log.Leadership;
 import io.surestate.server.replication.log.LogConsumer;
+import io.surestate.server.replication.log.LogConsumer.SnapshotPosition;
 import io.surestate.statemachine.AppliedEntry;
 import io.surestate.statemachine.CommittedEntry;
 import io.surestate.statemachine.StateEngine;
@@ -211,6 +212,11 @@ public final class ApplyLoop implements LogConsumer {
         if (open != null) {
             open.close();
         }
+    }
+
+    /** The open engine, for its views and digests alone, without waiting for apply; empty while a snapshot is being installed. */
+    public Optional<StateEngine> published() {
+        return Optional.ofNullable(engine);
     }
 
     /** Runs with the open engine while nothing is applied; empty while a snapshot is being installed. */

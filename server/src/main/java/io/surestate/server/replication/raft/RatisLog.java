@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongConsumer;
 import javax.net.ssl.SSLContext;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
@@ -42,6 +43,7 @@ import org.apache.ratis.protocol.exceptions.NotLeaderException;
 import org.apache.ratis.protocol.exceptions.RaftException;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.metrics.SegmentedRaftLogMetrics;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
@@ -73,6 +75,7 @@ public final class RatisLog implements ReplicatedLog {
     private final LogHealth health;
     private volatile Leadership leadership = Leadership.UNKNOWN;
     private volatile boolean closing;
+    private volatile LongConsumer commitNanos = nanos -> {};
 
     /** Opens the server's state through the consumer; takes part only after {@link #start()}. */
     public RatisLog(RaftSettings settings, LogConsumer consumer, Peers peerCalls, SnapshotSource snapshotSource) {
@@ -135,6 +138,19 @@ public final class RatisLog implements ReplicatedLog {
         }
     }
 
+    /** Reports how long each proposal takes until it is applied, and each fsync of the log. Call after {@link #start}. */
+    public void observe(LongConsumer commitNanos, LongConsumer fsyncNanos) {
+        this.commitNanos = commitNanos;
+        try {
+            if (server.getDivision(groupId).getRaftLog().getRaftLogMetrics() instanceof SegmentedRaftLogMetrics metrics
+                    && metrics.getSyncTimer() instanceof RatisMetrics.SyncTimer timer) {
+                timer.listen(fsyncNanos);
+            }
+        } catch (IOException notStarted) {
+            throw new UncheckedIOException(notStarted);
+        }
+    }
+
     /** Periodically records the commit index, so that a truncated log is detected at start. */
     public void noteReached() {
         try {
@@ -148,6 +164,8 @@ public final class RatisLog implements ReplicatedLog {
     @Override
     public CompletableFuture<AppliedEntry> propose(LogEntry entry) {
         Proposal proposal = proposals.open();
+        long start = System.nanoTime();
+        proposal.applied().thenRun(() -> commitNanos.accept(System.nanoTime() - start));
         submit(proposal, Message.valueOf(encode(entry))).whenComplete((reply, failure) -> {
             if (failure != null) {
                 proposals.fail(proposal, failure);
@@ -343,6 +361,11 @@ public final class RatisLog implements ReplicatedLog {
 
     public Optional<Path> newestSnapshot() {
         return snapshots.newestDirectory();
+    }
+
+    /** -1 = there is none. */
+    public long newestSnapshotIndex() {
+        return snapshots.newestIndex();
     }
 
     /** Moves a snapshot into the empty directory of a log, which will begin behind it. */

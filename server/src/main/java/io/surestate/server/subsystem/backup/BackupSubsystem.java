@@ -2,6 +2,7 @@ package io.surestate.server.subsystem.backup;
 
 import io.grpc.BindableService;
 import io.surestate.api.v1.ReadOptions;
+import io.surestate.server.metrics.Metric;
 import io.surestate.server.subsystem.ServerContext;
 import io.surestate.server.subsystem.Subsystem;
 import java.time.Instant;
@@ -41,7 +42,10 @@ public final class BackupSubsystem implements Subsystem {
                 server.clusterId(),
                 server.serverId(),
                 out -> writer.write(ReadOptions.getDefaultInstance(), out));
-        server.meters().bindBackups(schedule::newest);
+        server.meters().collect(samples -> {
+            samples.add(Metric.BACKUP_TIME, (double) schedule.newest().getEpochSecond());
+            samples.add(Metric.BACKUP_INTERVAL, (double) config.every().toSeconds());
+        });
         threads.scheduleWithFixedDelay(
                 () -> schedule.poll(Instant.now()), POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
     }

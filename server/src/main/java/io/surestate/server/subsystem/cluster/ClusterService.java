@@ -320,7 +320,8 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
         Replies.read(
                 caller,
                 () -> CompletableFuture.completedFuture(applyLoop
-                        .withEngine(engine -> digest(engine, request.getRevision()))
+                        .published()
+                        .map(engine -> digest(engine, request.getRevision()))
                         .orElseThrow(() -> Refused.of(
                                 ErrorCode.ERROR_CODE_UNAVAILABLE,
                                 "state: a snapshot is being installed (expected: try again)"))));
@@ -334,6 +335,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                 .map(digest -> GetDigestResponse.newBuilder()
                         .setDigest(digest.toBuilder().setServerId(registry.selfId()))
                         .setOldestRevision(engine.oldestDigest())
+                        .setHistoryId(engine.view().state().meta().getHistoryId())
                         .build())
                 .orElseThrow(() -> Refused.of(
                         ErrorCode.ERROR_CODE_NOT_FOUND,

@@ -20,13 +20,15 @@ public record ClusterSubsystem(ServerContext server, Replica replica) implements
      * This server as a member of the cluster.
      *
      * @param join lets a waiting server join
+     * @param onDivergenceReport gets the id of another server that has diverged
      */
     public record Replica(
             ApplyLoop applyLoop,
             ServerRegistry servers,
             Membership membership,
             LeaderMonitor leaderMonitor,
-            Consumer<String> join) {}
+            Consumer<String> join,
+            Consumer<String> onDivergenceReport) {}
 
     @Override
     public List<BindableService> services() {
@@ -44,7 +46,13 @@ public record ClusterSubsystem(ServerContext server, Replica replica) implements
                         replica.applyLoop(),
                         core.clock()),
                 new PeersService(
-                        server.serverId(), log, core.readIndex(), leader, replica.leaderMonitor(), replica.join()));
+                        server.serverId(),
+                        log,
+                        core.readIndex(),
+                        leader,
+                        replica.leaderMonitor(),
+                        replica.join(),
+                        replica.onDivergenceReport()));
     }
 
     @Override

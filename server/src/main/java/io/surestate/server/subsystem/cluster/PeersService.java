@@ -9,6 +9,8 @@ import io.surestate.api.v1.GetReadIndexResponse;
 import io.surestate.api.v1.GetTermRequest;
 import io.surestate.api.v1.GetTermResponse;
 import io.surestate.api.v1.PeersGrpc;
+import io.surestate.api.v1.ReportDivergenceRequest;
+import io.surestate.api.v1.ReportDivergenceResponse;
 import io.surestate.api.v1.WelcomeRequest;
 import io.surestate.api.v1.WelcomeResponse;
 import io.surestate.server.api.LeaderCalls;
@@ -28,6 +30,7 @@ public final class PeersService extends PeersGrpc.PeersImplBase {
     private final LeaderCalls leaderCalls;
     private final LeaderMonitor leaderMonitor;
     private final Consumer<String> takePart;
+    private final Consumer<String> onDivergenceReport;
 
     /** {@code takePart} begins the log of a server that waits to join, for the cluster of the given history. */
     public PeersService(
@@ -36,7 +39,9 @@ public final class PeersService extends PeersGrpc.PeersImplBase {
             ReadIndexRounds readIndex,
             LeaderCalls leaderCalls,
             LeaderMonitor leaderMonitor,
-            Consumer<String> takePart) {
+            Consumer<String> takePart,
+            Consumer<String> onDivergenceReport) {
+        this.onDivergenceReport = onDivergenceReport;
         this.leaderMonitor = leaderMonitor;
         this.self = self;
         this.log = log;
@@ -71,6 +76,14 @@ public final class PeersService extends PeersGrpc.PeersImplBase {
         Replies.mutation(request, caller, () -> {
             takePart.accept(request.getHistoryId());
             return CompletableFuture.completedFuture(WelcomeResponse.getDefaultInstance());
+        });
+    }
+
+    @Override
+    public void reportDivergence(ReportDivergenceRequest request, StreamObserver<ReportDivergenceResponse> caller) {
+        Replies.read(caller, () -> {
+            onDivergenceReport.accept(request.getServerId());
+            return CompletableFuture.completedFuture(ReportDivergenceResponse.getDefaultInstance());
         });
     }
 

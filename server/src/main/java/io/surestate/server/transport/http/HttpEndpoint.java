@@ -18,7 +18,7 @@ import org.eclipse.jetty.util.Callback;
 
 /**
  * Serves {@code /metrics} (Prometheus text), {@code /metrics/nodes} (the same of each node; many lines, on the leader
- * only), {@code /healthz} (the process lives) and {@code /readyz} (it can serve a linearizable read); {@code /} lists
+ * only), {@code /metrics/agents} (targets to scrape), {@code /healthz} (the process lives) and {@code /readyz} (it can serve a linearizable read); {@code /} lists
  * them. GET only.
  */
 public final class HttpEndpoint implements AutoCloseable {
@@ -30,6 +30,7 @@ public final class HttpEndpoint implements AutoCloseable {
             /v1/            the HTTP API; see /v1/openapi.json
             /metrics        of this server, for Prometheus
             /metrics/nodes  of each node; on the leader only
+            /metrics/agents the agents, for the service discovery of Prometheus
             /healthz        the process lives
             /readyz         it can tell the newest state
             """;
@@ -39,6 +40,9 @@ public final class HttpEndpoint implements AutoCloseable {
     private final Map<String, Supplier<CompletableFuture<Page>>> pages;
 
     private final HttpAccess access;
+
+    /** The sources of the pages for Prometheus. */
+    public record Monitoring(Supplier<String> metrics, Supplier<String> nodeMetrics, Supplier<String> agentTargets) {}
 
     private record Page(int status, String type, String body) {
         static Page line(int status, String text) {
@@ -58,8 +62,7 @@ public final class HttpEndpoint implements AutoCloseable {
      */
     public HttpEndpoint(
             InetSocketAddress address,
-            Supplier<String> metrics,
-            Supplier<String> nodeMetrics,
+            Monitoring monitoring,
             Supplier<CompletableFuture<?>> read,
             Optional<SSLContext> tls,
             HttpAccess access,
@@ -67,11 +70,18 @@ public final class HttpEndpoint implements AutoCloseable {
         this.access = access;
 
         pages = Map.of(
-                "/", () -> new Page(200, TEXT, PAGES).now(),
-                "/metrics", () -> new Page(200, PROMETHEUS, metrics.get()).now(),
-                "/metrics/nodes", () -> new Page(200, PROMETHEUS, nodeMetrics.get()).now(),
-                "/healthz", () -> Page.line(200, "ok").now(),
-                "/readyz", () -> readiness(read.get()));
+                "/",
+                () -> new Page(200, TEXT, PAGES).now(),
+                "/metrics",
+                () -> new Page(200, PROMETHEUS, monitoring.metrics().get()).now(),
+                "/metrics/nodes",
+                () -> new Page(200, PROMETHEUS, monitoring.nodeMetrics().get()).now(),
+                "/metrics/agents",
+                () -> new Page(200, JsonReplies.JSON, monitoring.agentTargets().get()).now(),
+                "/healthz",
+                () -> Page.line(200, "ok").now(),
+                "/readyz",
+                () -> readiness(read.get()));
         Handler.Sequence handlers = new Handler.Sequence(applications);
         handlers.addHandler(new Handler.Abstract() {
             @Override

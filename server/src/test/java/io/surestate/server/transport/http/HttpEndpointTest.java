@@ -16,8 +16,7 @@ import org.junit.jupiter.api.Test;
 class HttpEndpointTest {
     private final HttpEndpoint endpoint = new HttpEndpoint(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-            () -> "of the server\n",
-            () -> "of the nodes\n",
+            new HttpEndpoint.Monitoring(() -> "of the server\n", () -> "of the nodes\n", () -> "[]"),
             () -> CompletableFuture.failedFuture(new IllegalStateException("no leader")),
             Optional.empty(),
             HttpAccess.OPEN);

@@ -50,8 +50,7 @@ class UnknownOutcomeTest {
 
     private final HttpEndpoint endpoint = new HttpEndpoint(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-            () -> "",
-            () -> "",
+            new HttpEndpoint.Monitoring(() -> "", () -> "", () -> ""),
             () -> CompletableFuture.completedFuture(null),
             Optional.empty(),
             HttpAccess.OPEN,

@@ -1,0 +1,87 @@
+package io.surestate.cli.doctor;
+
+import io.surestate.api.Names;
+import io.surestate.cli.CliContext;
+import io.surestate.cli.CliException;
+import io.surestate.cli.ExitCode;
+import io.surestate.cli.connect.ClusterCommand;
+import io.surestate.cli.connect.Connection;
+import io.surestate.cli.connect.Session;
+import io.surestate.cli.output.OutputOption;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Checks a cluster ({@code ssctl doctor}). */
+@Command(
+        description =
+                "Check the cluster's quorum, versions, clocks, certificates, disks and backups, and say what to do.",
+        footer = {
+            "",
+            "It needs the role operator or admin, and works without a quorum. It exits with 1 if it finds an ERROR.",
+            "",
+            "Examples:",
+            "  ssctl doctor",
+            "  ssctl doctor --bundle support.zip"
+        })
+public final class Doctor extends ClusterCommand {
+    @Option(
+            names = "--bundle",
+            paramLabel = "FILE",
+            description =
+                    "Also write a zip file with the servers' recent logs, threads, configuration and metrics, and this host's journal. Credentials are removed, and jobs are left out.")
+    private Optional<Path> bundle = Optional.empty();
+
+    @Mixin
+    private final OutputOption output = new OutputOption();
+
+    public Doctor(CliContext context, Connection connection) {
+        super(context, connection);
+    }
+
+    @Override
+    protected int execute(Session session) {
+        bundle.ifPresent(Doctor::requireWritable);
+        Observations seen = Observations.read(session, context.time());
+        List<Finding> findings = Stream.concat(ClusterChecks.of(seen).stream(), ServerChecks.of(seen).stream())
+                .toList();
+        String text = findings.stream().map(Finding::text).collect(Collectors.joining());
+        printer(output)
+                .many("findings", findings.stream().map(Finding::resource).toList(), () -> text);
+        bundle.ifPresent(file -> writeBundle(file, session, seen, text));
+        return findings.stream().anyMatch(finding -> finding.level() == Finding.Level.ERROR)
+                ? ExitCode.REFUSED
+                : ExitCode.DONE;
+    }
+
+    private static void requireWritable(Path file) {
+        Path directory = file.toAbsolutePath().resolveSibling(".");
+        if (file.toString().equals("-")
+                || (Files.exists(file) && !Files.isRegularFile(file))
+                || !Files.isDirectory(directory)
+                || !Files.isWritable(directory)) {
+            throw CliException.usage(
+                    Names.message("--bundle", file.toString(), "a regular file in a writable directory"));
+        }
+    }
+
+    private void writeBundle(Path file, Session session, Observations seen, String findings) {
+        Bundle files = new Bundle();
+        files.add("doctor.txt", findings);
+        files.addCluster(session, seen);
+        files.addJournal();
+        try {
+            files.write(Files.exists(file) ? file.toRealPath() : file);
+        } catch (IOException failed) {
+            throw CliException.refused(file + ": not written: " + failed.getMessage());
+        }
+        context.err().println("Wrote " + file + ". It names hosts, users and tenants; read it before you pass it on.");
+    }
+}

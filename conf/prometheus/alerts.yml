@@ -1,0 +1,160 @@
+# Alerts for one Surestate cluster. Each runbook_url is a path in the manual; prefix it with the address at which you serve that.
+groups:
+  - name: surestate
+    rules:
+      - alert: SurestateServerDown
+        expr: up{job="surestate"} == 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: Server {{ $labels.instance }} does not answer
+          runbook_url: docs/operate/runbook.md#surestateserverdown
+      - alert: SurestateNoLeader
+        expr: absent(surestate_leader == 1)
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: No server leads; the cluster accepts no changes
+          runbook_url: docs/operate/runbook.md#surestatenoleader
+      - alert: SurestateQuorumAtRisk
+        expr: surestate_cluster_servers_reachable <= floor(surestate_servers / 2) + 1 and surestate_cluster_servers_reachable < surestate_servers
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: One more server failure stops the cluster
+          runbook_url: docs/operate/runbook.md#surestatequorumatrisk
+      - alert: SurestateFrequentElections
+        expr: max(increase(surestate_leader_changes_total[15m])) > 3
+        labels: {severity: warning}
+        annotations:
+          summary: The leader changes often
+          runbook_url: docs/operate/runbook.md#surestatefrequentelections
+      - alert: SurestateReplicaDiverged
+        expr: max by (server) (surestate_replica_mismatch) == 1
+        labels: {severity: critical}
+        annotations:
+          summary: The state of server {{ $labels.server }} differs from another one
+          runbook_url: docs/operate/runbook.md#surestatereplicadiverged
+      - alert: SurestateApplyStalled
+        expr: surestate_apply_backlog > 0 and changes(surestate_revision[2m]) == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: Server {{ $labels.instance }} applies nothing
+          runbook_url: docs/operate/runbook.md#surestateapplystalled
+      - alert: SurestateSlowFsync
+        expr: histogram_quantile(0.99, rate(surestate_log_fsync_duration_seconds_bucket[5m])) > 0.25
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The disk of {{ $labels.instance }} is slow
+          runbook_url: docs/operate/runbook.md#surestateslowfsync
+      - alert: SurestateSlowCommits
+        expr: histogram_quantile(0.99, rate(surestate_commit_duration_seconds_bucket[5m])) > 0.5
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: Commits on {{ $labels.instance }} are slow
+          runbook_url: docs/operate/runbook.md#surestateslowcommits
+      - alert: SurestateRequestErrors
+        expr: sum by (instance) (rate(surestate_requests_total{code=~"INTERNAL|UNKNOWN|UNAVAILABLE|DEADLINE_EXCEEDED",method!~"(Peers|Agents)/.*"}[5m])) / sum by (instance) (rate(surestate_requests_total{method!~"(Peers|Agents)/.*|Cluster/GetDigest"}[5m])) > 0.05
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: More than 5% of the calls to {{ $labels.instance }} fail
+          runbook_url: docs/operate/runbook.md#surestaterequesterrors
+      - alert: SurestateLeaderLoopBusy
+        expr: sum by (instance) (rate(surestate_controller_seconds_total[5m])) > 0.8
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The controllers of {{ $labels.instance }} have little time left
+          runbook_url: docs/operate/runbook.md#surestateleaderloopbusy
+      - alert: SurestateDiskLow
+        expr: surestate_disk_free_bytes < 1024 * 1024 * 1024 or surestate_disk_free_bytes < 0.1 * surestate_disk_size_bytes
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: The disk of {{ $labels.instance }} is almost full
+          runbook_url: docs/operate/runbook.md#surestatedisklow
+      - alert: SurestateStateNearLimit
+        expr: surestate_state_bytes > 0.8 * surestate_state_limit_bytes
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Server {{ $labels.instance }} will soon refuse jobs
+          runbook_url: docs/operate/runbook.md#surestatestatenearlimit
+      - alert: SurestateSnapshotStale
+        expr: time() - surestate_snapshot_timestamp_seconds > 6 * 3600 and surestate_revision - surestate_snapshot_revision > 1000
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Server {{ $labels.instance }} writes no snapshots
+          runbook_url: docs/operate/runbook.md#surestatesnapshotstale
+      - alert: SurestateBackupStale
+        expr: time() - max(surestate_backup_timestamp_seconds) > 2 * min(surestate_backup_interval_seconds)
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Scheduled backups are not being written
+          runbook_url: docs/operate/runbook.md#surestatebackupstale
+      - alert: SurestateCertificateExpiring
+        expr: surestate_tls_certificate_expiry_timestamp_seconds - time() < 30 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: The certificate of {{ $labels.instance }} expires within 30 days
+          runbook_url: docs/operate/runbook.md#surestatecertificateexpiring
+      - alert: SurestateAuthorityExpiring
+        expr: surestate_tls_ca_expiry_timestamp_seconds - time() < 90 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: An authority that {{ $labels.instance }} trusts expires within 90 days
+          runbook_url: docs/operate/runbook.md#surestateauthorityexpiring
+      - alert: SurestateCertificateUnusable
+        expr: surestate_tls_reload_failed == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The new certificate files of {{ $labels.instance }} are unusable
+          runbook_url: docs/operate/runbook.md#surestatecertificateunusable
+      - alert: SurestateInsecure
+        expr: surestate_insecure == 1
+        labels: {severity: critical}
+        annotations:
+          summary: Server {{ $labels.instance }} is open to the network without authentication
+          runbook_url: docs/operate/runbook.md#surestateinsecure
+      - alert: SurestateNodeLost
+        expr: max by (node) (surestate_node_state{state="lost"})
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Node {{ $labels.node }} is lost
+          runbook_url: docs/operate/runbook.md#surestatenodelost
+      - alert: SurestateManyNodesUnavailable
+        expr: sum(surestate_cluster_nodes{state=~"suspected|lost|cordoned|draining"}) > 1 + 0.1 * sum(surestate_cluster_nodes{state!~"planned|fenced"})
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: More than a tenth of the nodes take no tasks
+          runbook_url: docs/operate/runbook.md#surestatemanynodesunavailable
+      - alert: SurestateNodeConditions
+        expr: max by (condition) (surestate_cluster_node_conditions) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Nodes have the condition {{ $labels.condition }}
+          runbook_url: docs/operate/runbook.md#surestatenodeconditions
+      - alert: SurestateDevicesQuarantined
+        expr: sum by (model) (surestate_cluster_devices{state="quarantined"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Devices of the model {{ $labels.model }} are quarantined
+          runbook_url: docs/operate/runbook.md#surestatedevicesquarantined
+      - alert: SurestateJobWaitsLong
+        expr: max by (tenant) (surestate_cluster_tenant_oldest_wait_seconds) > 2 * 86400
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: A job of tenant {{ $labels.tenant }} was submitted more than two days ago and waits
+          runbook_url: docs/operate/runbook.md#surestatejobwaitslong

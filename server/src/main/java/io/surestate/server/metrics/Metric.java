@@ -1,0 +1,168 @@
+package io.surestate.server.metrics;
+
+import java.util.List;
+
+/** Every metric of {@code /metrics}. The reference is generated from this list. No label names a job or a user. */
+public enum Metric {
+    BUILD(Type.GAUGE, "build_info", "Always 1; the labels name this server and its version", "server", "version"),
+    FEATURE_LEVEL(Type.GAUGE, "feature_level", "Feature level of the cluster"),
+    FEATURE_LEVEL_SUPPORTED(Type.GAUGE, "feature_level_supported", "Highest feature level that this server supports"),
+    LEADER(Type.GAUGE, "leader", "1 while this server leads"),
+    TERM(Type.GAUGE, "term", "Term as this server knows it"),
+    LEADER_CHANGES(
+            Type.COUNTER,
+            "leader_changes_total",
+            "Elections that this server has seen succeed, without the first leader after its start"),
+    SERVERS(Type.GAUGE, "servers", "Voting servers"),
+    REPLICA_MISMATCH(
+            Type.GAUGE,
+            "replica_mismatch",
+            "1 if the state of that other server differed from this one's when they were last compared",
+            "server"),
+    REPLICA_VERIFIED(
+            Type.GAUGE,
+            "replica_verified_timestamp_seconds",
+            "Time at which a majority last had the same state as this server; 0 = not since its start"),
+    REVISION(Type.GAUGE, "revision", "Newest applied log index"),
+    APPLY_BACKLOG(Type.GAUGE, "apply_backlog", "Committed entries not applied yet"),
+    COMMANDS_PENDING(Type.GAUGE, "commands_pending", "Commands accepted and not answered"),
+    ENTRY_COMMANDS(Type.SUMMARY, "entry_commands", "Commands that shared one log entry"),
+    COMMIT_DURATION(
+            Type.HISTOGRAM,
+            "commit_duration_seconds",
+            "Time from proposing a log entry to having applied it, on the leader"),
+    FSYNC_DURATION(Type.HISTOGRAM, "log_fsync_duration_seconds", "Time to force the Raft log to disk"),
+    REQUESTS(
+            Type.COUNTER,
+            "requests_total",
+            "Finished calls over gRPC and HTTP by gRPC status; one that is forwarded counts on both servers",
+            "method",
+            "code"),
+    REQUEST_DURATION(
+            Type.HISTOGRAM, "request_duration_seconds", "Time to answer a call that is not a stream", "method"),
+    CONTROLLER_TIME(
+            Type.COUNTER,
+            "controller_seconds_total",
+            "Time that each controller has spent on the leader loop",
+            "controller"),
+    JOBS_PENDING(Type.GAUGE, "jobs_pending", "Jobs that wait to be placed"),
+    JOBS_RUNNING(Type.GAUGE, "jobs_running", "Running jobs"),
+    JOBS_STOPPING(Type.GAUGE, "jobs_stopping", "Jobs that are being stopped"),
+    TASKS(Type.GAUGE, "tasks", "Tasks of live jobs"),
+    NODES(Type.GAUGE, "nodes", "Registered nodes"),
+    ALLOCATIONS(Type.GAUGE, "allocations", "Live allocations"),
+    REQUEST_OUTCOMES(Type.GAUGE, "request_outcomes", "Request outcomes kept"),
+    STATE_BYTES(Type.GAUGE, "state_bytes", "Estimated heap of the live state; jobs are refused at half of the heap"),
+    STATE_LIMIT(Type.GAUGE, "state_limit_bytes", "Size of the live state at which jobs are refused"),
+    DISK_FREE(Type.GAUGE, "disk_free_bytes", "Space left on the file system of the data directory"),
+    DISK_SIZE(Type.GAUGE, "disk_size_bytes", "Size of that file system"),
+    SNAPSHOT_TIME(
+            Type.GAUGE, "snapshot_timestamp_seconds", "Time of this server's newest snapshot; absent before the first"),
+    SNAPSHOT_REVISION(Type.GAUGE, "snapshot_revision", "Log index of that snapshot"),
+    BACKUP_TIME(
+            Type.GAUGE,
+            "backup_timestamp_seconds",
+            "Time of this server's newest scheduled backup; 0 = none. Needs backup.dir"),
+    BACKUP_INTERVAL(
+            Type.GAUGE, "backup_interval_seconds", "Interval of this server's scheduled backups. Needs backup.dir"),
+    INSECURE(
+            Type.GAUGE,
+            "insecure",
+            "1 if this server listens beyond loopback without tls and auth: anybody can run commands on every node"),
+    CERTIFICATE_EXPIRY(
+            Type.GAUGE,
+            "tls_certificate_expiry_timestamp_seconds",
+            "Time at which the server certificate in use expires"),
+    CA_EXPIRY(Type.GAUGE, "tls_ca_expiry_timestamp_seconds", "Time at which the first trusted authority expires"),
+    AUTHORITIES(Type.GAUGE, "tls_authorities", "Trusted certificate authorities"),
+    TLS_RELOAD_FAILED(
+            Type.GAUGE,
+            "tls_reload_failed",
+            "1 while the certificate files are unusable and the previous ones stay in use"),
+    SERVERS_REACHABLE(
+            Type.GAUGE, "cluster_servers_reachable", "Voting servers that the leader reaches, itself included"),
+    CLUSTER_NODES(
+            Type.GAUGE,
+            "cluster_nodes",
+            "Nodes that are ready, cordoned, draining, suspected, lost, fenced or planned",
+            "state"),
+    CLUSTER_CONDITIONS(
+            Type.GAUGE, "cluster_node_conditions", "Nodes that are not lost and have the condition", "condition"),
+    CLUSTER_DEVICES(
+            Type.GAUGE,
+            "cluster_devices",
+            "Devices that are free, allocated at least in part, quarantined, or unavailable because their node takes no tasks",
+            "kind",
+            "model",
+            "state"),
+    CLUSTER_CAPACITY(
+            Type.GAUGE,
+            "cluster_capacity",
+            "Cores, bytes of memory, and devices by kind and by class, of the nodes whose agents answer",
+            "resource"),
+    CLUSTER_ALLOCATED(
+            Type.GAUGE, "cluster_allocated", "What allocations hold of these resources, on any node", "resource"),
+    TENANT_ALLOCATED(
+            Type.GAUGE,
+            "cluster_tenant_allocated",
+            "What the allocations of a tenant hold, without its descendants",
+            "tenant",
+            "resource"),
+    TENANT_QUOTA(
+            Type.GAUGE, "cluster_tenant_quota", "A tenant's guaranteed or max quota", "tenant", "resource", "quota"),
+    TENANT_PENDING(
+            Type.GAUGE,
+            "cluster_tenant_jobs_pending",
+            "Pending jobs of a tenant, with those that are held and each element of an array",
+            "tenant"),
+    TENANT_OLDEST_WAIT(
+            Type.GAUGE,
+            "cluster_tenant_oldest_wait_seconds",
+            "Time since the submission of a tenant's oldest job that waits for resources",
+            "tenant");
+
+    private static final String PREFIX = "surestate_";
+
+    /** As Prometheus names them. */
+    public enum Type {
+        GAUGE,
+        COUNTER,
+        SUMMARY,
+        HISTOGRAM
+    }
+
+    private final Type type;
+    private final String metricName;
+    private final String description;
+
+    @SuppressWarnings("ImmutableEnumChecker") // Unmodifiable.
+    private final List<String> labels;
+
+    Metric(Type type, String name, String description, String... labels) {
+        this.type = type;
+        this.metricName = PREFIX + name;
+        this.description = description;
+        this.labels = List.of(labels);
+    }
+
+    public Type type() {
+        return type;
+    }
+
+    public String metricName() {
+        return metricName;
+    }
+
+    public String description() {
+        return description;
+    }
+
+    public List<String> labels() {
+        return labels;
+    }
+
+    /** Whether it describes the whole cluster. Only the leader exports those, so that they can be summed. */
+    public boolean isOfCluster() {
+        return metricName.startsWith(PREFIX + "cluster_");
+    }
+}

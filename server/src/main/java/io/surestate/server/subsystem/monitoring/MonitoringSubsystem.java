@@ -1,0 +1,44 @@
+package io.surestate.server.subsystem.monitoring;
+
+import io.surestate.server.metrics.Metric;
+import io.surestate.server.subsystem.ServerContext;
+import io.surestate.server.subsystem.Subsystem;
+import io.surestate.statemachine.state.ClusterState;
+import java.util.Set;
+
+/** Exports the metrics of this replica and, while it leads, of the cluster. Nothing is computed between scrapes. */
+public record MonitoringSubsystem(ServerContext server, ReplicaMetrics replica) implements Subsystem {
+    @Override
+    public void start() {
+        server.meters().collect(replica::sample);
+        server.meters().collect(samples -> {
+            if (leads()) {
+                Set<String> reachable = server.log().reachable();
+                long voters = server.log().voters().stream()
+                        .filter(voter -> reachable.contains(voter.id()))
+                        .count();
+                samples.add(Metric.SERVERS_REACHABLE, (double) voters);
+                NodeMetrics.sample(state(), samples);
+                TenantMetrics.sample(state(), System.currentTimeMillis(), samples);
+            }
+        });
+    }
+
+    /** The state of each node in the Prometheus text format; empty on a server that does not lead. */
+    public String nodeStates() {
+        return leads() ? NodeMetrics.states(state()) : "";
+    }
+
+    /** The agents' metrics endpoints, for Prometheus' HTTP service discovery. Every server answers. */
+    public String agentTargets() {
+        return AgentTargets.json(state());
+    }
+
+    private boolean leads() {
+        return server.log().leadership().ready();
+    }
+
+    private ClusterState state() {
+        return server.api().reads().newest().state();
+    }
+}
