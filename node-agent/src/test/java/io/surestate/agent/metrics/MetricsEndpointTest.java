@@ -1,6 +1,5 @@
 package io.surestate.agent.metrics;
 
-import java.net.URI;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.HostPort;
@@ -9,6 +8,7 @@ import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.DeviceTelemetry;
 import io.surestate.api.v1.NodeSpec;
 import java.io.InputStream;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.Executors;

@@ -49,7 +49,9 @@ class OperatorCommandsTest {
     void theBundleHasEveryServerAndNoSecretsAndDoctorNeedsNoQuorum(@TempDir Path directory) throws IOException {
         try (SecuredCluster cluster = new SecuredCluster(directory)) {
             String operator = cluster.token("ops --role operator");
-            assertThat(cluster.ssctl(cluster.bootstrapToken, "job run --allow-future -e PLAIN=of-a-job -- true").exitCode()).isZero();
+            assertThat(cluster.ssctl(cluster.bootstrapToken, "job run --allow-future -e PLAIN=of-a-job -- true")
+                            .exitCode())
+                    .isZero();
             LoggerFactory.getLogger(getClass()).error("Pasted {}", operator);
             Path file = directory.resolve("support.zip");
 

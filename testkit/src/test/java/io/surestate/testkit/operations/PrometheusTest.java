@@ -1,6 +1,5 @@
 package io.surestate.testkit.operations;
 
-import java.net.URI;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -13,6 +12,7 @@ import io.surestate.testkit.cluster.ProcessCluster;
 import io.surestate.testkit.example.Repository;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
