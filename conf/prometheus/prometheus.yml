@@ -11,7 +11,7 @@ scrape_configs:
   - job_name: surestate
     scheme: https
     tls_config: {ca_file: ca.pem}
-    authorization: {credentials_file: surestate.token}
+    authorization: {type: Bearer, credentials_file: surestate.token}
     static_configs: &servers
       - targets: ["server-1:7302", "server-2:7302", "server-3:7302"]
 
@@ -20,7 +20,7 @@ scrape_configs:
     metrics_path: /metrics/nodes
     scheme: https
     tls_config: {ca_file: ca.pem}
-    authorization: {credentials_file: surestate.token}
+    authorization: {type: Bearer, credentials_file: surestate.token}
     static_configs: *servers
 
   # Needs "metrics: 0.0.0.0:7303" in each agent's configuration. Every server lists the same agents.
@@ -28,9 +28,9 @@ scrape_configs:
     http_sd_configs:
       - url: https://server-1:7302/metrics/agents
         tls_config: {ca_file: ca.pem}
-        authorization: {credentials_file: surestate.token}
+        authorization: {type: Bearer, credentials_file: surestate.token}
       - url: https://server-2:7302/metrics/agents
         tls_config: {ca_file: ca.pem}
-        authorization: {credentials_file: surestate.token}
+        authorization: {type: Bearer, credentials_file: surestate.token}
     relabel_configs:
       - {source_labels: [__address__], regex: '(.*):\d+', target_label: __address__, replacement: '$1:7303'}
