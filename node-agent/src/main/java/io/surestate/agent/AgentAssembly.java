@@ -17,9 +17,6 @@ import io.surestate.agent.device.NvlinkWatch;
 import io.surestate.agent.device.PluginSource;
 import io.surestate.agent.device.VendorSources;
 import io.surestate.agent.device.XidLog;
-import io.surestate.agent.discovery.CpuList;
-import io.surestate.agent.discovery.NodeDiscovery;
-import io.surestate.agent.discovery.OshiMachine;
 import io.surestate.agent.discovery.SysfsDevices;
 import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.fake.FakeNodes;
@@ -52,19 +49,18 @@ import io.surestate.agent.supervision.ProcessDriver;
 import io.surestate.agent.telemetry.CertificateCheck;
 import io.surestate.agent.telemetry.DiskSpaceCheck;
 import io.surestate.agent.telemetry.MachineTelemetry;
+import io.surestate.agent.usage.UsageMeter;
 import io.surestate.agent.watchdog.ProcessWatchdog;
 import io.surestate.api.HostPort;
 import io.surestate.api.Names;
 import io.surestate.api.PortRange;
 import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.DeviceTelemetry;
-import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.client.ClusterClient;
 import io.surestate.client.Credentials;
 import io.surestate.client.Endpoint;
 import io.surestate.daemon.Program;
-import io.surestate.manifest.Quantity;
 import io.surestate.tls.TlsFiles;
 import io.surestate.tls.TlsStore;
 import java.io.IOException;
@@ -76,10 +72,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -97,8 +91,8 @@ final class AgentAssembly {
     private static final int FAKE_STREAMS_PER_CONNECTION = 250;
     private static final long FAKE_START_SPREAD_MILLIS = 2_000;
     private static final long IMAGE_BYTES_MAX = 256L << 30;
-    /** NVLinks, the checkpoint directory and MPS: each may block a thread. */
-    private static final int OTHER_PROBES = 3;
+    /** NVLinks, the checkpoint directory, MPS and the use of tasks: each may block a thread. */
+    private static final int OTHER_PROBES = 4;
 
     private static final int METRICS_THREADS = 4;
     private static final int IMAGES_KEPT_MAX = 16;
@@ -106,7 +100,6 @@ final class AgentAssembly {
     private static final long RETENTION_MILLIS = 10_000;
     private static final long TELEMETRY_MILLIS = 5_000;
     private static final long NVLINK_POLL_MILLIS = 30_000;
-    private static final long INITIAL_DISCOVERY_MILLIS_MAX = 3_000;
     private static final int PROGRAM_OUTPUT_BYTES_MAX = 8 << 20;
 
     private final AgentConfig config;
@@ -155,9 +148,11 @@ final class AgentAssembly {
                 set(config.nodeName()),
                 dataDir.nodeId(random),
                 tls.isPresent() ? dataDir.jobTokenKey() : ByteString.EMPTY);
-        DeviceWatch devices =
-                new DeviceWatch(discover(), sources, dataDir.path().resolve("devices"));
-        watch(devices, sources, threads);
+        DeviceWatch devices = new DeviceWatch(
+                MachineSpec.discover(config, proc, hostname(proc)),
+                sources,
+                dataDir.path().resolve("devices"));
+        DevicePolling.start(devices, sources, threads);
         DiskSpaceCheck diskSpace = new DiskSpaceCheck(dataDir.path(), DISK_BYTES_MIN);
         threads.repeat(
                 "disk",
@@ -177,8 +172,13 @@ final class AgentAssembly {
         DriverSettings settings =
                 driverSettings(dataDir, identity, () -> devices.snapshot().spec());
         watchTaskPrerequisites(settings, CheckpointMounts.of(dataDir.path()), devices, threads);
+        UsageMeter usage = new UsageMeter(proc, dataDir.tasks(), settings::token, devices::telemetry);
+        threads.repeatPoll("usage", () -> usage.sample(clock.nowMillis()), AgentLimits.USAGE_SAMPLE_MILLIS);
         ProcessDriver driver = new ProcessDriver(
-                settings, scans, new ProcessDriver.Workers(threads.files(), threads.images(), threads.housekeeping()));
+                settings,
+                scans,
+                new ProcessDriver.Workers(threads.files(), threads.images(), threads.housekeeping()),
+                usage::measured);
         threads.repeat("retention", () -> driver.expire(Instant.now()), RETENTION_MILLIS);
         ProcessWatchdog watchdog = new ProcessWatchdog(
                 new ProcessWatchdog.Settings(
@@ -294,40 +294,6 @@ final class AgentAssembly {
         return sources;
     }
 
-    /**
-     * Polls all device sources periodically. Waits for the first results, but not for a hung tool: running tasks need
-     * their lease renewed, and later results trigger a new registration.
-     */
-    private static void watch(DeviceWatch devices, List<DeviceSource> sources, AgentThreads threads) {
-        CountDownLatch polled = new CountDownLatch(sources.size());
-        for (DeviceSource source : sources) {
-            var unused = threads.devices()
-                    .scheduleWithFixedDelay(
-                            () -> {
-                                refreshAgain(devices, source);
-                                polled.countDown();
-                            },
-                            0,
-                            AgentLimits.DEVICE_LOOK_MILLIS,
-                            TimeUnit.MILLISECONDS);
-        }
-        try {
-            if (!polled.await(INITIAL_DISCOVERY_MILLIS_MAX, TimeUnit.MILLISECONDS)) {
-                LOG.warn("Initial device discovery timed out after {} ms", INITIAL_DISCOVERY_MILLIS_MAX);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private static void refreshAgain(DeviceWatch devices, DeviceSource source) {
-        try {
-            devices.refresh(source);
-        } catch (RuntimeException e) {
-            LOG.warn("Device discovery failed: source={}", source.name(), e);
-        }
-    }
-
     /** Read on a thread that may be slow. */
     private Supplier<Optional<TelemetrySample>> telemetry(
             Supplier<List<DeviceTelemetry>> devices, AgentThreads threads) {
@@ -428,28 +394,6 @@ final class AgentAssembly {
             }
         }
         return new Isolation(groups, node, set(drivers.processesMax()));
-    }
-
-    private NodeSpec discover() {
-        AgentConfig.Offered offered = set(config.resources());
-        String memory = set(offered.memory());
-        List<Domain> domains = set(config.domains()).stream()
-                .map(domain -> Domain.newBuilder()
-                        .setLevel(set(domain.level()))
-                        .setName(set(domain.name()))
-                        .build())
-                .toList();
-        NodeDiscovery.Offer offer = new NodeDiscovery.Offer(
-                CpuList.parse("resources.cores", set(offered.cores())),
-                memory.isEmpty() ? OptionalLong.empty() : OptionalLong.of(Quantity.bytes("resources.memory", memory)),
-                set(config.labels()),
-                domains);
-        Path sysfs = Path.of(set(config.sysfsRoot()));
-        return new NodeDiscovery(sysfs, proc, offer)
-                .discover(OshiMachine.refresh(sysfs, proc, hostname(proc))).toBuilder()
-                        .setAddress(set(config.address()))
-                        .setMasterPorts(set(config.masterPorts()))
-                        .build();
     }
 
     private AgentProcess fakeNodes(DataDir dataDir, AgentThreads threads) throws IOException {

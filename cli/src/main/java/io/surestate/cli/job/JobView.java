@@ -47,6 +47,7 @@ final class JobView {
                 .row("Age:", ages.since(job.getCreatedMillis()))
                 .pair("Ran for:", ages.between(status.getStartedMillis(), status.getFinishedMillis()))
                 .pair("Effective:", effective(reply));
+        UsageView.addTo(head, reply.getTasksList());
         SchedulingView.addTo(head, reply, ages);
         return head + (reply.getTasksCount() == 0 ? "" : "\n" + tasks(reply));
     }

@@ -4,6 +4,7 @@ import io.surestate.api.HostRanges;
 import io.surestate.api.JobNumbers;
 import io.surestate.api.v1.Dependencies;
 import io.surestate.api.v1.EnvVar;
+import io.surestate.api.v1.TaskUsage;
 import io.surestate.cli.slurm.batch.ClusterQueries;
 import io.surestate.cli.slurm.batch.FileNames;
 import io.surestate.cli.slurm.batch.SbatchJob;
@@ -47,9 +48,26 @@ final class JobColumns {
         Columns<JobRecord> columns =
                 new JobColumns(options, nowMillis, SlurmText::duration, "Unknown", uid -> 0).columns;
         columns.add(
-                "MaxRSS AveRSS MaxVMSize AveVMSize AveCPU TotalCPU UserCPU SystemCPU MaxDiskRead MaxDiskWrite ConsumedEnergy",
+                "AveRSS MaxVMSize AveVMSize AveCPU UserCPU SystemCPU MaxDiskRead MaxDiskWrite ConsumedEnergy",
                 "",
                 row -> "");
+        columns.add(
+                "MaxRSS",
+                "",
+                row -> row.usage().stream()
+                        .filter(usage -> usage.getMeasuredMillis() > 0)
+                        .map(TaskUsage::getMemoryPeakBytes)
+                        .max(Long::compare)
+                        .map(bytes -> (bytes >> 10) + "K")
+                        .orElse(""));
+        columns.add(
+                "TotalCPU",
+                "",
+                row -> row.usage().stream()
+                        .map(TaskUsage::getCpuMillis)
+                        .reduce(Long::sum)
+                        .map(SlurmText::duration)
+                        .orElse(""));
         return columns;
     }
 

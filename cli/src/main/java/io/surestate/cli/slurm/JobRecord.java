@@ -9,6 +9,7 @@ import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Resources;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskGroup;
+import io.surestate.api.v1.TaskUsage;
 import io.surestate.cli.slurm.batch.ClusterQueries;
 import io.surestate.cli.slurm.batch.SbatchJob;
 import java.util.List;
@@ -127,6 +128,13 @@ final class JobRecord {
                     .orElse(List.of()));
         }
         return tasks.get();
+    }
+
+    /** Of the ended tasks of the job's last run. */
+    List<TaskUsage> usage() {
+        return isEarlierRun()
+                ? List.of()
+                : tasks().stream().filter(Task::hasUsage).map(Task::getUsage).toList();
     }
 
     Task firstTask() {

@@ -83,6 +83,23 @@ class SacctTest {
     }
 
     @Test
+    void maxRssIsOfTheLargestTaskAndTotalCpuOfAll() {
+        job.clearTasks();
+        job.addTasksBuilder()
+                .getUsageBuilder()
+                .setMeasuredMillis(1)
+                .setMemoryPeakBytes(2 << 20)
+                .setCpuMillis(60_000);
+        job.addTasksBuilder()
+                .getUsageBuilder()
+                .setMeasuredMillis(1)
+                .setMemoryPeakBytes(1 << 20)
+                .setCpuMillis(5_000);
+
+        assertThat(sacct("-j 31 -o MaxRSS,TotalCPU")).isEqualTo("2048K|00:01:05");
+    }
+
+    @Test
     void repeatedJobsAddUp() {
         cluster.jobs.add(
                 job.clone().setJob(job.getJob().toBuilder().setUid("20-0")).build());

@@ -52,6 +52,8 @@ public final class AmdSmiJson {
                     telemetry
                             .setOrdinal(readings.size())
                             .setUseMilli(TelemetryValues.percentInMilli(text(gpu, "/usage/gfx_activity")))
+                            .setUseUnknown(TelemetryValues.optionalPercentInMilli(text(gpu, "/usage/gfx_activity"))
+                                    .isEmpty())
                             .setMemoryUsedBytes(bytes(gpu, "/mem_usage/used_vram"))
                             .setTemperatureCelsius(Math.max(
                                     TelemetryValues.whole(text(gpu, "/temperature/hotspot")),

@@ -96,6 +96,8 @@ final class NpuSmiInfo implements HardwareReader {
                         .setPowerWatts(TelemetryValues.whole(figures.get(0)))
                         .setTemperatureCelsius(figures.size() > 1 ? TelemetryValues.whole(figures.get(1)) : 0)
                         .setUseMilli(TelemetryValues.percentInMilli(below.get(2)))
+                        .setUseUnknown(TelemetryValues.optionalPercentInMilli(below.get(2))
+                                .isEmpty())
                         .setMemoryUsedBytes(TelemetryValues.amount(last.group(1)) << BYTES_SHIFT)
                         .build()));
     }

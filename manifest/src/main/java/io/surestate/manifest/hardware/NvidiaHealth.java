@@ -97,6 +97,8 @@ final class NvidiaHealth {
         return telemetry
                 .setOrdinal(ordinal)
                 .setUseMilli(TelemetryValues.percentInMilli(gpu.textAt("utilization", "gpu_util")))
+                .setUseUnknown(TelemetryValues.optionalPercentInMilli(gpu.textAt("utilization", "gpu_util"))
+                        .isEmpty())
                 .setMemoryUsedBytes(memoryUsed(gpu))
                 .setTemperatureCelsius(TelemetryValues.whole(gpu.textAt("temperature", "gpu_temp")))
                 .setPowerWatts(power(gpu, "instant_power_draw", "average_power_draw", "power_draw"))

@@ -108,6 +108,8 @@ public final class RocmSmiJson implements HardwareReader {
         return telemetry
                 .setOrdinal(ordinal)
                 .setUseMilli(TelemetryValues.percentInMilli(first(card, "gpu use (%)")))
+                .setUseUnknown(TelemetryValues.optionalPercentInMilli(first(card, "gpu use (%)"))
+                        .isEmpty())
                 .setMemoryUsedBytes(Math.min(
                         JobLimits.MEMORY_BYTES_MAX, TelemetryValues.amount(first(card, "vram total used memory (b)"))))
                 .setTemperatureCelsius(TelemetryValues.whole(

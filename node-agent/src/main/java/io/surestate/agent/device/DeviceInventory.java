@@ -57,6 +57,11 @@ record DeviceInventory(NodeSpec part, Map<Integer, String> faults, List<DeviceTe
         return remembered(part.toBuilder().clearDevices().addAllDevices(devices).build());
     }
 
+    /** The same devices, when their readings are outdated. */
+    DeviceInventory withoutTelemetry() {
+        return new DeviceInventory(part, faults, List.of());
+    }
+
     /** After a failed listing: the same devices without telemetry, unhealthy where a fault names their PCI address. */
     DeviceInventory withFaults(Map<String, String> byAddress) {
         NodeSpec.Builder spec = part.toBuilder();

@@ -118,7 +118,7 @@ public final class DeviceWatch {
             return failed.reason();
         }
         boolean had = everFound.contains(source) && before.part().getDevicesCount() > 0;
-        inventories.put(source, had ? before : DeviceInventory.NONE);
+        inventories.put(source, had ? before.withoutTelemetry() : DeviceInventory.NONE);
         return had ? source + ": the program is gone (expected: where it was)" : "";
     }
 
@@ -138,6 +138,7 @@ public final class DeviceWatch {
             inventories.put(source, step.inventory());
             return found.trouble();
         } catch (IllegalArgumentException refused) {
+            inventories.put(source, inventory(source).withoutTelemetry());
             return source + ": " + refused.getMessage();
         }
     }

@@ -27,6 +27,9 @@ public final class PluginSource implements DeviceSource {
     private final Path path;
     private final Program program;
 
+    /** A listing cannot tell a use of 0 from none, so only a plug-in that has shown some use is taken to measure it. */
+    private boolean measuresUse;
+
     /** @param name of the source, as conditions show it */
     public PluginSource(String name, Path path, Program.Bounds bounds) {
         this.name = name;
@@ -88,7 +91,8 @@ public final class PluginSource implements DeviceSource {
                 .orElse("");
     }
 
-    private static List<DeviceReading> readings(NodeSpec part, DeviceListing listing) {
+    private List<DeviceReading> readings(NodeSpec part, DeviceListing listing) {
+        measuresUse |= listing.getTelemetryList().stream().anyMatch(device -> device.getUseMilli() > 0);
         Map<Integer, DeviceReading> readings = new TreeMap<>();
         for (Device device : part.getDevicesList()) {
             boolean unhealthy = device.getHealth() == DeviceHealth.DEVICE_HEALTH_UNHEALTHY;
@@ -98,6 +102,7 @@ public final class PluginSource implements DeviceSource {
                             unhealthy ? "reported unhealthy by the plug-in" : "",
                             DeviceTelemetry.newBuilder()
                                     .setOrdinal(device.getOrdinal())
+                                    .setUseUnknown(true)
                                     .build()));
         }
         for (DeviceTelemetry telemetry : listing.getTelemetryList()) {
@@ -105,7 +110,10 @@ public final class PluginSource implements DeviceSource {
                     telemetry.getOrdinal(),
                     (ordinal, reading) -> new DeviceReading(
                             reading.fault(),
-                            telemetry.toBuilder().clearShareEnforcement().build()));
+                            telemetry.toBuilder()
+                                    .clearShareEnforcement()
+                                    .setUseUnknown(telemetry.getUseUnknown() || !measuresUse)
+                                    .build()));
         }
         for (DeviceAilment fault : listing.getAilmentsList()) {
             String reason = fault.getReason()

@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param copied whether its outputs are complete; the launcher has nothing to do with it any more
  * @param error why the launcher could not confine the task; empty = no such failure
  * @param inSubmitDirectory whether the task started there
+ * @param cpuMillis of the ended program and the processes that it waited for; 0 = unknown
  */
 public record LaunchRecord(
         Optional<ProcessId> launcher,
@@ -26,9 +27,10 @@ public record LaunchRecord(
         Optional<Exit> exit,
         boolean copied,
         String error,
-        boolean inSubmitDirectory) {
+        boolean inSubmitDirectory,
+        long cpuMillis) {
     public static final LaunchRecord NONE =
-            new LaunchRecord(Optional.empty(), Optional.empty(), Optional.empty(), false, "", false);
+            new LaunchRecord(Optional.empty(), Optional.empty(), Optional.empty(), false, "", false, 0);
 
     /** Reads the claim that a launcher won; nothing is known from one that nobody or an agent won. */
     public static LaunchRecord read(Path claim) throws IOException {
@@ -48,7 +50,11 @@ public record LaunchRecord(
                 line(whole, "exit ").flatMap(Exit::parse),
                 line(whole, "copied").isPresent(),
                 line(whole, "error ").map(LaunchRecord::decode).orElse(""),
-                line(whole, "submit-directory").isPresent());
+                line(whole, "submit-directory").isPresent(),
+                line(whole, "cpu ")
+                        .filter(millis -> millis.matches("[0-9]{1,18}"))
+                        .map(Long::valueOf)
+                        .orElse(0L));
     }
 
     /** Its launcher, while that is busy with it. */

@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,6 +48,7 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
     private final TaskStart starts;
     private final TreeMap<String, ProcessTask> tasks = new TreeMap<>();
     private final AtomicLong queuedBytes = new AtomicLong();
+    private final UnaryOperator<List<KnownTask>> measured;
     private long nowMillis;
 
     /**
@@ -64,6 +66,13 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
      * @param workers do what may take long
      */
     public ProcessDriver(DriverSettings settings, ProcessScans scans, Workers workers) {
+        this(settings, scans, workers, UnaryOperator.identity());
+    }
+
+    /** As above, with a meter that adds to the tasks what they have used. */
+    public ProcessDriver(
+            DriverSettings settings, ProcessScans scans, Workers workers, UnaryOperator<List<KnownTask>> measured) {
+        this.measured = measured;
         this.settings = settings;
         this.scans = scans;
         this.table = scans.table();
@@ -225,7 +234,7 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
 
     @Override
     public List<KnownTask> tasks() {
-        return tasks.values().stream().map(ProcessTask::known).toList();
+        return measured.apply(tasks.values().stream().map(ProcessTask::known).toList());
     }
 
     private interface Step {

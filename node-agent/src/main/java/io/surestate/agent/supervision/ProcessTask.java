@@ -16,6 +16,7 @@ import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.TaskReport;
 import io.surestate.api.v1.TaskState;
+import io.surestate.api.v1.TaskUsage;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -415,6 +416,11 @@ final class ProcessTask {
         Optional<Exit> recorded = hasImage() ? record.exit().map(Exit::ofRuntime) : record.exit();
         // The same result whether or not a script reached its end after its child was killed.
         Optional<Exit> exit = oom.killed() ? Optional.of(new Exit(0, KILL)) : recorded;
+        if (record.cpuMillis() > 0) {
+            report = report.toBuilder()
+                    .setUsage(TaskUsage.newBuilder().setCpuMillis(record.cpuMillis()))
+                    .build();
+        }
         boolean killed = exit.isEmpty() || exit.get().signal() == KILL;
         exit.ifPresent(e -> report =
                 report.toBuilder().setExitCode(e.code()).setSignal(e.signal()).build());

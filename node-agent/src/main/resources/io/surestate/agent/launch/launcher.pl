@@ -213,12 +213,19 @@ sub keep {
     }
 }
 
-# Notes how the program ended, if it has.
+# CPU time of the processes that this one has waited for, and of those that they have.
+sub children_seconds {
+    my (undef, undef, $user, $system) = times;
+    return $user + $system;
+}
+
+# Notes how the program ended, if it has, and its CPU time.
 sub ended {
     my ($leader, $record, $flags) = @_;
+    my $cpu_before = children_seconds();
     return 0 if waitpid($leader, $flags) != $leader;
     # Where the disk is full, its children's outputs still need somebody who takes them.
-    syswrite $record, sprintf "exit %d %d\n", $? >> 8, $? & 127;
+    syswrite $record, sprintf "cpu %.0f\nexit %d %d\n", 1000 * (children_seconds() - $cpu_before), $? >> 8, $? & 127;
     return 1;
 }
 

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -286,6 +287,23 @@ class DeviceWatchTest {
         assertThat(watch.snapshot().spec().getLabels(0).getKey()).isEqualTo("site");
         assertThat(watch.snapshot().spec().getCountables(0).getAmount()).isEqualTo(3);
         assertThat(watch.telemetry()).extracting(DeviceTelemetry::getOrdinal).containsExactly(0, 1);
+    }
+
+    @Test
+    void aPlugInsUseIsUnknownUntilItHasShownSome() {
+        DeviceSource qpus = new PluginSource("plugin-qpus", root.resolve("qpus"), bounds());
+        watch = new DeviceWatch(MACHINE, List.of(qpus), root.resolve("devices"));
+        List<Boolean> unknown = new ArrayList<>();
+        for (String telemetry : List.of("{\"ordinal\": 0}", "{\"useMilli\": 500}", "{\"useMilli\": 0}", "")) {
+            FakeTools.write(
+                    root,
+                    "qpus",
+                    "echo '{\"devices\": [{\"kind\": \"QPU\", \"model\": \"Q20\", \"hardwareId\": \"q-1\", \"numaNode\": -1}],"
+                            + " \"telemetry\": [" + telemetry + "]}'");
+            watch.refresh(qpus);
+            unknown.add(watch.telemetry().get(0).getUseUnknown());
+        }
+        assertThat(unknown).containsExactly(true, false, false, true);
     }
 
     @Test

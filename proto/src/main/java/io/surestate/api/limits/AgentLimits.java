@@ -62,6 +62,9 @@ public interface AgentLimits {
     /** Plug-ins of one agent. */
     int PLUGINS_MAX = 16;
 
+    /** Agent: interval between samples of what its tasks use. */
+    long USAGE_SAMPLE_MILLIS = 5_000;
+
     /** Agent: interval between device polls. */
     long DEVICE_LOOK_MILLIS = 5_000;
 

@@ -59,6 +59,9 @@ public final class FeatureLevels {
     /** Failed hooks cordon nodes, repairs and changed labels are stored, and lost nodes can be removed. */
     public static final int NODE_HEALTH = 8;
 
+    /** An ended task keeps its measured use. */
+    public static final int TASK_USAGE = 8;
+
     /** Highest level whose entries this build applies; of new clusters. */
     public static final int NEWEST = 8;
 

@@ -88,6 +88,9 @@ public final class TaskReports {
         }
         if (moves && TaskTransitions.isFinal(report.getState())) {
             boolean denied = report.getDenied() && txn.hasLevel(FeatureLevels.DENIED_TASKS_FAIL_JOB);
+            if (report.hasUsage() && txn.hasLevel(FeatureLevels.TASK_USAGE)) {
+                after.setUsage(report.getUsage());
+            }
             if (txn.hasLevel(FeatureLevels.NODE_HEALTH)) {
                 PrologFailures.reported(txn, jobOf(txn, allocation).orElseThrow(), after, report);
             }

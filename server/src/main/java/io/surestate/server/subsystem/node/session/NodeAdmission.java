@@ -1,6 +1,7 @@
 package io.surestate.server.subsystem.node.session;
 
 import io.surestate.api.Names;
+import io.surestate.api.UsageRules;
 import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.limits.FileLimits;
@@ -22,6 +23,7 @@ import io.surestate.api.v1.PcieSwitch;
 import io.surestate.api.v1.PrologResult;
 import io.surestate.api.v1.StatusReport;
 import io.surestate.api.v1.TaskReport;
+import io.surestate.api.v1.TaskUsage;
 import io.surestate.api.v1.Telemetry;
 import io.surestate.server.api.Problems;
 import java.util.HashSet;
@@ -98,7 +100,15 @@ final class NodeAdmission {
         }
     }
 
+    private static void check(String field, TaskUsage usage) {
+        if (!UsageRules.isValid(usage)) {
+            throw Problems.invalid(
+                    field + ": out of range (expected: no negative figure, and a deviceUseMilli of at most 1000)");
+        }
+    }
+
     private static void check(TaskReport report) {
+        check("report.usage", report.getUsage());
         length("report.allocationId", report.getAllocationId());
         length("report.reason", report.getReason());
         range("report.checkpointStep", report.getCheckpointStep(), Long.MAX_VALUE);

@@ -1,0 +1,58 @@
+package io.surestate.cli.job;
+
+import io.surestate.api.v1.Task;
+import io.surestate.api.v1.TaskUsage;
+import io.surestate.cli.output.Ages;
+import io.surestate.cli.output.Sizes;
+import io.surestate.cli.output.Table;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+
+/** Formats what the ended tasks of a job have used. */
+final class UsageView {
+    private static final double JOULES_PER_WATT_HOUR = 3_600;
+
+    private UsageView() {}
+
+    static void addTo(Table table, List<Task> tasks) {
+        List<TaskUsage> all =
+                tasks.stream().filter(Task::hasUsage).map(Task::getUsage).toList();
+        if (!all.isEmpty()) {
+            table.row(
+                    "Cpu time:",
+                    Ages.length(all.stream().mapToLong(TaskUsage::getCpuMillis).sum()));
+        }
+        all.stream()
+                .filter(usage -> usage.getMeasuredMillis() > 0)
+                .max(Comparator.comparingLong(TaskUsage::getMemoryPeakBytes))
+                .ifPresent(most -> table.row(
+                        "Memory used:",
+                        "peak " + Sizes.about(most.getMemoryPeakBytes()) + ", mean "
+                                + Sizes.about(most.getMemoryMeanBytes())
+                                + (all.size() > 1 ? ", in the largest task" : "")));
+        List<TaskUsage> devices = all.stream()
+                .filter(usage -> usage.getDeviceMeasuredMillis() > 0)
+                .toList();
+        if (!devices.isEmpty()) {
+            table.row(
+                    "Devices used:",
+                    String.format(
+                            Locale.ROOT,
+                            "%.0f %% of the time, peak memory %s, %.1f Wh",
+                            devices.stream()
+                                            .mapToInt(TaskUsage::getDeviceUseMilli)
+                                            .average()
+                                            .orElse(0)
+                                    / 10,
+                            Sizes.about(devices.stream()
+                                    .mapToLong(TaskUsage::getDeviceMemoryPeakBytes)
+                                    .max()
+                                    .orElse(0)),
+                            devices.stream()
+                                            .mapToLong(TaskUsage::getEnergyJoules)
+                                            .sum()
+                                    / JOULES_PER_WATT_HOUR));
+        }
+    }
+}

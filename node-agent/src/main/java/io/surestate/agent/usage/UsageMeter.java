@@ -1,0 +1,144 @@
+package io.surestate.agent.usage;
+
+import io.surestate.agent.driver.KnownTask;
+import io.surestate.agent.proc.ProcessTable;
+import io.surestate.api.UsageRules;
+import io.surestate.api.v1.DesiredTask;
+import io.surestate.api.v1.DeviceTelemetry;
+import io.surestate.api.v1.TaskUsage;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Samples the running tasks, and adds the totals to their final reports. {@link #sample} may block and has one thread; {@link #measured}
+ * belongs to the agent thread. The totals are kept in each task's directory, so that the next agent goes on from them.
+ */
+public final class UsageMeter {
+    private static final Logger LOG = LoggerFactory.getLogger(UsageMeter.class);
+
+    /** A sample stands for no longer time, as after the agent was frozen. */
+    private static final long SAMPLE_MILLIS_MAX = 30_000;
+
+    private final Path proc;
+    private final Path tasksDir;
+    private final Function<DesiredTask, String> token;
+    private final Supplier<List<DeviceTelemetry>> devices;
+    private final Map<String, UsageSum> sums = new HashMap<>();
+    private final Map<String, TaskUsage> totals = new ConcurrentHashMap<>();
+    private final Map<String, KnownTask> ended = new HashMap<>();
+    private volatile List<KnownTask> running = List.of();
+    private OptionalLong lastMillis = OptionalLong.empty();
+
+    public UsageMeter(
+            Path proc, Path tasksDir, Function<DesiredTask, String> token, Supplier<List<DeviceTelemetry>> devices) {
+        this.proc = proc;
+        this.tasksDir = tasksDir;
+        this.token = token;
+        this.devices = devices;
+    }
+
+    /** Takes all known tasks, and returns them with the usage of those that have ended. */
+    public List<KnownTask> measured(List<KnownTask> tasks) {
+        running = tasks.stream()
+                .filter(task -> !task.ended() && task.report().getPid() > 0)
+                .toList();
+        Set<String> known = tasks.stream().map(KnownTask::allocationId).collect(Collectors.toSet());
+        ended.keySet().retainAll(known);
+        totals.keySet().retainAll(known);
+        return tasks.stream()
+                .map(task -> task.ended() ? ended.computeIfAbsent(task.allocationId(), id -> withTotals(task)) : task)
+                .toList();
+    }
+
+    /** The launcher knows the CPU time exactly, but only of processes that the program has waited for. */
+    private KnownTask withTotals(KnownTask task) {
+        TaskUsage sampled =
+                Optional.ofNullable(totals.get(task.allocationId())).orElseGet(() -> stored(task.allocationId()));
+        TaskUsage total = sampled.toBuilder()
+                .setCpuMillis(Math.max(
+                        sampled.getCpuMillis(), task.report().getUsage().getCpuMillis()))
+                .build();
+        return total.equals(TaskUsage.getDefaultInstance())
+                ? task
+                : new KnownTask(
+                        task.desired(),
+                        task.report().toBuilder().setUsage(total).build());
+    }
+
+    /** Takes one sample of each running task, at this time of a monotonic clock. */
+    public void sample(long nowMillis) {
+        long millis = Math.max(1, Math.min(SAMPLE_MILLIS_MAX, nowMillis - lastMillis.orElse(nowMillis)));
+        lastMillis = OptionalLong.of(nowMillis);
+        List<KnownTask> tasks = running;
+        sums.keySet().retainAll(tasks.stream().map(KnownTask::allocationId).collect(Collectors.toSet()));
+        if (tasks.isEmpty()) {
+            return;
+        }
+        Map<String, ProcessUsage> used = processes(tasks);
+        List<DeviceTelemetry> readings = devices.get();
+        for (KnownTask task : tasks) {
+            String id = task.allocationId();
+            ProcessUsage now = used.get(id);
+            if (now != null) {
+                UsageSum sum = sums.computeIfAbsent(id, any -> new UsageSum(stored(id)));
+                sum.addProcesses(millis, now.cpuMillis(), now.memoryBytes());
+                sum.addDevices(millis, task.desired().getAllocation().getClaim().getDevicesList(), readings);
+                totals.put(id, sum.total());
+                store(id, sum.total());
+            }
+        }
+    }
+
+    /** By allocation: the processes in a task's session, and those that carry its token. */
+    private Map<String, ProcessUsage> processes(List<KnownTask> tasks) {
+        Map<Long, String> bySession = new HashMap<>();
+        Map<String, String> byToken = new HashMap<>();
+        for (KnownTask task : tasks) {
+            bySession.put(task.report().getPid(), task.allocationId());
+            byToken.put(token.apply(task.desired()), task.allocationId());
+        }
+        Map<String, ProcessUsage> used = new HashMap<>();
+        for (ProcessTable.Entry process : new ProcessTable(proc).scan()) {
+            Optional.ofNullable(bySession.get(process.session()))
+                    .or(() -> process.token().map(byToken::get))
+                    .ifPresent(id -> ProcessUsage.read(proc, process.id().pid())
+                            .ifPresent(usage -> used.merge(id, usage, ProcessUsage::plus)));
+        }
+        return used;
+    }
+
+    private Path file(String allocationId) {
+        return tasksDir.resolve(allocationId).resolve("usage");
+    }
+
+    private TaskUsage stored(String allocationId) {
+        try {
+            TaskUsage stored = TaskUsage.parseFrom(Files.readAllBytes(file(allocationId)));
+            return UsageRules.isValid(stored) ? stored : TaskUsage.getDefaultInstance();
+        } catch (IOException none) {
+            return TaskUsage.getDefaultInstance();
+        }
+    }
+
+    /** Not synced: no task outlives a crash of the machine. */
+    private void store(String allocationId, TaskUsage total) {
+        try {
+            Files.write(file(allocationId), total.toByteArray());
+        } catch (IOException e) {
+            LOG.debug("Usage of allocation {} not stored: {}", allocationId, e.toString());
+        }
+    }
+}
