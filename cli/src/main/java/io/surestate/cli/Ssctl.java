@@ -34,6 +34,7 @@ import io.surestate.cli.job.JobLogs;
 import io.surestate.cli.job.JobResize;
 import io.surestate.cli.job.JobRun;
 import io.surestate.cli.job.JobSubmit;
+import io.surestate.cli.job.JobTop;
 import io.surestate.cli.job.JobWait;
 import io.surestate.cli.ledger.AllocList;
 import io.surestate.cli.ledger.AllocRelease;
@@ -239,6 +240,7 @@ public final class Ssctl {
         commands.put("run", () -> new JobRun(context, connection));
         commands.put("list", () -> new JobList(context, connection));
         commands.put("get", () -> new JobGet(context, connection));
+        commands.put("top", () -> new JobTop(context, connection));
         commands.put("explain", () -> new JobExplain(context, connection));
         commands.put("wait", () -> new JobWait(context, connection));
         commands.put("cancel", () -> new JobCancel(context, connection));

@@ -10,6 +10,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.StreamObserver;
 import io.surestate.api.ErrorCodes;
+import io.surestate.api.v1.AccountingGrpc;
 import io.surestate.api.v1.CancelJobRequest;
 import io.surestate.api.v1.CancelJobResponse;
 import io.surestate.api.v1.ClusterGrpc;
@@ -49,6 +50,8 @@ import io.surestate.api.v1.ListJobEventsRequest;
 import io.surestate.api.v1.ListJobEventsResponse;
 import io.surestate.api.v1.ListJobsRequest;
 import io.surestate.api.v1.ListJobsResponse;
+import io.surestate.api.v1.ListLiveUsageRequest;
+import io.surestate.api.v1.ListLiveUsageResponse;
 import io.surestate.api.v1.ListNodesRequest;
 import io.surestate.api.v1.ListNodesResponse;
 import io.surestate.api.v1.ListRefusedAgentsRequest;
@@ -142,6 +145,7 @@ public final class FakeCluster implements AutoCloseable {
         try {
             server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                     .addService(new FakeJobs())
+                    .addService(new FakeAccounting())
                     .addService(new FakeNodes())
                     .addService(new FakeServers())
                     .addService(new FakeLedger())
@@ -206,6 +210,13 @@ public final class FakeCluster implements AutoCloseable {
     @Override
     public void close() {
         server.shutdownNow();
+    }
+
+    private final class FakeAccounting extends AccountingGrpc.AccountingImplBase {
+        @Override
+        public void listLiveUsage(ListLiveUsageRequest request, StreamObserver<ListLiveUsageResponse> caller) {
+            scripted(request, caller, ListLiveUsageResponse.getDefaultInstance());
+        }
     }
 
     private final class FakeJobs extends JobsGrpc.JobsImplBase {

@@ -214,7 +214,7 @@ final class AgentAssembly {
                                 new ExecSessions(client, new TaskExec(settings, scans.table()), threads.commands()),
                                 new ArchiveStreams(client, new TaskArchive(settings), threads.commands())),
                         devices::snapshot,
-                        telemetry(() -> nvlinks.with(readings(devices, settings.mps())), threads),
+                        telemetry(() -> nvlinks.with(readings(devices, settings.mps())), usage, threads),
                         random,
                         hooks.health()),
                 0);
@@ -296,10 +296,10 @@ final class AgentAssembly {
 
     /** Read on a thread that may be slow. */
     private Supplier<Optional<TelemetrySample>> telemetry(
-            Supplier<List<DeviceTelemetry>> devices, AgentThreads threads) {
+            Supplier<List<DeviceTelemetry>> devices, UsageMeter usage, AgentThreads threads) {
         MachineTelemetry machine = new MachineTelemetry(System::nanoTime, devices, Path.of(set(config.sysfsRoot())));
         threads.repeat("telemetry", machine::refresh, TELEMETRY_MILLIS);
-        return machine::newest;
+        return () -> machine.newest().map(sample -> sample.with(usage.live(clock.nowMillis())));
     }
 
     private DriverSettings driverSettings(DataDir dataDir, AgentIdentity identity, Supplier<NodeSpec> node)
@@ -415,15 +415,17 @@ final class AgentAssembly {
             AgentIdentity identity =
                     identity(FakeNodes.name(number), prefix + String.format("%08x", number), ByteString.EMPTY);
             NodeSnapshot snapshot = NodeSnapshot.of(FakeNodes.spec(number, count.devices()));
+            SimulatedDriver driver = new SimulatedDriver(TaskScript.fromEnvironment());
             cores.add(new AgentCore(
                     identity,
                     new AgentCore.Parts(
                             new GrpcAgentLink(client, threads.agent(), monotonic),
-                            new SimulatedDriver(TaskScript.fromEnvironment()),
+                            driver,
                             FakeNodes.watchdog(),
                             new SimulatedStreams(output, client),
                             () -> snapshot,
-                            () -> Optional.of(FakeTelemetry.of(fake, count.devices(), monotonic.nowMillis())),
+                            () -> Optional.of(FakeTelemetry.of(fake, count.devices(), monotonic.nowMillis())
+                                    .with(driver.usage())),
                             random),
                     monotonic.nowMillis() + random.nextLong(FAKE_START_SPREAD_MILLIS)));
         }

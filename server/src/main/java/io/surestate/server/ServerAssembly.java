@@ -35,6 +35,7 @@ import io.surestate.server.subsystem.queue.QueueSubsystem;
 import io.surestate.server.subsystem.request.RequestSubsystem;
 import io.surestate.server.subsystem.resource.ResourceSubsystem;
 import io.surestate.server.subsystem.settings.SettingsSubsystem;
+import io.surestate.server.subsystem.usage.UsageSubsystem;
 import io.surestate.server.subsystem.watch.WatchSubsystem;
 import io.surestate.server.thread.ServerThreads;
 import io.surestate.server.transport.rest.Route;
@@ -85,6 +86,7 @@ public final class ServerAssembly implements AutoCloseable {
                 new JobSubsystem(server, core.scheduling(), nodes),
                 nodes,
                 new LedgerSubsystem(server),
+                new UsageSubsystem(server, core.agents().telemetry()),
                 new QueueSubsystem(server, core.scheduling()),
                 new ResourceSubsystem(server, this::problem),
                 settings(server),

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.surestate.api.v1.GetJobRequest;
 import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.JobsGrpc;
+import io.surestate.api.v1.LiveJobUsage;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskState;
 import io.surestate.cli.CliContext;
@@ -47,11 +48,13 @@ public final class JobGet extends ClusterCommand {
                 .setTenant(session.tenant())
                 .setJob(job)
                 .build();
-        GetJobResponse reply = session.call(JobsGrpc.getGetJobMethod(), request);
+        GetJobResponse stored = session.call(JobsGrpc.getGetJobMethod(), request);
+        LiveJobUsage live = LiveUsages.of(session, stored).orElse(LiveJobUsage.getDefaultInstance());
+        GetJobResponse reply = LiveUsages.withTotals(stored, live);
         printer(output)
                 .one(
                         new Resource(reply.getJob().getName(), (writer, out) -> fields(reply, writer, out)),
-                        () -> new JobView(Ages.of(session.status())).show(reply));
+                        () -> new JobView(Ages.of(session.status())).show(reply, live));
         return ExitCode.DONE;
     }
 

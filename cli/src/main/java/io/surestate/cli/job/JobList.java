@@ -7,6 +7,8 @@ import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.ListJobsRequest;
 import io.surestate.api.v1.ListJobsResponse;
+import io.surestate.api.v1.ListLiveUsageRequest;
+import io.surestate.api.v1.LiveJobUsage;
 import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.WatchFilter;
 import io.surestate.api.v1.WatchRequest;
@@ -16,6 +18,7 @@ import io.surestate.cli.ExitCode;
 import io.surestate.cli.connect.ClusterCommand;
 import io.surestate.cli.connect.Connection;
 import io.surestate.cli.connect.Session;
+import io.surestate.cli.input.Durations;
 import io.surestate.cli.input.SelectorOption;
 import io.surestate.cli.output.Ages;
 import io.surestate.cli.output.OutputFormat;
@@ -24,10 +27,14 @@ import io.surestate.cli.output.Printer;
 import io.surestate.cli.output.Resource;
 import io.surestate.cli.watch.WatchLoop;
 import io.surestate.cli.watch.WatchOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -41,6 +48,7 @@ import picocli.CommandLine.Option;
             "  ssctl job list",
             "  ssctl job list --all -o json",
             "  ssctl job list --phase pending -o name",
+            "  ssctl job list --idle=30m",
             "  ssctl job list -w                         the list, then a line for each change"
         })
 public final class JobList extends ClusterCommand {
@@ -56,6 +64,14 @@ public final class JobList extends ClusterCommand {
 
     @Option(names = "--prefix", paramLabel = "PREFIX", description = "Only jobs whose names begin with this.")
     private String prefix = "";
+
+    @Option(
+            names = "--idle",
+            arity = "0..1",
+            fallbackValue = "1m",
+            paramLabel = "DURATION",
+            description = "Only jobs that hold devices and have not used them for so long; 1m if no duration is given.")
+    private Optional<String> idle = Optional.empty();
 
     @Mixin
     private final SelectorOption selector = new SelectorOption();
@@ -77,7 +93,9 @@ public final class JobList extends ClusterCommand {
         phases.forEach(phase -> filter.addPhases(phase(phase)));
         filter.setTenant(session.tenant());
         Printer printer = printer(output);
-        if (watch.enabled()) {
+        if (idle.isPresent()) {
+            printIdle(session, filter, Durations.of("--idle", idle.get()), printer);
+        } else if (watch.enabled()) {
             follow(session, list(session, filter.build(), all), filter.build(), printer);
         } else if (output.format() == OutputFormat.TABLE || output.format() == OutputFormat.NAME) {
             printEachPage(session, filter.build(), printer);
@@ -85,6 +103,34 @@ public final class JobList extends ClusterCommand {
             printer.many("jobs", resources(list(session, filter.build(), all).jobs()), () -> "");
         }
         return ExitCode.DONE;
+    }
+
+    private void printIdle(Session session, JobFilter.Builder filter, Duration least, Printer printer) {
+        if (all || watch.enabled() || !phases.isEmpty()) {
+            throw CliException.usage("--idle: with --all, --phase or --watch (expected: none of them)");
+        }
+        Map<String, LiveJobUsage> idleJobs = new HashMap<>();
+        LiveUsages.list(
+                        session,
+                        ListLiveUsageRequest.newBuilder()
+                                .setTenant(session.tenant())
+                                .setIdleMillis(Math.max(1, least.toMillis())))
+                .forEach(job -> idleJobs.put(job.getUid(), job));
+        List<Resource> resources = new ArrayList<>();
+        List<LiveJobUsage> shown = new ArrayList<>();
+        for (JobRow row : list(
+                        session, filter.addPhases(JobPhase.JOB_PHASE_RUNNING).build(), false)
+                .jobs()) {
+            Optional.ofNullable(idleJobs.get(row.job().getUid())).ifPresent(usage -> {
+                shown.add(usage);
+                resources.add(row.resource(usage.getUsage()));
+            });
+        }
+        if (shown.isEmpty() && output.format() == OutputFormat.TABLE) {
+            context.err().println("No job is known to have been idle for " + Ages.length(least.toMillis()) + ".");
+        } else {
+            printer.many("jobs", resources, () -> LiveUsages.jobs(shown));
+        }
     }
 
     private void printEachPage(Session session, JobFilter filter, Printer printer) {

@@ -1,6 +1,7 @@
 package io.surestate.cli.job;
 
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.LiveUsage;
 import io.surestate.api.v1.NodeState;
 import io.surestate.cli.output.Resource;
 import io.surestate.manifest.dialect.EnumNames;
@@ -17,6 +18,16 @@ record JobRow(Job job, NodeState node) {
             if (node != NodeState.NODE_STATE_UNSPECIFIED) {
                 out.writeStringField("nodeState", EnumNames.shortName(node.getValueDescriptor()));
             }
+        });
+    }
+
+    /** With what the job uses now. */
+    Resource resource(LiveUsage usage) {
+        return new Resource(job.getName(), (writer, out) -> {
+            resource().body().fields(writer, out);
+            out.writeObjectFieldStart("usage");
+            writer.fields(usage, out);
+            out.writeEndObject();
         });
     }
 

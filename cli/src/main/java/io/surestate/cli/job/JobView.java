@@ -8,6 +8,7 @@ import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.JobType;
+import io.surestate.api.v1.LiveJobUsage;
 import io.surestate.api.v1.Task;
 import io.surestate.cli.output.Ages;
 import io.surestate.cli.output.Table;
@@ -22,7 +23,7 @@ final class JobView {
         this.ages = ages;
     }
 
-    String show(GetJobResponse reply) {
+    String show(GetJobResponse reply, LiveJobUsage live) {
         Job job = reply.getJob();
         JobStatus status = job.getStatus();
         Table head = new Table()
@@ -48,6 +49,7 @@ final class JobView {
                 .pair("Ran for:", ages.between(status.getStartedMillis(), status.getFinishedMillis()))
                 .pair("Effective:", effective(reply));
         UsageView.addTo(head, reply.getTasksList());
+        head.pair("Idle for:", LiveUsages.idle(live.getUsage()));
         SchedulingView.addTo(head, reply, ages);
         return head + (reply.getTasksCount() == 0 ? "" : "\n" + tasks(reply));
     }

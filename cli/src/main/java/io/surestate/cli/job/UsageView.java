@@ -9,7 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 
-/** Formats what the ended tasks of a job have used. */
+/** Formats what the tasks of a job have used. */
 final class UsageView {
     private static final double JOULES_PER_WATT_HOUR = 3_600;
 

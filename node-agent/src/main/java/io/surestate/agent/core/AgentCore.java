@@ -189,7 +189,7 @@ public final class AgentCore implements AgentLink.Events {
     private void beat(Serving serving, long nowMillis) {
         Heartbeat.Builder heartbeat = Heartbeat.newBuilder().setSequence(lease.sent(nowMillis));
         telemetry.get().filter(sample -> sample.number() != reportedTelemetry).ifPresent(sample -> {
-            heartbeat.setTelemetry(sample.telemetry());
+            heartbeat.setTelemetry(sample.telemetry()).addAllUsage(sample.usage());
             reportedTelemetry = sample.number();
         });
         link.send(

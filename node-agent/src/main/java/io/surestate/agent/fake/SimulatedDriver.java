@@ -2,10 +2,13 @@ package io.surestate.agent.fake;
 
 import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.driver.TaskDriver;
+import io.surestate.agent.driver.TaskStates;
 import io.surestate.api.v1.DesiredTask;
+import io.surestate.api.v1.LiveUsage;
 import io.surestate.api.v1.TaskReport;
 import io.surestate.api.v1.TaskState;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -36,6 +39,12 @@ public final class SimulatedDriver implements TaskDriver {
             this.run = run;
             this.startMillis = startMillis;
             this.report = report;
+        }
+
+        Optional<LiveUsage> usage(long nowMillis) {
+            return run.deviceUsePercent().stream()
+                    .mapToObj(percent -> SimulatedUsage.after(Math.max(0, nowMillis - startMillis), desired, percent))
+                    .findFirst();
         }
 
         KnownTask known() {
@@ -114,11 +123,22 @@ public final class SimulatedDriver implements TaskDriver {
         } else if (next.getState() == TaskState.TASK_STATE_STARTING) {
             next.setState(TaskState.TASK_STATE_RUNNING);
         }
+        if (TaskStates.isFinal(next.getState())) {
+            task.usage(Math.min(endMillis, task.stopMillis)).ifPresent(usage -> next.setUsage(usage.getTotal()));
+        }
         task.report = next.build();
     }
 
     @Override
     public List<KnownTask> tasks() {
         return tasks.values().stream().map(Virtual::known).toList();
+    }
+
+    /** Of the tasks that have not ended. */
+    public List<LiveUsage> usage() {
+        return tasks.values().stream()
+                .filter(task -> !task.known().ended())
+                .flatMap(task -> task.usage(nowMillis).stream())
+                .toList();
     }
 }

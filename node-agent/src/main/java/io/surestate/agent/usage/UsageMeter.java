@@ -3,12 +3,15 @@ package io.surestate.agent.usage;
 import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.proc.ProcessTable;
 import io.surestate.api.UsageRules;
+import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.DeviceTelemetry;
+import io.surestate.api.v1.LiveUsage;
 import io.surestate.api.v1.TaskUsage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,9 +32,6 @@ import org.slf4j.LoggerFactory;
 public final class UsageMeter {
     private static final Logger LOG = LoggerFactory.getLogger(UsageMeter.class);
 
-    /** A sample stands for no longer time, as after the agent was frozen. */
-    private static final long SAMPLE_MILLIS_MAX = 30_000;
-
     private final Path proc;
     private final Path tasksDir;
     private final Function<DesiredTask, String> token;
@@ -41,6 +41,9 @@ public final class UsageMeter {
     private final Map<String, KnownTask> ended = new HashMap<>();
     private volatile List<KnownTask> running = List.of();
     private OptionalLong lastMillis = OptionalLong.empty();
+    private volatile Sample newest = new Sample(0, List.of());
+
+    private record Sample(long millis, List<LiveUsage> tasks) {}
 
     public UsageMeter(
             Path proc, Path tasksDir, Function<DesiredTask, String> token, Supplier<List<DeviceTelemetry>> devices) {
@@ -80,15 +83,23 @@ public final class UsageMeter {
 
     /** Takes one sample of each running task, at this time of a monotonic clock. */
     public void sample(long nowMillis) {
-        long millis = Math.max(1, Math.min(SAMPLE_MILLIS_MAX, nowMillis - lastMillis.orElse(nowMillis)));
+        long millis = Math.max(1, Math.min(AgentLimits.USAGE_AGE_MILLIS_MAX, nowMillis - lastMillis.orElse(nowMillis)));
         lastMillis = OptionalLong.of(nowMillis);
         List<KnownTask> tasks = running;
         sums.keySet().retainAll(tasks.stream().map(KnownTask::allocationId).collect(Collectors.toSet()));
         if (tasks.isEmpty()) {
+            newest = new Sample(nowMillis, List.of());
             return;
         }
         Map<String, ProcessUsage> used = processes(tasks);
         List<DeviceTelemetry> readings = devices.get();
+        List<LiveUsage> live = new ArrayList<>();
+        // After a gap, as when the agent was frozen, nobody knows what the devices did.
+        sums.forEach((id, sum) -> {
+            if (millis == AgentLimits.USAGE_AGE_MILLIS_MAX || !used.containsKey(id)) {
+                sum.interruptIdle();
+            }
+        });
         for (KnownTask task : tasks) {
             String id = task.allocationId();
             ProcessUsage now = used.get(id);
@@ -98,8 +109,16 @@ public final class UsageMeter {
                 sum.addDevices(millis, task.desired().getAllocation().getClaim().getDevicesList(), readings);
                 totals.put(id, sum.total());
                 store(id, sum.total());
+                live.add(sum.live(id));
             }
         }
+        newest = new Sample(nowMillis, List.copyOf(live));
+    }
+
+    /** The newest sample of each running task, unless sampling hangs. Any thread. */
+    public List<LiveUsage> live(long nowMillis) {
+        Sample sample = newest;
+        return nowMillis - sample.millis() > AgentLimits.USAGE_AGE_MILLIS_MAX ? List.of() : sample.tasks();
     }
 
     /** By allocation: the processes in a task's session, and those that carry its token. */

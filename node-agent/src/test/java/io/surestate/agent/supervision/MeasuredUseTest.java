@@ -7,6 +7,7 @@ import io.surestate.agent.driver.Tasks;
 import io.surestate.agent.usage.UsageMeter;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.DeviceTelemetry;
+import io.surestate.api.v1.LiveUsage;
 import io.surestate.api.v1.TaskState;
 import io.surestate.api.v1.TaskUsage;
 import java.io.IOException;
@@ -54,6 +55,10 @@ class MeasuredUseTest {
                     .setPowerWatts(300)
                     .build());
             meter.sample(7_000);
+            assertThat(meter.live(7_000))
+                    .extracting(LiveUsage::getDeviceUseMilli)
+                    .containsExactly(800);
+            assertThat(meter.live(60_000)).isEmpty();
             Files.createFile(root.resolve("go"));
             real.awaitState("a-1", TaskState.TASK_STATE_SUCCEEDED);
 

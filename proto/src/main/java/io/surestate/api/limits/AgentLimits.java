@@ -65,6 +65,12 @@ public interface AgentLimits {
     /** Agent: interval between samples of what its tasks use. */
     long USAGE_SAMPLE_MILLIS = 5_000;
 
+    /** An older sample of a task's use says nothing about the present. */
+    long USAGE_AGE_MILLIS_MAX = 30_000;
+
+    /** A device that works less than this, in thousandths of the time, is idle. */
+    int IDLE_BELOW_MILLI = 20;
+
     /** Agent: interval between device polls. */
     long DEVICE_LOOK_MILLIS = 5_000;
 

@@ -273,12 +273,12 @@ public final class AgentHub implements Controller {
         heard(session.node());
         if (heartbeat.hasTelemetry()) {
             try {
-                NodeAdmission.check(heartbeat.getTelemetry());
+                NodeAdmission.check(heartbeat);
             } catch (Refused refused) {
                 drop(session, refused);
                 return;
             }
-            telemetry.heard(session.node(), heartbeat.getTelemetry());
+            telemetry.heard(session.node(), heartbeat.getTelemetry(), heartbeat.getUsageList());
         }
         beats.add(new Beat(session, heartbeat.getSequence()));
         confirmBeats();

@@ -11,10 +11,12 @@ import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceReport;
 import io.surestate.api.v1.DeviceTelemetry;
 import io.surestate.api.v1.HealthReport;
+import io.surestate.api.v1.Heartbeat;
 import io.surestate.api.v1.Hello;
 import io.surestate.api.v1.HookFailure;
 import io.surestate.api.v1.HookKind;
 import io.surestate.api.v1.Label;
+import io.surestate.api.v1.LiveUsage;
 import io.surestate.api.v1.NodeCondition;
 import io.surestate.api.v1.NodeConditionList;
 import io.surestate.api.v1.NodeSpec;
@@ -80,7 +82,13 @@ final class NodeAdmission {
         Problems.length(field, value, NodeLimits.HOOK_REASON_CHARS_MAX);
     }
 
-    static void check(Telemetry telemetry) {
+    static void check(Heartbeat heartbeat) {
+        range("usage", heartbeat.getUsageCount(), AgentLimits.LISTED_TASKS_MAX);
+        for (LiveUsage usage : heartbeat.getUsageList()) {
+            length("usage.allocationId", usage.getAllocationId());
+            check("usage.total", usage.getTotal());
+        }
+        Telemetry telemetry = heartbeat.getTelemetry();
         range("telemetry.devices", telemetry.getDevicesCount(), NodeLimits.DEVICES_PER_NODE_MAX);
         for (DeviceTelemetry device : telemetry.getDevicesList()) {
             range("telemetry.devices.ordinal", device.getOrdinal(), NodeLimits.DEVICES_PER_NODE_MAX);

@@ -1,10 +1,15 @@
 package io.surestate.server.subsystem.node.telemetry;
 
+import io.surestate.api.limits.AgentLimits;
+import io.surestate.api.v1.LiveUsage;
 import io.surestate.api.v1.NodeTelemetry;
 import io.surestate.api.v1.Telemetry;
 import io.surestate.scheduler.rule.Rule;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** One node's recent telemetry and pressure. Thread-safe. */
 final class ObservedNode {
@@ -17,8 +22,11 @@ final class ObservedNode {
 
     private NodePressure nodePressure = NodePressure.NONE;
     private long heardNanos;
+    private Map<String, LiveUsage> usage = Map.of();
 
-    synchronized void heard(Telemetry telemetry, long nanos) {
+    synchronized void heard(Telemetry telemetry, List<LiveUsage> tasks, long nanos) {
+        usage = tasks.stream()
+                .collect(Collectors.toMap(LiveUsage::getAllocationId, task -> task, (first, second) -> second));
         if (!window.fits(telemetry)) {
             window = new TelemetryWindow(telemetry);
         }
@@ -32,6 +40,12 @@ final class ObservedNode {
                         .clearMemoryBandwidthBytesPerSecond()
                         .build();
         heardNanos = nanos;
+    }
+
+    synchronized Optional<LiveUsage> usage(String allocationId, long nanos) {
+        return nanos - heardNanos > AgentLimits.USAGE_AGE_MILLIS_MAX * NANOS_PER_MILLI
+                ? Optional.empty()
+                : Optional.ofNullable(usage.get(allocationId));
     }
 
     synchronized Telemetry last() {

@@ -1,5 +1,6 @@
 package io.surestate.server.subsystem.node.telemetry;
 
+import io.surestate.api.v1.LiveUsage;
 import io.surestate.api.v1.NodeTelemetry;
 import io.surestate.api.v1.Telemetry;
 import io.surestate.scheduler.rule.Rule;
@@ -30,7 +31,18 @@ public final class TelemetryCache implements NodeSignals {
     }
 
     public void heard(String node, Telemetry telemetry) {
-        byNode.computeIfAbsent(node, first -> new ObservedNode()).heard(telemetry, monotonicNanos.getAsLong());
+        heard(node, telemetry, List.of());
+    }
+
+    /** As above, with the use of all measured tasks of the node. */
+    public void heard(String node, Telemetry telemetry, List<LiveUsage> usage) {
+        byNode.computeIfAbsent(node, first -> new ObservedNode()).heard(telemetry, usage, monotonicNanos.getAsLong());
+    }
+
+    /** What a task uses; empty = unknown, or not heard of lately. */
+    public Optional<LiveUsage> usage(String node, String allocationId) {
+        return Optional.ofNullable(byNode.get(node))
+                .flatMap(observed -> observed.usage(allocationId, monotonicNanos.getAsLong()));
     }
 
     public void forget() {

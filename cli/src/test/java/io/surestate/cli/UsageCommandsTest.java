@@ -1,0 +1,82 @@
+package io.surestate.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.GetJobResponse;
+import io.surestate.api.v1.ListLiveUsageRequest;
+import io.surestate.api.v1.ListLiveUsageResponse;
+import io.surestate.api.v1.LiveJobUsage;
+import io.surestate.api.v1.TaskState;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class UsageCommandsTest {
+    private final FakeCluster cluster = new FakeCluster();
+
+    @AfterEach
+    void end() {
+        cluster.close();
+    }
+
+    private void oneIdleJob() {
+        ListLiveUsageResponse.Builder reply = ListLiveUsageResponse.newBuilder();
+        LiveJobUsage.Builder job = reply.addJobsBuilder()
+                .setUid(Samples.job().getUid())
+                .setName("lazy")
+                .setTenant("a")
+                .setDevicesMilli(1_500);
+        job.getUsageBuilder()
+                .setCpuMillicores(250)
+                .setMemoryBytes(1 << 30)
+                .setDeviceUseMilli(0)
+                .setIdleMillis(90_000);
+        job.addTasksBuilder().setGroup("g").setNode("n").setDevicesMilli(1_000);
+        job.addTasksBuilder()
+                .setGroup("g")
+                .setIndex(1)
+                .getUsageBuilder()
+                .setAllocationId("x")
+                .getTotalBuilder()
+                .setCpuMillis(65_000);
+        reply.addJobsBuilder().setUid("other").setName("unlisted");
+        cluster.replies.put(ListLiveUsageRequest.class, reply.build());
+    }
+
+    private String out(String line) {
+        CommandRun run = CommandRun.of(cluster, line.split(" ", -1));
+        assertThat(run.code()).as(run.err()).isZero();
+        return run.out().replaceAll(" +", " ");
+    }
+
+    @Test
+    void topShowsUnknownUseAsUnknown() {
+        oneIdleJob();
+
+        assertThat(out("job top")).contains("a lazy 0.25 1Gi 1.5 0% 1m30s");
+        assertThat(out("job top lazy")).contains("g/0 n - - 1 - -");
+    }
+
+    @Test
+    void idleListsTheJobsThatAlsoPassTheOtherFilters() {
+        oneIdleJob();
+
+        assertThat(out("job list --idle")).contains("lazy").doesNotContain("unlisted");
+        assertThat(((ListLiveUsageRequest) cluster.requests.get(0)).getIdleMillis())
+                .isEqualTo(60_000);
+        assertThat(CommandRun.of(cluster, "job", "list", "--idle", "--all").code())
+                .isEqualTo(ExitCode.USAGE);
+    }
+
+    @Test
+    void getShowsTheTotalsOfRunningTasksAndWorksWithoutThem() {
+        GetJobResponse.Builder job = Samples.running().toBuilder();
+        job.getTasksBuilder(0).setAllocationId("x").setState(TaskState.TASK_STATE_RUNNING);
+        cluster.jobs.add(job.build());
+        oneIdleJob();
+        assertThat(out("job get lazy")).contains("Cpu time: 1m5s", "Idle for: 1m30s");
+
+        cluster.replies.put(ListLiveUsageRequest.class, FakeCluster.refusal(ErrorCode.ERROR_CODE_UNSUPPORTED, "old"));
+        assertThat(out("job get lazy")).contains("Phase:").doesNotContain("Cpu time:");
+    }
+}

@@ -1,0 +1,25 @@
+package io.surestate.server.subsystem.usage;
+
+import io.grpc.BindableService;
+import io.surestate.server.subsystem.ServerContext;
+import io.surestate.server.subsystem.Subsystem;
+import io.surestate.server.subsystem.node.telemetry.TelemetryCache;
+import java.util.List;
+
+/** Reports what jobs use. */
+public final class UsageSubsystem implements Subsystem {
+    private static final int READS_WAITING_MAX = 256;
+
+    private final AccountingService service;
+
+    public UsageSubsystem(ServerContext server, TelemetryCache telemetry) {
+        LiveJobUsages live = new LiveJobUsages(telemetry);
+        service = new AccountingService(
+                server.api(), server.threads().worker("surestate-usage", READS_WAITING_MAX), live);
+    }
+
+    @Override
+    public List<BindableService> services() {
+        return List.of(service);
+    }
+}
