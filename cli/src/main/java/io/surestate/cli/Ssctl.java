@@ -86,6 +86,7 @@ import io.surestate.cli.units.UnitsList;
 import io.surestate.cli.units.UnitsRemove;
 import io.surestate.cli.units.UnitsSet;
 import io.surestate.cli.upgrade.UpgradeCheck;
+import io.surestate.cli.usage.Usage;
 import io.surestate.cli.watch.WatchChanges;
 import java.io.OutputStreamWriter;
 import java.io.PrintStream;
@@ -165,6 +166,7 @@ public final class Ssctl {
         commands.put("logs", () -> shortcut("logs", "logs"));
         commands.put("cancel", () -> shortcut("cancel", "cancel"));
         commands.put("queue", () -> new QueueShow(context, connection));
+        commands.put("usage", () -> new Usage(context, connection));
         commands.put("apply", () -> new ResourceApply(context, connection));
         commands.put("get", () -> new ResourceGet(context, connection));
         commands.put("diff", () -> new ResourceDiffCommand(context, connection));

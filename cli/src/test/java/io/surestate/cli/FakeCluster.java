@@ -60,6 +60,8 @@ import io.surestate.api.v1.ListServersRequest;
 import io.surestate.api.v1.ListServersResponse;
 import io.surestate.api.v1.ListTelemetryRequest;
 import io.surestate.api.v1.ListTelemetryResponse;
+import io.surestate.api.v1.ListUsageRequest;
+import io.surestate.api.v1.ListUsageResponse;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.NodeStatus;
@@ -213,6 +215,11 @@ public final class FakeCluster implements AutoCloseable {
     }
 
     private final class FakeAccounting extends AccountingGrpc.AccountingImplBase {
+        @Override
+        public void listUsage(ListUsageRequest request, StreamObserver<ListUsageResponse> caller) {
+            scripted(request, caller, ListUsageResponse.getDefaultInstance());
+        }
+
         @Override
         public void listLiveUsage(ListLiveUsageRequest request, StreamObserver<ListLiveUsageResponse> caller) {
             scripted(request, caller, ListLiveUsageResponse.getDefaultInstance());

@@ -6,8 +6,11 @@ import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.ListLiveUsageRequest;
 import io.surestate.api.v1.ListLiveUsageResponse;
+import io.surestate.api.v1.ListUsageRequest;
+import io.surestate.api.v1.ListUsageResponse;
 import io.surestate.api.v1.LiveJobUsage;
 import io.surestate.api.v1.TaskState;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -78,5 +81,28 @@ class UsageCommandsTest {
 
         cluster.replies.put(ListLiveUsageRequest.class, FakeCluster.refusal(ErrorCode.ERROR_CODE_UNSUPPORTED, "old"));
         assertThat(out("job get lazy")).contains("Phase:").doesNotContain("Cpu time:");
+    }
+
+    @Test
+    void usageSumsJobsAndKeepsNamesTextInCsv() {
+        ListUsageResponse.Builder reply = ListUsageResponse.newBuilder().setIncomplete(true);
+        for (String user : List.of("ann", "=cmd(\"a\",1)", "1e5", "=cmd(\"a\",1)")) {
+            reply.addJobsBuilder()
+                    .setTenant("t")
+                    .setPrincipal(user)
+                    .setDeviceSecondsHeld(7_200)
+                    .setDeviceSecondsMeasured(3_600)
+                    .setDeviceSecondsUsed(1_800);
+        }
+        cluster.replies.put(ListUsageRequest.class, reply.build());
+
+        assertThat(out("usage")).contains("t 8.00 4.00 2.00");
+        assertThat(out("usage --by user -o csv").lines())
+                .containsExactly(
+                        "user,deviceHoursHeld,deviceHoursMeasured,deviceHoursUsed,cpuHours,energyKwh",
+                        "\"'=cmd(\"\"a\"\",1)\",4.000000,2.000000,1.000000,0.000000,0.000000",
+                        "\"ann\",2.000000,1.000000,0.500000,0.000000,0.000000",
+                        "\"'1e5\",2.000000,1.000000,0.500000,0.000000,0.000000");
+        assertThat(CommandRun.of(cluster, "usage").err()).contains("History limits");
     }
 }

@@ -16,7 +16,7 @@ public enum Permission {
     METRICS("admin operator viewer metrics", "/metrics /metrics/nodes /metrics/agents"),
     IDENTITY("admin operator scheduler user viewer agent server metrics", "Access/WhoAmI"),
     READ("admin operator scheduler user viewer", """
-            Jobs/GetJob Jobs/ListJobs Jobs/ListJobEvents Accounting/ListLiveUsage
+            Jobs/GetJob Jobs/ListJobs Jobs/ListJobEvents Accounting/ListLiveUsage Accounting/ListUsage
             Nodes/GetNode Nodes/ListNodes Nodes/ListTelemetry Nodes/ListRefusedAgents
             Ledger/ListAllocations Ledger/ListHolds Ledger/ListHistory
             Scheduling/ListTenants Scheduling/ListReservations Scheduling/GetQueue Scheduling/ExplainJob

@@ -77,6 +77,7 @@ final class JsonOffer {
             entry("topology import", List.of("--format surestate NODES --dry-run")),
             entry("topology show", List.of("")),
             entry("units list", List.of("")),
+            entry("usage", List.of("", "--by job")),
             entry("watch", List.of("--list")),
             entry("whoami", List.of("")));
 

@@ -8,6 +8,8 @@ import io.surestate.api.v1.AccountingGrpc;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ListLiveUsageRequest;
 import io.surestate.api.v1.ListLiveUsageResponse;
+import io.surestate.api.v1.ListUsageRequest;
+import io.surestate.api.v1.ListUsageResponse;
 import io.surestate.api.v1.LiveJobUsage;
 import io.surestate.api.v1.PageRequest;
 import io.surestate.api.v1.ReadOptions;
@@ -16,6 +18,7 @@ import io.surestate.server.api.Authorizer;
 import io.surestate.server.api.Problems;
 import io.surestate.server.api.Replies;
 import io.surestate.server.error.Refused;
+import io.surestate.server.replication.commit.ClusterClock;
 import io.surestate.server.subsystem.job.batch.JobScope;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.state.ClusterState;
@@ -33,9 +36,11 @@ final class AccountingService extends AccountingGrpc.AccountingImplBase {
     private final ApiContext api;
     private final Executor reader;
     private final LiveJobUsages live;
+    private final ClusterClock clock;
 
     /** @param reader runs what takes long or waits for the disk */
-    AccountingService(ApiContext api, Executor reader, LiveJobUsages live) {
+    AccountingService(ApiContext api, Executor reader, LiveJobUsages live, ClusterClock clock) {
+        this.clock = clock;
         this.api = api;
         this.reader = reader;
         this.live = live;
@@ -74,6 +79,25 @@ final class AccountingService extends AccountingGrpc.AccountingImplBase {
             reply.getPageBuilder().setNextPageToken(page.get(size - 1).getUid());
         }
         return reply.build();
+    }
+
+    @Override
+    public void listUsage(ListUsageRequest request, StreamObserver<ListUsageResponse> caller) {
+        Replies.read(caller, () -> {
+            String tenant = Authorizer.tenantFilter(request.getTenant());
+            int size = size(request.getPage());
+            Problems.range("endMillis", request.getEndMillis(), 0, Long.MAX_VALUE);
+            Problems.range(
+                    "startMillis",
+                    request.getStartMillis(),
+                    0,
+                    request.getEndMillis() == 0 ? Long.MAX_VALUE : request.getEndMillis());
+            return onLeader(AccountingGrpc.getListUsageMethod(), request, view -> {
+                long now = clock.millis() + view.state().meta().getWallOffsetMillis();
+                return new UsageReport(view, live.telemetry(), now, request.getStartMillis(), request.getEndMillis())
+                        .page(tenant, request.getPage().getToken(), size);
+            });
+        });
     }
 
     /** Validates the page, whose token is a uid. */

@@ -15,7 +15,10 @@ public final class UsageSubsystem implements Subsystem {
     public UsageSubsystem(ServerContext server, TelemetryCache telemetry) {
         LiveJobUsages live = new LiveJobUsages(telemetry);
         service = new AccountingService(
-                server.api(), server.threads().worker("surestate-usage", READS_WAITING_MAX), live);
+                server.api(),
+                server.threads().worker("surestate-usage", READS_WAITING_MAX),
+                live,
+                server.controllers().clock());
     }
 
     @Override

@@ -1,0 +1,94 @@
+package io.surestate.cli.usage;
+
+import io.surestate.api.v1.AccountingGrpc;
+import io.surestate.api.v1.ListUsageRequest;
+import io.surestate.api.v1.ListUsageResponse;
+import io.surestate.cli.CliContext;
+import io.surestate.cli.ExitCode;
+import io.surestate.cli.connect.ClusterCommand;
+import io.surestate.cli.connect.Connection;
+import io.surestate.cli.connect.Session;
+import io.surestate.cli.input.Durations;
+import io.surestate.cli.output.Ages;
+import io.surestate.cli.output.OutputFormat;
+import io.surestate.cli.output.Printer;
+import io.surestate.cli.output.Resource;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Reports device-hours ({@code ssctl usage}). */
+@Command(
+        description = "Show the device-hours that tenants, users or jobs have held and used.",
+        footer = {
+            "",
+            "Examples:",
+            "  ssctl usage --since 30d --by tenant",
+            "  ssctl usage --since 7d --by job -o csv > week.csv"
+        })
+public final class Usage extends ClusterCommand {
+    /** The formats of this report. */
+    enum Format {
+        TABLE,
+        CSV,
+        JSON,
+        YAML
+    }
+
+    @Option(names = "--since", paramLabel = "DURATION", description = "Count this much time before now. Default: 30d.")
+    private String since = "30d";
+
+    @Option(
+            names = "--by",
+            paramLabel = "tenant|user|job",
+            description = "Print one row for each of these. Default: tenant.")
+    private UsageTotals.Grouping by = UsageTotals.Grouping.TENANT;
+
+    @Option(
+            names = {"-o", "--output"},
+            paramLabel = "FORMAT",
+            description = "Output format: table, csv, json or yaml. Default: table.")
+    private Format format = Format.TABLE;
+
+    public Usage(CliContext context, Connection connection) {
+        super(context, connection);
+    }
+
+    @Override
+    protected int execute(Session session) {
+        long length = Durations.of("--since", since).toMillis();
+        long now = Ages.of(session.status()).nowMillis();
+        ListUsageRequest.Builder request = ListUsageRequest.newBuilder()
+                .setTenant(session.tenant())
+                .setStartMillis(Math.max(0, now - length))
+                .setEndMillis(now);
+        UsageTotals totals = new UsageTotals(by);
+        boolean incomplete = false;
+        for (ListUsageResponse reply : session.pages(
+                AccountingGrpc.getListUsageMethod(),
+                page -> request.setPage(page).build(),
+                ListUsageResponse::getPage)) {
+            reply.getJobsList().forEach(totals::add);
+            incomplete |= reply.getIncomplete();
+        }
+        print(totals, incomplete);
+        if (incomplete) {
+            context.err().println("History limits may have removed jobs of this period; see ssctl cluster history.");
+        }
+        return ExitCode.DONE;
+    }
+
+    private void print(UsageTotals totals, boolean incomplete) {
+        switch (format) {
+            case TABLE -> context.out().print(totals.table());
+            case CSV -> context.out().print(totals.csv());
+            case JSON, YAML ->
+                new Printer(context.out(), OutputFormat.valueOf(format.name()))
+                        .one(
+                                new Resource("usage", (writer, out) -> {
+                                    totals.write(out);
+                                    out.writeBooleanField("incomplete", incomplete);
+                                }),
+                                totals::table);
+        }
+    }
+}
