@@ -49,7 +49,7 @@ final class JobView {
                 .pair("Ran for:", ages.between(status.getStartedMillis(), status.getFinishedMillis()))
                 .pair("Effective:", effective(reply));
         UsageView.addTo(head, reply.getTasksList());
-        head.pair("Idle for:", LiveUsages.idle(live.getUsage()));
+        head.pair("Idle for:", LiveUsages.idle(live.getUsage())).pair("Warning:", live.getWarning());
         SchedulingView.addTo(head, reply, ages);
         return head + (reply.getTasksCount() == 0 ? "" : "\n" + tasks(reply));
     }

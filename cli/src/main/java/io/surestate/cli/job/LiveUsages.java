@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Reads and formats what running jobs use. */
 final class LiveUsages {
@@ -75,7 +76,11 @@ final class LiveUsages {
         Table table = table("TENANT", "NAME");
         jobs.forEach(job ->
                 row(table, job.getTenant(), job.getName(), job.getDevicesMilli(), job.hasUsage(), job.getUsage()));
-        return table.toString();
+        return table
+                + jobs.stream()
+                        .filter(job -> !job.getWarning().isEmpty())
+                        .map(job -> "Warning for " + job.getName() + ": " + job.getWarning() + "\n")
+                        .collect(Collectors.joining());
     }
 
     static String tasks(LiveJobUsage job) {

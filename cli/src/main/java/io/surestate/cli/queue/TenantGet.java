@@ -68,7 +68,8 @@ public final class TenantGet extends ClusterCommand {
                 .pair("Max pending tasks:", limits.hasMaxPendingTasks() ? count(limits.getMaxPendingTasks()) : "")
                 .pair("Max priority:", limits.hasMaxPriority() ? count(limits.getMaxPriority()) : "")
                 .pair("Default time limit:", duration(limits.getDefaultTimeLimitMillis()))
-                .pair("Max time limit:", duration(limits.getMaxTimeLimitMillis()));
+                .pair("Max time limit:", duration(limits.getMaxTimeLimitMillis()))
+                .pair("Idle policy:", tenant.hasIdlePolicy() ? IdlePolicyText.format(tenant.getIdlePolicy()) : "");
         return head + (status.getResourcesCount() == 0 ? "" : "\n" + QueueView.usage(List.of(status)));
     }
 

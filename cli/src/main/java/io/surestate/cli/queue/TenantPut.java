@@ -55,6 +55,13 @@ public abstract class TenantPut extends ClusterCommand {
             description = "Let its jobs preempt its jobs of lower priority. Off in a new tenant.")
     private Optional<Boolean> preempt = Optional.empty();
 
+    @Option(
+            names = "--idle-policy",
+            paramLabel = "POLICY",
+            description =
+                    "When to warn and cancel jobs that do not use their devices, such as warn=30m,cancel=2h or warn=30m; inherit for the policy of the parent, if any.")
+    private Optional<String> idlePolicy = Optional.empty();
+
     @Mixin
     private final LimitOptions limits = new LimitOptions();
 
@@ -76,10 +83,11 @@ public abstract class TenantPut extends ClusterCommand {
         guaranteed.map(text -> QuotaText.parse("--guaranteed", text)).ifPresent(update::setGuaranteed);
         max.map(text -> QuotaText.parse("--max", text)).ifPresent(update::setMax);
         preempt.ifPresent(update::setPreemptLowerPriority);
+        idlePolicy.map(IdlePolicyText::parse).ifPresent(update::setIdlePolicy);
         limits.addTo(update);
         if (!create && update.build().equals(TenantUpdate.getDefaultInstance())) {
             throw CliException.usage(
-                    "options: none (expected: --parent, --weight, --guaranteed, --max, --preempt-lower-priority or a limit)");
+                    "options: none (expected: --parent, --weight, --guaranteed, --max, --preempt-lower-priority, --idle-policy or a limit)");
         }
         PutTenantResponse done = session.call(
                 create ? SchedulingGrpc.getCreateTenantMethod() : SchedulingGrpc.getUpdateTenantMethod(),
@@ -90,6 +98,10 @@ public abstract class TenantPut extends ClusterCommand {
         if (update.hasLimits() && !done.getTenant().hasLimits()) {
             throw CliException.refused(
                     "limits: not stored, although the rest was (expected: servers of version 0.3.0 or later)");
+        }
+        if (update.getIdlePolicy().getWarnAfterMillis() > 0 && !done.getTenant().hasIdlePolicy()) {
+            throw CliException.refused(
+                    "idlePolicy: not stored, although the rest was (expected: servers of version 0.3.0 or later)");
         }
         context.out().println("tenant " + name + (create ? " created" : " changed"));
         return ExitCode.DONE;

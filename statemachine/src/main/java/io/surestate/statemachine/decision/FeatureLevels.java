@@ -62,6 +62,9 @@ public final class FeatureLevels {
     /** An ended task keeps its measured use. */
     public static final int TASK_USAGE = 8;
 
+    /** Tenants can have an idle policy. */
+    public static final int IDLE_POLICY = 8;
+
     /** Highest level whose entries this build applies; of new clusters. */
     public static final int NEWEST = 8;
 

@@ -73,6 +73,11 @@ public final class TenantHandler {
         if (update.hasPreemptLowerPriority()) {
             tenant.setPreemptLowerPriority(update.getPreemptLowerPriority());
         }
+        if (update.getIdlePolicy().getWarnAfterMillis() > 0) {
+            tenant.setIdlePolicy(update.getIdlePolicy());
+        } else if (update.hasIdlePolicy()) {
+            tenant.clearIdlePolicy();
+        }
         if (changesLimits(update)) {
             TenantLimits.Builder limits = tenant.getLimits().toBuilder();
             update.getInheritedLimitsList()
@@ -90,6 +95,9 @@ public final class TenantHandler {
 
     /** The feature level from which all servers apply this update alike. */
     public static int levelFor(TenantUpdate update) {
+        if (update.hasIdlePolicy()) {
+            return FeatureLevels.IDLE_POLICY;
+        }
         return changesLimits(update) ? FeatureLevels.TENANT_LIMITS : FeatureLevels.TENANTS;
     }
 

@@ -7,6 +7,7 @@ import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.ConfigResource.KindCase;
 import io.surestate.api.v1.Countable;
 import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.IdlePolicy;
 import io.surestate.api.v1.Quota;
 import io.surestate.api.v1.Tenant;
 import io.surestate.log.v1.Outcome;
@@ -20,6 +21,9 @@ import java.util.TreeMap;
 
 /** Tenants, with their weights, quotas and limits. */
 public final class TenantKind extends ResourceKind<Tenant> {
+    private static final long IDLE_MILLIS_MIN = 1_000;
+    private static final long IDLE_MILLIS_MAX = 365 * 86_400_000L;
+
     TenantKind() {
         super(KindCase.TENANT, Tenant.class, Tenant.parser(), Tenant::getName, SchedulingLimits.TENANTS_MAX);
     }
@@ -39,7 +43,23 @@ public final class TenantKind extends ResourceKind<Tenant> {
                 .setGuaranteed(quota("guaranteed", tenant.getGuaranteed()))
                 .setMax(quota("max", tenant.getMax()))
                 .setLimits(TenantLimitsAdmission.admit("limits", tenant.getLimits()))
+                .setIdlePolicy(idlePolicy(tenant.getIdlePolicy()))
                 .setPreemptLowerPriority(tenant.getPreemptLowerPriority()));
+    }
+
+    private static IdlePolicy idlePolicy(IdlePolicy requested) {
+        long warn = requested.getWarnAfterMillis();
+        long cancel = requested.getCancelAfterMillis();
+        if (warn != 0 || cancel != 0) {
+            require(Ranges.durationProblem("idlePolicy.warnAfter", warn, IDLE_MILLIS_MIN, IDLE_MILLIS_MAX));
+        }
+        if (cancel != 0) {
+            require(Ranges.durationProblem("idlePolicy.cancelAfter", cancel, warn + IDLE_MILLIS_MIN, IDLE_MILLIS_MAX));
+        }
+        return IdlePolicy.newBuilder()
+                .setWarnAfterMillis(warn)
+                .setCancelAfterMillis(cancel)
+                .build();
     }
 
     private static Quota quota(String field, Quota requested) {
@@ -77,6 +97,9 @@ public final class TenantKind extends ResourceKind<Tenant> {
         }
         if (tenant.getLimits().getSerializedSize() == 0) {
             tenant.clearLimits();
+        }
+        if (tenant.getIdlePolicy().getSerializedSize() == 0) {
+            tenant.clearIdlePolicy();
         }
         return tenant.build();
     }

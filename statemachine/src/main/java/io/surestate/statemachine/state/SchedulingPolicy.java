@@ -3,6 +3,7 @@ package io.surestate.statemachine.state;
 import io.surestate.api.v1.AdvanceReservation;
 import io.surestate.api.v1.ClusterSettings;
 import io.surestate.api.v1.ConfigResource.KindCase;
+import io.surestate.api.v1.IdlePolicy;
 import io.surestate.api.v1.Tenant;
 import io.surestate.api.v1.TenantLimits;
 import java.util.Collection;
@@ -33,6 +34,13 @@ public final class SchedulingPolicy {
             limits = overriding(settings.getTenantLimits(), limits);
         }
         return limits;
+    }
+
+    /** The idle policy in effect for a tenant: its own, or the nearest ancestor's. */
+    public Optional<IdlePolicy> idlePolicy(String name) {
+        return tenant(name)
+                .flatMap(tenant ->
+                        tenant.hasIdlePolicy() ? Optional.of(tenant.getIdlePolicy()) : idlePolicy(tenant.getParent()));
     }
 
     private static TenantLimits overriding(TenantLimits inherited, TenantLimits own) {

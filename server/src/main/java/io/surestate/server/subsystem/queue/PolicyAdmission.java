@@ -25,7 +25,8 @@ final class PolicyAdmission {
                 .setParent(requested.getParent())
                 .setGuaranteed(requested.getGuaranteed())
                 .setMax(requested.getMax())
-                .setLimits(requested.getLimits());
+                .setLimits(requested.getLimits())
+                .setIdlePolicy(requested.getIdlePolicy());
         Tenant admitted = Problems.admit(ResourceKinds.TENANT, whole.build());
         if (requested.hasWeight()) {
             Problems.range("weight", requested.getWeight(), 1, Long.MAX_VALUE);
@@ -39,6 +40,9 @@ final class PolicyAdmission {
         }
         if (requested.hasLimits()) {
             update.setLimits(admitted.getLimits());
+        }
+        if (requested.hasIdlePolicy()) {
+            update.setIdlePolicy(admitted.getIdlePolicy());
         }
         inheritedLimits(requested.getInheritedLimitsList());
         return update.build();

@@ -37,9 +37,11 @@ final class AccountingService extends AccountingGrpc.AccountingImplBase {
     private final Executor reader;
     private final LiveJobUsages live;
     private final ClusterClock clock;
+    private final IdleController idle;
 
     /** @param reader runs what takes long or waits for the disk */
-    AccountingService(ApiContext api, Executor reader, LiveJobUsages live, ClusterClock clock) {
+    AccountingService(ApiContext api, Executor reader, LiveJobUsages live, ClusterClock clock, IdleController idle) {
+        this.idle = idle;
         this.clock = clock;
         this.api = api;
         this.reader = reader;
@@ -70,6 +72,8 @@ final class AccountingService extends AccountingGrpc.AccountingImplBase {
         List<LiveJobUsage> page = jobs.flatMap(entry -> live.of(state, entry).stream())
                 .filter(job -> job.getUsage().getIdleMillis() >= request.getIdleMillis())
                 .limit(size)
+                .map(job ->
+                        job.toBuilder().setWarning(idle.warning(job.getUid())).build())
                 .map(job -> request.getJob().isEmpty()
                         ? job.toBuilder().clearTasks().build()
                         : job)

@@ -1,28 +1,37 @@
 package io.surestate.server.subsystem.usage;
 
 import io.grpc.BindableService;
+import io.surestate.server.controller.Controller;
 import io.surestate.server.subsystem.ServerContext;
 import io.surestate.server.subsystem.Subsystem;
 import io.surestate.server.subsystem.node.telemetry.TelemetryCache;
 import java.util.List;
 
-/** Reports what jobs use. */
+/** Reports what jobs use, and enforces idle policies. */
 public final class UsageSubsystem implements Subsystem {
     private static final int READS_WAITING_MAX = 256;
 
     private final AccountingService service;
+    private final IdleController idle;
 
     public UsageSubsystem(ServerContext server, TelemetryCache telemetry) {
         LiveJobUsages live = new LiveJobUsages(telemetry);
+        idle = new IdleController(server.controllers(), live);
         service = new AccountingService(
                 server.api(),
                 server.threads().worker("surestate-usage", READS_WAITING_MAX),
                 live,
-                server.controllers().clock());
+                server.controllers().clock(),
+                idle);
     }
 
     @Override
     public List<BindableService> services() {
         return List.of(service);
+    }
+
+    @Override
+    public List<Controller> controllers() {
+        return List.of(idle);
     }
 }
