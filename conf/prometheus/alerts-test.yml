@@ -370,6 +370,24 @@ tests:
         exp_alerts: []
   - interval: 1m
     input_series:
+      - {series: 'surestate_node_state{instance="s1",node="n1",state="unhealthy"}', values: '1+0x30'}
+    alert_rule_test:
+      - eval_time: 25m
+        alertname: SurestateNodeUnhealthy
+        exp_alerts:
+          - exp_labels: {severity: warning, node: n1}
+            exp_annotations:
+              summary: Node n1 stays unhealthy
+              runbook_url: docs/operate/runbook.md#surestatenodeunhealthy
+  - interval: 1m
+    input_series:
+      - {series: 'surestate_node_state{instance="s1",node="n1",state="cordoned"}', values: '1+0x30'}
+    alert_rule_test:
+      - eval_time: 25m
+        alertname: SurestateNodeUnhealthy
+        exp_alerts: []
+  - interval: 1m
+    input_series:
       - {series: 'surestate_cluster_nodes{instance="s1",state="ready"}', values: '80+0x30'}
       - {series: 'surestate_cluster_nodes{instance="s1",state="cordoned"}', values: '20+0x30'}
     alert_rule_test:

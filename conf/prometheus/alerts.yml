@@ -130,8 +130,15 @@ groups:
         annotations:
           summary: Node {{ $labels.node }} is lost
           runbook_url: docs/operate/runbook.md#surestatenodelost
+      - alert: SurestateNodeUnhealthy
+        expr: max by (node) (surestate_node_state{state="unhealthy"})
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Node {{ $labels.node }} stays unhealthy
+          runbook_url: docs/operate/runbook.md#surestatenodeunhealthy
       - alert: SurestateManyNodesUnavailable
-        expr: sum(surestate_cluster_nodes{state=~"suspected|lost|cordoned|draining"}) > 1 + 0.1 * sum(surestate_cluster_nodes{state!~"planned|fenced"})
+        expr: sum(surestate_cluster_nodes{state=~"suspected|lost|cordoned|draining|unhealthy"}) > 1 + 0.1 * sum(surestate_cluster_nodes{state!~"planned|fenced"})
         for: 5m
         labels: {severity: critical}
         annotations:

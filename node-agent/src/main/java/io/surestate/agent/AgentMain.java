@@ -80,6 +80,7 @@ public final class AgentMain implements Callable<Integer> {
             for (Path config : configs) {
                 AgentConfig read =
                         named(ConfigFile.read(config, AgentConfig.class).relativeTo(config));
+                AgentConfig.set(read.hooks()).requireExecutable();
                 effective.add(sysfsRoot.isEmpty() ? read : read.rooted(sysfsRoot));
             }
         } catch (ConfigException | IllegalArgumentException e) {

@@ -4,9 +4,13 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.surestate.api.Names;
 import io.surestate.api.Ranges;
 import io.surestate.api.limits.NodeLimits;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -58,8 +62,8 @@ public record HooksConfig(
     public record JobHook(
             @Nullable String program, @Nullable Duration timeout) {
         public JobHook {
-            absolute("program", program);
-            timeout = time("timeout", timeout, Duration.ofMinutes(5));
+            absolute("hooks.prolog or epilog: program", program);
+            timeout = time("hooks.prolog or epilog: timeout", timeout, Duration.ofMinutes(5));
         }
     }
 
@@ -97,6 +101,22 @@ public record HooksConfig(
                 refuse(Names.message(
                         "hooks.checks.name", String.valueOf(check.name()), "a name that no other check has"));
             }
+        }
+    }
+
+    /** A mistyped path would otherwise fail as a hook does, and have the node drained and repaired. */
+    void requireExecutable() {
+        Objects.requireNonNull(checks).forEach(check -> executable("checks", check.program()));
+        Optional.ofNullable(prolog).ifPresent(hook -> executable("prolog", hook.program()));
+        Optional.ofNullable(epilog).ifPresent(hook -> executable("epilog", hook.program()));
+        Optional.ofNullable(repair).ifPresent(hook -> executable("repair", hook.program()));
+    }
+
+    private static void executable(String hook, @Nullable String program) {
+        Path file = Path.of(String.valueOf(program));
+        if (!Files.isRegularFile(file) || !Files.isExecutable(file)) {
+            refuse(Names.message(
+                    "hooks." + hook + ".program", file.toString(), "an executable file, without arguments"));
         }
     }
 

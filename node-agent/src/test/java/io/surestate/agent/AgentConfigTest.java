@@ -77,6 +77,15 @@ class AgentConfigTest {
                         ""));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"/no/such/program", "/etc/passwd", "/bin", "/bin/true -t 30"})
+    void aHookThatCannotRunIsRefused(String program) {
+        HooksConfig hooks = parse(LEAST + "hooks: {prolog: {program: /bin/true}, repair: {program: " + program + "}}\n")
+                .hooks();
+
+        assertThatThrownBy(hooks::requireExecutable).hasMessageStartingWith("hooks.repair.program");
+    }
+
     @Test
     void theEffectiveConfigurationCanBeReadAgain() {
         AgentConfig config = parse(LEAST + "labels: {pool: a}\nstopGrace: 1500ms\n");

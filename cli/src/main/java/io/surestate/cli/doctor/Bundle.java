@@ -87,7 +87,7 @@ final class Bundle {
         }
     }
 
-    /** The file is readable only by its owner, and replaced only by a whole bundle. */
+    /** The file is readable only by its owner, and appears only when it is whole. */
     void write(Path file) throws IOException {
         Path partial = Files.createTempFile(file.toAbsolutePath().resolveSibling("."), ".bundle", ".partial");
         try {

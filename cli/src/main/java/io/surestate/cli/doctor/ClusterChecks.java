@@ -129,7 +129,13 @@ final class ClusterChecks {
         check.accept(
                 Finding.warning(
                         "nodes", "cordoned", "ssctl node get NODE says why; ssctl node uncordon returns a node"),
-                NodeStatus::hasCordon);
+                status -> status.hasCordon() && !status.getCordon().getAutomatic());
+        check.accept(
+                Finding.warning(
+                        "nodes",
+                        "unhealthy",
+                        "ssctl node get NODE shows the failed hook and the repairs: docs/operate/node-health.md"),
+                status -> status.getCordon().getAutomatic());
         check.accept(
                 Finding.warning("nodes", "with conditions", "ssctl node get NODE says why"),
                 status -> status.getConditionsList().stream().anyMatch(condition -> !isCertificate(condition)));

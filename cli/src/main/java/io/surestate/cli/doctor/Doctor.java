@@ -10,6 +10,7 @@ import io.surestate.cli.connect.Session;
 import io.surestate.cli.output.OutputOption;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -36,7 +37,7 @@ public final class Doctor extends ClusterCommand {
             names = "--bundle",
             paramLabel = "FILE",
             description =
-                    "Also write a zip file with the servers' recent logs, threads, configuration and metrics, and this host's journal. Credentials are removed, and jobs are left out.")
+                    "Also write a new zip file with the servers' recent logs, threads, configuration and metrics, and this host's journal. Credentials are removed, and jobs are left out.")
     private Optional<Path> bundle = Optional.empty();
 
     @Mixin
@@ -64,11 +65,10 @@ public final class Doctor extends ClusterCommand {
     private static void requireWritable(Path file) {
         Path directory = file.toAbsolutePath().resolveSibling(".");
         if (file.toString().equals("-")
-                || (Files.exists(file) && !Files.isRegularFile(file))
+                || Files.exists(file, LinkOption.NOFOLLOW_LINKS)
                 || !Files.isDirectory(directory)
                 || !Files.isWritable(directory)) {
-            throw CliException.usage(
-                    Names.message("--bundle", file.toString(), "a regular file in a writable directory"));
+            throw CliException.usage(Names.message("--bundle", file.toString(), "a new file in a writable directory"));
         }
     }
 
@@ -78,7 +78,7 @@ public final class Doctor extends ClusterCommand {
         files.addCluster(session, seen);
         files.addJournal();
         try {
-            files.write(Files.exists(file) ? file.toRealPath() : file);
+            files.write(file);
         } catch (IOException failed) {
             throw CliException.refused(file + ": not written: " + failed.getMessage());
         }

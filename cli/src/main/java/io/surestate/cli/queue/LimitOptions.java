@@ -76,6 +76,13 @@ final class LimitOptions {
     }
 
     private static long millis(String option, String text) {
-        return text.equalsIgnoreCase(UNLIMITED) ? 0 : Durations.of(option, text).toMillis();
+        if (text.equalsIgnoreCase(UNLIMITED)) {
+            return 0;
+        }
+        long millis = Durations.of(option, text).toMillis();
+        if (millis == 0) {
+            throw CliException.usage(Names.message(option, text, "at least 1s, " + UNLIMITED + " or " + INHERIT));
+        }
+        return millis;
     }
 }

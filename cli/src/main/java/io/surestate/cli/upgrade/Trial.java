@@ -83,7 +83,7 @@ record Trial(CliContext context, Connection connection, TrialServer server) {
         long begun = context.time().millis();
         Poller poller = new Poller(context, () -> {
             if (!process.isAlive()) {
-                throw CliException.refused(process.logTail());
+                throw CliException.refused("the server exited:\n" + process.logTail());
             }
         });
         poller.found("the new server", START_TIME_MAX, () -> {

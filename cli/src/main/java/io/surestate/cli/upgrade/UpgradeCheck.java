@@ -92,7 +92,12 @@ public final class UpgradeCheck implements Callable<Integer> {
 
     private void check(TrialServer server, Path directory) throws IOException {
         Trial trial = new Trial(context, connection, server);
-        trial.step("version", () -> server.run("--version"));
+        trial.step(
+                "version",
+                () -> Optional.of(server.run("--version"))
+                        .filter(version -> version.contains("surestated "))
+                        .orElseThrow(() -> CliException.refused(
+                                "bin/surestated names no version (expected: the server of Surestate)")));
         serverConfig.ifPresent(file -> trial.step("configuration", () -> {
             server.run("--config", file.toAbsolutePath().toString(), "--print-config");
             return file + " is accepted";

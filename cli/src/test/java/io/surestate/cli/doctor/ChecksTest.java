@@ -87,6 +87,7 @@ class ChecksTest {
                 fault("WARNING certificates", test -> test.last.setCertificateExpiresMillis(NOW + 20 * DAY)),
                 fault("ERROR certificates", test -> test.last.setAuthorityExpiresMillis(NOW + DAY)),
                 fault("ERROR certificates", test -> test.last.setInsecure(true)),
+                fault("WARNING nodes", test -> test.node.getCordonBuilder().setAutomatic(true)),
                 fault("WARNING disks", test -> test.last.setDiskFreeBytes(5L << 30)),
                 fault("ERROR disks", test -> test.last.setDiskFreeBytes(1)),
                 fault("WARNING memory", test -> test.healthy.setStateBytes(90)),

@@ -38,6 +38,8 @@ class OperatorCommandsTest {
                     .contains("maxPendingJobs");
             assertThat(cluster.ssctl(user, "tenant get ml").out()).containsPattern("Max pending jobs: +1");
 
+            assertThat(cluster.ssctl(operator, "tenant set ml --max-time 0s").err())
+                    .contains("unlimited");
             assertThat(cluster.ssctl(operator, "job cancel a").exitCode()).isZero();
             assertThat(cluster.ssctl(user, "job run --allow-future --name b -- true")
                             .exitCode())
@@ -58,6 +60,7 @@ class OperatorCommandsTest {
             assertThat(cluster.ssctl(operator, "doctor --bundle " + file).out())
                     .contains("3 of 3 servers answer; 1 may fail");
 
+            assertThat(cluster.ssctl(operator, "doctor --bundle " + file).err()).contains("a new file");
             try (ZipFile zip = new ZipFile(file.toFile())) {
                 Map<String, String> texts = new HashMap<>();
                 for (ZipEntry entry : zip.stream().toList()) {

@@ -21,7 +21,7 @@ public final class NodeMetrics {
             "Always 1; the label state is the node's state, as in surestate_cluster_nodes";
 
     private static final List<String> NODE_STATES =
-            List.of("ready", "cordoned", "draining", "suspected", "lost", "fenced", "planned");
+            List.of("ready", "cordoned", "draining", "unhealthy", "suspected", "lost", "fenced", "planned");
     private static final List<String> DEVICE_STATES = List.of("free", "allocated", "quarantined", "unavailable");
     private static final int LABEL_VALUES_MAX = 100;
 
@@ -71,6 +71,9 @@ public final class NodeMetrics {
         NodeStatus status = entry.node().getStatus();
         if (status.getFencedMillis() != 0) {
             return "fenced";
+        }
+        if (entry.ready() && status.getCordon().getAutomatic()) {
+            return "unhealthy";
         }
         if (entry.ready() && entry.cordoned()) {
             return entry.draining() ? "draining" : "cordoned";

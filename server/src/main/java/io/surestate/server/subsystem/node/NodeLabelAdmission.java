@@ -49,7 +49,10 @@ final class NodeLabelAdmission {
 
     private static void key(String key, Set<String> seen) {
         if (!KEY.matcher(key).matches() || !seen.add(key)) {
-            throw Problems.invalid(Names.message("label", key, "a key of 1-63 letters, digits and ._/-, named once"));
+            throw Problems.invalid(Names.message(
+                    "label",
+                    key,
+                    "a key of 1-63 letters, digits and ._/- that begins with a letter or digit, named once"));
         }
     }
 }
