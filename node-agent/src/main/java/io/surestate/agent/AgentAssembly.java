@@ -74,7 +74,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -94,7 +93,6 @@ final class AgentAssembly {
     /** NVLinks, the checkpoint directory, MPS and the use of tasks: each may block a thread. */
     private static final int OTHER_PROBES = 4;
 
-    private static final int METRICS_THREADS = 4;
     private static final int IMAGES_KEPT_MAX = 16;
     private static final long DISK_BYTES_MIN = 16L << 20;
     private static final long RETENTION_MILLIS = 10_000;
@@ -238,10 +236,7 @@ final class AgentAssembly {
         return HostPort.parse(set(config.metrics())).flatMap(address -> {
             try {
                 return Optional.of(new MetricsEndpoint(
-                        address,
-                        () -> devices.snapshot().spec(),
-                        devices::telemetry,
-                        Executors.newFixedThreadPool(METRICS_THREADS)));
+                        address, () -> devices.snapshot().spec(), devices::telemetry, AgentThreads.metrics()));
             } catch (IOException cannotListen) {
                 devices.setCondition(
                         "metrics", "cannot listen on " + config.metrics() + ": " + cannotListen.getMessage());

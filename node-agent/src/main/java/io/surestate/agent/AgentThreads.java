@@ -33,6 +33,7 @@ record AgentThreads(
         ExecutorService commands) {
     private static final Logger LOG = LoggerFactory.getLogger(AgentThreads.class);
     private static final long END_MILLIS_MAX = 2_000;
+    private static final int METRICS_THREADS = 4;
 
     /** @param polls concurrent device polls */
     AgentThreads(int polls) {
@@ -60,6 +61,11 @@ record AgentThreads(
                 new ThreadPoolExecutor(count, count, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), named(name));
         pool.allowCoreThreadTimeOut(true);
         return pool;
+    }
+
+    /** A pool for the metrics endpoint, which shuts it down. */
+    static ExecutorService metrics() {
+        return Executors.newFixedThreadPool(METRICS_THREADS, named("metrics"));
     }
 
     private static ThreadFactory named(String name) {

@@ -145,7 +145,7 @@ final class ReplicationAssembly implements AutoCloseable {
 
     ReplicaMetrics metrics(long stateBytesMax) {
         return new ReplicaMetrics(new ReplicaMetrics.Sources(
-                config,
+                new ReplicaMetrics.Host(config.serverId(), Version.current(), config.exposed(), config.dataDir()),
                 core.log(),
                 core.applyLoop(),
                 core.commit(),

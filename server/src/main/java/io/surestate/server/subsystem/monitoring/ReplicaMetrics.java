@@ -1,7 +1,5 @@
 package io.surestate.server.subsystem.monitoring;
 
-import io.surestate.server.config.ServerConfig;
-import io.surestate.server.config.Version;
 import io.surestate.server.metrics.Metric;
 import io.surestate.server.metrics.Samples;
 import io.surestate.server.replication.apply.ApplyLoop;
@@ -27,9 +25,12 @@ public final class ReplicaMetrics {
     private final AtomicLong leaderChanges = new AtomicLong();
     private final AtomicLong termOfLastLeader = new AtomicLong();
 
+    /** @param exposed whether it listens beyond loopback without authentication */
+    public record Host(String serverId, String version, boolean exposed, Path dataDir) {}
+
     /** @param stateBytesMax size of the live state at which jobs are refused */
     public record Sources(
-            ServerConfig config,
+            Host host,
             ReplicatedLog log,
             ApplyLoop applyLoop,
             GroupCommit commit,
@@ -52,8 +53,8 @@ public final class ReplicaMetrics {
 
     void sample(Samples samples) {
         Leadership leadership = sources.log().leadership();
-        samples.add(Metric.BUILD, 1, sources.config().serverId(), Version.current());
-        samples.flag(Metric.INSECURE, sources.config().exposed());
+        samples.add(Metric.BUILD, 1, sources.host().serverId(), sources.host().version());
+        samples.flag(Metric.INSECURE, sources.host().exposed());
         samples.flag(Metric.LEADER, leadership.leading());
         samples.add(Metric.TERM, (double) leadership.term());
         samples.add(Metric.LEADER_CHANGES, leaderChanges.doubleValue());
@@ -82,7 +83,7 @@ public final class ReplicaMetrics {
 
     /** {@link File} answers 0 where the disk fails, so the other metrics are still served. */
     private void sampleDisk(Samples samples) {
-        File directory = sources.config().dataDir().toFile();
+        File directory = sources.host().dataDir().toFile();
         samples.add(Metric.DISK_FREE, (double) directory.getUsableSpace());
         samples.add(Metric.DISK_SIZE, (double) directory.getTotalSpace());
         samples.add(Metric.SNAPSHOT_REVISION, (double)
