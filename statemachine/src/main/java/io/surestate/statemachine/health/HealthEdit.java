@@ -73,7 +73,7 @@ public final class HealthEdit {
         replace(HookKind.HOOK_KIND_EPILOG, List.of());
     }
 
-    /** @param source who may be the cause instead of the node; not 0 */
+    /** Records a failed prolog; {@code source}, which is not 0, is who may be the cause instead of the node. */
     public void prologFailed(int source, String reason) {
         // Once it has failed for two sources, the node is the cause.
         boolean onlySource = (health.getExcusedSource() == 0 || health.getExcusedSource() == source)
