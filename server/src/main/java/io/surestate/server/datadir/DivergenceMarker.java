@@ -26,7 +26,7 @@ public final class DivergenceMarker {
         }
     }
 
-    /** @throws DivergedException if the server has diverged and was not repaired */
+    /** Throws {@link DivergedException} if the server has diverged and was not repaired. */
     public static void requireAbsent(Path dataDir) {
         Path file = dataDir.resolve(NAME);
         if (Files.exists(file)) {

@@ -45,7 +45,7 @@ record SelfReport(String serverId, Meters meters, Supplier<String> log, Supplier
     }
 
     private static long millis(Samples samples, Metric seconds) {
-        return (long) samples.value(seconds) * MILLIS_PER_SECOND;
+        return Math.round(samples.value(seconds) * MILLIS_PER_SECOND);
     }
 
     /** A file that is too long loses its beginning. */

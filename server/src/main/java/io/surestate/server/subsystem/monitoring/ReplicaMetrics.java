@@ -25,10 +25,10 @@ public final class ReplicaMetrics {
     private final AtomicLong leaderChanges = new AtomicLong();
     private final AtomicLong termOfLastLeader = new AtomicLong();
 
-    /** @param exposed whether it listens beyond loopback without authentication */
+    /** This server; {@code exposed} if it listens beyond loopback without authentication. */
     public record Host(String serverId, String version, boolean exposed, Path dataDir) {}
 
-    /** @param stateBytesMax size of the live state at which jobs are refused */
+    /** What is read; jobs are refused once the live state has {@code stateBytesMax}. */
     public record Sources(
             Host host,
             ReplicatedLog log,
