@@ -40,7 +40,7 @@ class UpgradeCheckIT {
                                                 .toAbsolutePath() + ":" + System.getenv("PATH"),
                         "SURESTATED_OPTS", "-XX:TieredStopAtLevel=1",
                         "SSCTL_SERVER", "127.0.0.1:" + ports.get(0)));
-        Shell.Running server = shell.start("exec surestated --config s.yaml --bootstrap");
+        Shell.Running server = shell.start("surestated --config s.yaml --bootstrap");
         try {
             await().atMost(Duration.ofSeconds(SECONDS_MAX))
                     .until(() -> shell.run("ssctl job run --allow-future -- true", SECONDS_MAX)
@@ -48,9 +48,9 @@ class UpgradeCheckIT {
                             == 0);
 
             Shell.Result live = shell.run("ssctl upgrade check --work-dir work --server-config s.yaml", SECONDS_MAX);
-            Shell.Result damaged = shell.run(
-                    "ssctl backup b && truncate -s -100 b && ssctl upgrade check --work-dir work --backup b",
-                    SECONDS_MAX);
+            assertThat(shell.run("ssctl backup b", SECONDS_MAX).exit()).isZero();
+            assertThat(shell.run("truncate -s -100 b", SECONDS_MAX).exit()).isZero();
+            Shell.Result damaged = shell.run("ssctl upgrade check --work-dir work --backup b", SECONDS_MAX);
 
             assertThat(live.output()).contains("1 job with the history, 1 in the queue", "with the same state");
             assertThat(live.exit()).isZero();
