@@ -49,7 +49,7 @@ class UpgradeCheckIT {
 
             Shell.Result live = shell.run("ssctl upgrade check --work-dir work --server-config s.yaml", SECONDS_MAX);
             assertThat(shell.run("ssctl backup b", SECONDS_MAX).exit()).isZero();
-            assertThat(shell.run("truncate -s -100 b", SECONDS_MAX).exit()).isZero();
+            assertThat(shell.run("truncate -s 1000 b", SECONDS_MAX).exit()).isZero();
             Shell.Result damaged = shell.run("ssctl upgrade check --work-dir work --backup b", SECONDS_MAX);
 
             assertThat(live.output()).contains("1 job with the history, 1 in the queue", "with the same state");
