@@ -63,8 +63,7 @@ public final class Problems {
     /** Keeps a command out of the log while an older server might apply it differently. */
     public static Optional<Refused> belowLevel(StateView view, int level) {
         if (!view.state().initialised()) {
-            return Optional.of(Refused.of(
-                    ErrorCode.ERROR_CODE_UNAVAILABLE, "cluster: being set up (expected: try again in a moment)"));
+            return Optional.of(Refused.notInitialised());
         }
         ClusterMeta meta = view.state().meta();
         return meta.getFeatureLevel() >= level

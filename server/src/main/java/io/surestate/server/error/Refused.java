@@ -39,6 +39,11 @@ public final class Refused extends RuntimeException {
                 .build());
     }
 
+    /** The cluster's first command has not been applied yet. */
+    public static Refused notInitialised() {
+        return of(ErrorCode.ERROR_CODE_UNAVAILABLE, "cluster: being set up (expected: try again in a moment)");
+    }
+
     /** The named limit is reached; the same request may be sent again after a moment. */
     public static Refused exhausted(String message) {
         return new Refused(detail(ErrorCode.ERROR_CODE_RESOURCE_EXHAUSTED, message)

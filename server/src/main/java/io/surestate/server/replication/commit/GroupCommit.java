@@ -60,8 +60,7 @@ public final class GroupCommit {
     /** Completes with the outcome after this server applied it; fails with {@link Refused}. */
     public CompletableFuture<CommandOutcome> submit(Envelope command) {
         if (!command.hasInitCluster() && cluster.get().getClusterId().isEmpty()) {
-            return CompletableFuture.failedFuture(Refused.of(
-                    ErrorCode.ERROR_CODE_UNAVAILABLE, "cluster: being set up (expected: try again in a moment)"));
+            return CompletableFuture.failedFuture(Refused.notInitialised());
         }
         int bytes = command.getSerializedSize();
         if (bytes > ApiLimits.COMMAND_BYTES_MAX) {

@@ -88,8 +88,7 @@ public final class WatchOpening {
     /** Before its first command the cluster has no identity that a resume token could carry. */
     private static StateView initialised(StateView view) {
         if (!view.state().initialised()) {
-            throw Refused.of(
-                    ErrorCode.ERROR_CODE_UNAVAILABLE, "cluster: being set up (expected: try again in a moment)");
+            throw Refused.notInitialised();
         }
         return view;
     }
