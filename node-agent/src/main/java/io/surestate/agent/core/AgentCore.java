@@ -54,6 +54,7 @@ public final class AgentCore implements AgentLink.Events {
     private final Reports reports = new Reports();
     private final Lease lease;
     private final RegistrationBackoff pace = new RegistrationBackoff();
+    private final ResponseTimeouts timeouts = new ResponseTimeouts();
 
     private Session session;
     private DesiredState lastDesired = DesiredState.getDefaultInstance();
@@ -131,8 +132,10 @@ public final class AgentCore implements AgentLink.Events {
                 register(nowMillis);
             }
         } else if (session instanceof Registering registering) {
-            if (nowMillis - registering.sinceMillis() >= AgentLimits.HELLO_MILLIS_MAX) {
-                LOG.warn("Registration timed out after {} ms", AgentLimits.HELLO_MILLIS_MAX);
+            long timeout = timeouts.registrationMillis();
+            if (nowMillis - registering.sinceMillis() >= timeout) {
+                LOG.warn("Registration timed out after {} ms", timeout);
+                timeouts.observe(timeout);
                 giveUp(registering.stream(), nowMillis);
             }
         } else if (session instanceof Serving serving) {
@@ -159,9 +162,10 @@ public final class AgentCore implements AgentLink.Events {
     }
 
     private void serve(Serving serving, long nowMillis) {
-        long patience = serving.heartbeatMillis() * AgentLimits.HEARTBEATS_UNANSWERED_MAX;
-        if (nowMillis - lease.oldestUnansweredMillis(nowMillis) >= patience) {
-            LOG.warn("No heartbeat acknowledged for {} ms, reconnecting", patience);
+        long timeout = timeouts.heartbeatMillis(serving.heartbeatMillis());
+        if (nowMillis - lease.oldestUnansweredMillis(nowMillis) >= timeout) {
+            LOG.warn("No heartbeat acknowledged for {} ms, reconnecting", timeout);
+            timeouts.observe(timeout);
             giveUp(serving.stream(), nowMillis);
             return;
         }
@@ -243,7 +247,7 @@ public final class AgentCore implements AgentLink.Events {
             welcomed(registering, message.getWelcome(), nowMillis);
         } else if (session instanceof Serving serving && serving.stream() == stream) {
             switch (message.getBodyCase()) {
-                case HEARTBEAT_ACK -> renew(message.getHeartbeatAck());
+                case HEARTBEAT_ACK -> renew(message.getHeartbeatAck(), nowMillis);
                 case DESIRED -> desire(serving, message.getDesired());
                 case REPORT_ACK -> reports.acknowledged(message.getReportAck().getSequence());
                 case OUTPUT -> output.handle(message.getOutput());
@@ -261,6 +265,7 @@ public final class AgentCore implements AgentLink.Events {
                 welcome.getLeaderId());
         long heartbeat =
                 welcome.getHeartbeatMillis() > 0 ? welcome.getHeartbeatMillis() : NodeLimits.HEARTBEAT_MILLIS_DEFAULT;
+        timeouts.observe(nowMillis - registering.sinceMillis());
         failures = 0;
         hintsFollowed = 0;
         reports.registered(welcome.getEpoch(), registering.inventory(), registering.snapshot());
@@ -273,7 +278,8 @@ public final class AgentCore implements AgentLink.Events {
                 Optional.empty());
     }
 
-    private void renew(HeartbeatAck ack) {
+    private void renew(HeartbeatAck ack, long nowMillis) {
+        timeouts.observe(nowMillis - lease.oldestUnansweredMillis(nowMillis));
         lease.acknowledged(ack.getSequence(), ack.getLeaseMillis());
         if (ack.getFeatureLevel() != featureLevel) {
             featureLevel = ack.getFeatureLevel();

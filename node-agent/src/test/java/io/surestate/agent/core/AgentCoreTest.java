@@ -463,6 +463,16 @@ class AgentCoreTest {
         receive(ServerMessage.newBuilder()
                 .setWelcome(Welcome.newBuilder().setEpoch(9))
                 .build());
+        silence(17_000);
+        assertThat(link.closedAsFailed).hasSize(2);
+    }
+
+    @Test
+    void timeoutsShrinkAgainOnceTheLeaderAnswersPromptly() {
+        pass(AgentLimits.HELLO_MILLIS_MAX + AgentLimits.AGENT_RECONNECT_MILLIS_MAX);
+        lease(9);
+        passAcknowledgingHeartbeats(20_000);
+        assertThat(link.closedAsFailed).hasSize(1);
         silence(7_000);
         assertThat(link.closedAsFailed).hasSize(2);
     }

@@ -15,6 +15,9 @@ public interface AgentLimits {
     /** Agent: heartbeats in a row that may stay unanswered before the stream is given up. */
     int HEARTBEATS_UNANSWERED_MAX = 5;
 
+    /** Agent: the factor by which these two timeouts can grow while the leader answers slowly. */
+    int TIMEOUT_STRETCH_MAX = 3;
+
     long AGENT_RECONNECT_MILLIS_MIN = 100;
 
     long AGENT_RECONNECT_MILLIS_MAX = 3_000;
