@@ -106,9 +106,19 @@ class OutputsTest {
 
         assertThat(CommandRun.of(cluster, "job", "get", "count-up").out())
                 .contains("exit code 127: command not found: tarin\n")
-                .contains("failed with an ignored exit code 2 times")
+                .contains("failed in a prolog 2 times")
                 .contains("moved 1 time\n")
                 .containsPattern("Next attempt: +in 38s\n");
+
+        job.getJobBuilder()
+                .getSpecBuilder()
+                .getRetryBuilder()
+                .getExitCodesBuilder()
+                .addIgnore(75);
+        cluster.jobs.clear();
+        cluster.jobs.add(job.build());
+        assertThat(CommandRun.of(cluster, "job", "get", "count-up").out())
+                .contains("failed in a prolog or with an ignored exit code 2 times");
     }
 
     @Test

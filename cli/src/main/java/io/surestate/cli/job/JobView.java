@@ -100,8 +100,10 @@ final class JobView {
                     .append(Math.max(1, job.getSpec().getRetry().getMaxAttempts()))
                     .append(" times");
         }
+        boolean ignoresCodes = job.getSpec().getRetry().getExitCodes().getIgnoreCount() > 0;
+        String ignored = ", failed in a prolog " + (ignoresCodes ? "or with an ignored exit code " : "");
         return text
-                + times(", failed with an ignored exit code ", status.getIgnoredFailures())
+                + times(ignored, status.getIgnoredFailures())
                 + times(", lost a node ", status.getNodeLosses())
                 + times(", preempted ", status.getPreemptions())
                 + times(", moved ", status.getMoves());

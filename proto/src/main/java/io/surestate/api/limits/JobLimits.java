@@ -54,7 +54,7 @@ public interface JobLimits {
     /** How long after its backoff a retry waits for nodes other than those that seem to be at fault. */
     long OTHER_NODES_WAIT_MILLIS_MAX = 15 * 60_000;
 
-    /** Attempts that failures with ignored exit codes may cost one job before it fails. */
+    /** Attempts that ignored exit codes and failed prologs may cost one job before it fails. */
     int IGNORED_FAILURES_MAX = 1_000;
 
     /** Events of one job; checkpoint events are dropped first. */

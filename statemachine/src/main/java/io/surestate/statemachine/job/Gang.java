@@ -6,6 +6,7 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEventKind;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobStatus;
+import io.surestate.api.v1.PrologResult;
 import io.surestate.api.v1.RetryPolicy;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskRef;
@@ -42,6 +43,8 @@ public final class Gang {
             failed(txn, entry.job(), task, denied);
         } else if (task.getState() != TaskState.TASK_STATE_SUCCEEDED && ElasticMembership.canDoWithout(entry, task)) {
             SpareFailover.rejoin(txn, ElasticMembership.left(txn, task, Tasks.cut("lost: " + task.getReason())));
+        } else if (txn.hasLevel(FeatureLevels.NODE_HEALTH) && task.getProlog() == PrologResult.PROLOG_RESULT_FAILED) {
+            prologFailed(txn, entry.job(), task);
         } else if (task.getState() != TaskState.TASK_STATE_SUCCEEDED) {
             lost(txn, entry.job(), task);
         } else if (txn.hasLevel(FeatureLevels.BATCH_JOBS) && !entry.allFinal() && isLeader(entry, task)) {
@@ -188,17 +191,35 @@ public final class Gang {
     private void lost(StateTransaction txn, Job job, Task task) {
         int losses = job.getStatus().getNodeLosses() + 1;
         JobEdit edit = new JobEdit(txn, job);
-        edit.status().setNodeLosses(losses).setNotBeforeMillis(0);
+        edit.status().setNodeLosses(losses);
         edit.event(JobEventKind.JOB_EVENT_KIND_NODE_LOST, task, task.getReason());
-        boolean goesOn = losses <= JobLimits.NODE_LOSSES_MAX;
+        placeAgain(txn, edit, task, "lost", losses <= JobLimits.NODE_LOSSES_MAX ? "" : "; too many losses");
+    }
+
+    private void prologFailed(StateTransaction txn, Job job, Task task) {
+        int ignored = job.getStatus().getIgnoredFailures() + 1;
+        JobEdit edit = new JobEdit(txn, job);
+        edit.status().setIgnoredFailures(ignored);
+        edit.event(JobEventKind.JOB_EVENT_KIND_TASK_FAILED, task, task.getReason());
+        String end = ignored <= JobLimits.IGNORED_FAILURES_MAX ? "" : "; too many failures that were ignored";
+        placeAgain(txn, edit, task, "did not start", end);
+    }
+
+    /**
+     * Ends an attempt for which the node is to blame, so there is no backoff.
+     *
+     * @param end why the job fails instead; empty = it does not
+     */
+    private static void placeAgain(StateTransaction txn, JobEdit edit, Task task, String what, String end) {
+        String how = "task " + Tasks.label(task) + " " + what;
         edit.status()
-                .setPhase(goesOn ? JobPhase.JOB_PHASE_RESTARTING : JobPhase.JOB_PHASE_FAILING)
-                .setReason(Tasks.cut("task " + Tasks.label(task) + " lost: " + task.getReason()
-                        + (goesOn ? "" : "; too many losses")));
+                .setNotBeforeMillis(0)
+                .setPhase(end.isEmpty() ? JobPhase.JOB_PHASE_RESTARTING : JobPhase.JOB_PHASE_FAILING)
+                .setReason(Tasks.cut(how + ": " + task.getReason() + end));
         edit.commit();
-        stop(txn, job.getUid(), "task " + Tasks.label(task) + " lost");
-        if (goesOn) {
-            var unused = SpareFailover.nominate(txn, job.getUid(), running -> false);
+        stop(txn, task.getJobUid(), how);
+        if (end.isEmpty()) {
+            var unused = SpareFailover.nominate(txn, task.getJobUid(), running -> false);
         }
     }
 
