@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -46,6 +47,10 @@ public record Hook(Path program, Duration timeLimit) {
             .enable(JsonWriteFeature.ESCAPE_NON_ASCII)
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .build();
+
+    /** Of ECMA-48: a control sequence, a terminated operating system command, or a short escape sequence. */
+    private static final Pattern ESCAPE_SEQUENCE =
+            Pattern.compile("(?:\\e\\[|\\x9b)[0-?]*+[ -/]*+[@-~]|\\e\\][^\\a\\e]*+(?:\\a|\\e\\\\)|\\e[ -/]*+[0-~]");
 
     private static final String SUPERVISOR = supervisor();
 
@@ -143,7 +148,7 @@ public record Hook(Path program, Duration timeLimit) {
             return new Result("", false, answer);
         }
         String how = switch (end) {
-            case "timeout" -> "timed out after " + timeLimit.toMillis() + " ms";
+            case "timeout" -> "timed out after " + DurationText.of(timeLimit);
             case "busy" -> "an earlier run has not ended";
             default -> end.replace("exit", "exit code").replace("signal", "killed by signal");
         };
@@ -163,7 +168,9 @@ public record Hook(Path program, Duration timeLimit) {
     /** Keeps the end, where scripts say why they gave up. The line reaches terminals, so it has no control characters. */
     private static String line(String how, String said) {
         String plain = said.lines()
-                .map(part -> part.replaceAll("\\e\\[[0-9;]*m", "")
+                .map(part -> ESCAPE_SEQUENCE
+                        .matcher(part)
+                        .replaceAll("")
                         .replaceAll("[\\p{Cc}\\p{Cf}\\p{Cs}]", " ")
                         .strip())
                 .filter(part -> !part.isEmpty())

@@ -75,6 +75,17 @@ class HookTest {
     }
 
     @Test
+    void dropsWholeEscapeSequences() throws IOException {
+        assertThat(
+                        run("printf '\\033]0;title\\007\\033[2J\\033[?25l\\033(B\\033]8;;x\\033\\\\GPU 3 [is] gone\\033'; exit 1")
+                                .failure())
+                .isEqualTo("exit code 1: GPU 3 [is] gone");
+        assertThat(run("printf %s '{\"message\": \"\\u009b2Kfan\\u202e2\\u001b]open\"}'; exit 1")
+                        .failure())
+                .isEqualTo("exit code 1: fan 2open");
+    }
+
+    @Test
     void failsIfItIsMissingOrItsInputIsTooLarge() throws IOException {
         assertThat(new Hook(dir.resolve("none"), PATIENT).run(call(Map.of())).failure())
                 .startsWith("exit code 127")
@@ -98,7 +109,7 @@ class HookTest {
         assertThat(hook("trap '' TERM; sleep 600", Duration.ofMillis(200))
                         .run(call(Map.of()))
                         .failure())
-                .isEqualTo("timed out after 200 ms");
+                .isEqualTo("timed out after 200ms");
     }
 
     @Test

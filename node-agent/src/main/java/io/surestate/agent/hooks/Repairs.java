@@ -4,6 +4,7 @@ import io.surestate.agent.host.DurableFiles;
 import io.surestate.api.HookFailures;
 import io.surestate.api.v1.HealthReport;
 import io.surestate.api.v1.RepairOrder;
+import io.surestate.daemon.DurationText;
 import io.surestate.daemon.Hook;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -112,7 +113,7 @@ public final class Repairs {
         if (rebootDueMillis.isPresent() && nowMillis >= rebootDueMillis.getAsLong()) {
             rebootDueMillis = OptionalLong.empty();
             end("the machine did not reboot within "
-                    + settings.hook().timeLimit().toMillis() + " ms");
+                    + DurationText.of(settings.hook().timeLimit()));
         }
     }
 
