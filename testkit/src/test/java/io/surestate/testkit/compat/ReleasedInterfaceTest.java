@@ -49,7 +49,7 @@ class ReleasedInterfaceTest {
     @TempDir
     private Path directory;
 
-    /** With devices of every maker whose libraries read variables. */
+    /** With devices of every maker whose libraries read variables, one of which measures its power. */
     private static void startNode(ProcessCluster cluster) {
         Path plugin = cluster.layout().directory().resolve("devices");
         try {
@@ -58,7 +58,8 @@ class ReleasedInterfaceTest {
                     echo 'devices:
                     - {ordinal: 0, kind: GPU, vendor: NVIDIA, hardwareId: a}
                     - {ordinal: 1, kind: GPU, vendor: AMD, hardwareId: b}
-                    - {ordinal: 2, kind: NPU, vendor: Huawei, hardwareId: c}'
+                    - {ordinal: 2, kind: NPU, vendor: Huawei, hardwareId: c}
+                    telemetry: [{ordinal: 0, powerWatts: 100, powerLimitWatts: 700}]'
                     """);
         } catch (IOException cannotWrite) {
             throw new UncheckedIOException(cannotWrite);
@@ -200,7 +201,7 @@ class ReleasedInterfaceTest {
         MetricOffer.add("/metrics", HttpOffer.get(server + "/metrics").body(), offer);
         // Nodes report a moment after they registered.
         String nodes = await().atMost(SOON)
-                .until(() -> HttpOffer.get(server + path).body(), page -> page.contains("node=\"" + NODE));
+                .until(() -> HttpOffer.get(server + path).body(), page -> page.contains("power_ratio{node=\"" + NODE));
         MetricOffer.add(path, nodes, offer);
         keeps("metrics", offer);
     }

@@ -32,7 +32,9 @@ enum NodeGauge {
     POWER("power_ratio", "Power of all devices as a part of their limit") {
         @Override
         double of(Telemetry last, int strain) {
-            return last.getPowerMilli() / MILLI;
+            boolean measured = last.getPowerMilli() > 0
+                    || last.getDevicesList().stream().anyMatch(device -> device.getPowerLimitWatts() > 0);
+            return measured ? last.getPowerMilli() / MILLI : Double.NaN;
         }
     },
     DEVICE_USE("device_use_ratio", "Use of the devices, on average") {

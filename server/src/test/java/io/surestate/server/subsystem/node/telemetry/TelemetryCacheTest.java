@@ -130,6 +130,19 @@ class TelemetryCacheTest {
     }
 
     @Test
+    void powerIsExportedOnlyWhereItWasMeasured() {
+        Telemetry.Builder idle = reading(1, 1).toBuilder().setPowerMilli(0);
+        board.heard("unmeasured", idle.build());
+        idle.getDevicesBuilder(0).setPowerLimitWatts(700);
+        board.heard("idle", idle.build());
+        board.heard("busy", idle.setPowerMilli(500).build());
+        assertThat(board.gauges().lines().filter(line -> line.startsWith("surestate_node_power_ratio")))
+                .containsExactly(
+                        "surestate_node_power_ratio{node=\"busy\"} 0.5",
+                        "surestate_node_power_ratio{node=\"idle\"} 0.0");
+    }
+
+    @Test
     void memoryBandwidthCountsOnlyWhereItWasMeasured() {
         board.heard("n", reading(1, 1, 1));
         assertThat(reported().getMean().hasMemoryBandwidthBytesPerSecond()).isFalse();
