@@ -78,13 +78,21 @@ final class Bundle {
             Process journal =
                     new ProcessBuilder(JOURNAL).redirectErrorStream(true).start();
             try (InputStream lines = journal.getInputStream()) {
-                add("journal.txt", new String(lines.readNBytes(JOURNAL_BYTES_MAX), StandardCharsets.UTF_8));
+                add("journal.txt", journal(new String(lines.readNBytes(JOURNAL_BYTES_MAX), StandardCharsets.UTF_8)));
             } finally {
                 journal.destroy();
             }
         } catch (IOException unavailable) {
             add("journal.txt", unavailable.toString());
         }
+    }
+
+    /** {@code journalctl -q} prints nothing both for units without entries and for a user who may not read them. */
+    static String journal(String printed) {
+        return printed.isBlank()
+                ? "journalctl showed no entries of Surestate's services: either systemd has not run them on this host,"
+                        + " or this user may not read the journal. Run ssctl doctor --bundle as root on their host.\n"
+                : printed;
     }
 
     /** The file is readable only by its owner, and appears only when it is whole. */

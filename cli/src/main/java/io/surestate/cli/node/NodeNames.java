@@ -2,6 +2,7 @@ package io.surestate.cli.node;
 
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.Cordon;
+import io.surestate.api.v1.NodeStatus;
 import io.surestate.api.v1.NodesGrpc;
 import io.surestate.api.v1.UncordonNodeRequest;
 import io.surestate.api.v1.UncordonNodeResponse;
@@ -50,14 +51,19 @@ final class NodeNames {
                             .setName(target.node())
                             .setDrain(drain)
                             .build());
-            Cordon kept = reply.getNode().getStatus().getCordon();
             context.out()
-                    .println(target.node()
-                            + (kept.getAutomatic()
-                                    ? " stays cordoned until it is healthy (" + kept.getReason() + ")"
-                                    : " is no longer " + (drain ? "drained" : "cordoned"))
-                            + ", at revision " + reply.getRevision());
+                    .println(target.node() + " " + result(reply.getNode().getStatus(), drain) + ", at revision "
+                            + reply.getRevision());
         }
+    }
+
+    static String result(NodeStatus status, boolean drain) {
+        Cordon kept = status.getCordon();
+        if (!kept.getAutomatic()) {
+            return "is no longer " + (drain ? "drained" : "cordoned");
+        }
+        return "stays cordoned until it is healthy (" + kept.getReason() + ")"
+                + (status.getHealth().getRepairsMax() > 0 ? "; its repairs start again" : "");
     }
 
     List<String> all() {

@@ -10,7 +10,11 @@ import picocli.CommandLine.Mixin;
 
 /** Marks cordoned nodes schedulable again ({@code ssctl node uncordon}). */
 @Command(
-        description = "Mark cordoned nodes schedulable again.",
+        description = {
+            "Mark cordoned nodes schedulable again.",
+            "This also resets a node's count of repairs. A node whose health check still fails stays cordoned, and its"
+                    + " repair hook runs again."
+        },
         footer = {"", "Example:", "  ssctl node uncordon node-17"})
 public final class NodeUncordon extends ClusterCommand {
 
