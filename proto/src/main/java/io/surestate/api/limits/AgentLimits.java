@@ -59,6 +59,9 @@ public interface AgentLimits {
     /** Tasks in one desired state or hello: {@link #TASKS_PER_NODE_MAX} each that run, are to start and are to stop. */
     int LISTED_TASKS_MAX = 3 * TASKS_PER_NODE_MAX;
 
+    /** Cached images, pulls or resolved tags in one message. */
+    int IMAGES_PER_MESSAGE_MAX = 256;
+
     /** Nodes that one agent process simulates. */
     int FAKE_NODES_MAX = NodeLimits.NODES_MAX;
 

@@ -23,6 +23,11 @@ public interface JobLimits {
 
     int MOUNTS_PER_GROUP_MAX = 64;
 
+    int INIT_CONTAINERS_MAX = 16;
+
+    /** Registry credentials of one group. */
+    int PULL_SECRETS_MAX = 8;
+
     int PRIORITY_ABSOLUTE_MAX = 1_000;
 
     int ATTEMPTS_MAX = 1_000;

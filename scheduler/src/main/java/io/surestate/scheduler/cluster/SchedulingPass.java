@@ -55,6 +55,7 @@ final class SchedulingPass implements Capacity, Reservation {
     private final UsageTracker tracker;
     private final ReservationCalendar calendar;
     private final NodeSignals signals;
+    private final ImageLocality imageLocality;
     private final long now;
     private final FairShare shares;
     /** With this pass's placements and reserved quota. */
@@ -83,6 +84,7 @@ final class SchedulingPass implements Capacity, Reservation {
         this.tracker = parts.tracker();
         this.calendar = calendar;
         this.signals = signals;
+        this.imageLocality = new ImageLocality(tracker.state(), signals);
         this.now = calendar.now();
         this.shares = tracker.fairShare(now);
         this.quota = tracker.usage().overlay();
@@ -194,10 +196,15 @@ final class SchedulingPass implements Capacity, Reservation {
         QuotaPlacer placer = new QuotaPlacer(parts.scheduler(), tracker);
         parts.planner().excludeSuspects(entry, now);
         PendingGang gang = entry.gang(tracker);
-        QuotaPlacer.Result result = preferred(requests, restrictions, scope)
-                .filter(nodes -> gang.isRigid() && gang.avoided().disfavored().isEmpty())
+        List<NodeScope> first = new ArrayList<>();
+        if (gang.isRigid() && gang.avoided().disfavored().isEmpty()) {
+            preferred(requests, restrictions, scope).ifPresent(first::add);
+            first.addAll(imageLocality.preferred(entry.job().getSpec(), scope));
+        }
+        QuotaPlacer.Result result = first.stream()
                 .map(nodes -> placer.place(gang, requests.tenant(), quota, nodes))
-                .filter(first -> first.placement().isPresent())
+                .filter(tried -> tried.placement().isPresent())
+                .findFirst()
                 .orElseGet(() -> placer.place(gang, requests.tenant(), quota, scope));
         if (result.placement().isEmpty()) {
             failed(entry, restrictions, scope, result.violation());

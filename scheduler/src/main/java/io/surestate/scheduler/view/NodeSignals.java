@@ -1,5 +1,6 @@
 package io.surestate.scheduler.view;
 
+import java.util.List;
 import io.surestate.api.v1.Telemetry;
 import io.surestate.scheduler.rule.Rule;
 import java.util.Set;
@@ -24,4 +25,9 @@ public interface NodeSignals {
 
     /** Node-level telemetry to record with a placement; the default instance if unknown. */
     Telemetry of(String node);
+
+    /** Whether the node has cached all of these images, given by complete references. */
+    default boolean hasImages(String node, List<String> references) {
+        return false;
+    }
 }

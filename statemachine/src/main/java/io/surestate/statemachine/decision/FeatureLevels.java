@@ -65,6 +65,9 @@ public final class FeatureLevels {
     /** Tenants can have an idle policy. */
     public static final int IDLE_POLICY = 8;
 
+    /** Jobs can name images in registries and init containers, and record the digests of their tags. */
+    public static final int REGISTRY_IMAGES = 8;
+
     /** Highest level whose entries this build applies; of new clusters. */
     public static final int NEWEST = 8;
 

@@ -1,5 +1,6 @@
 package io.surestate.statemachine.node;
 
+import io.surestate.statemachine.job.ImageDigests;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceHealth;
 import io.surestate.api.v1.DeviceReport;
@@ -42,6 +43,9 @@ public final class ReportTasksHandler {
                     .commit();
         }
         txn.put(heard);
+        if (txn.hasLevel(FeatureLevels.REGISTRY_IMAGES)) {
+            report.getImagesList().forEach(image -> ImageDigests.reported(txn, name, image));
+        }
         List<String> stale = reports.apply(txn, name, report.getTasksList());
         return stale.isEmpty()
                 ? Outcomes.accepted()

@@ -1,5 +1,6 @@
 package io.surestate.server.subsystem.job;
 
+import io.surestate.api.AgentFeatures;
 import io.surestate.api.Dependency;
 import io.surestate.api.DependencyKind;
 import io.surestate.api.ElementName;
@@ -150,6 +151,10 @@ final class BatchAdmission {
     private static int levelFor(JobSpec spec) {
         if (spec.getStopGraceMillis() != 0) {
             return FeatureLevels.STOP_GRACE;
+        }
+        if (spec.getGroupsList().stream()
+                .anyMatch(group -> AgentFeatures.usedBy(spec, group).isPresent())) {
+            return FeatureLevels.REGISTRY_IMAGES;
         }
         if (spec.getGroupsList().stream().anyMatch(TaskGroup::getAllDevices)) {
             return FeatureLevels.ALL_DEVICES;

@@ -1,5 +1,7 @@
 package io.surestate.server.subsystem.job;
 
+import io.surestate.api.v1.InitContainer;
+import io.surestate.api.InitContainers;
 import io.surestate.api.GroupSize;
 import io.surestate.api.Names;
 import io.surestate.api.limits.ApiLimits;
@@ -162,18 +164,38 @@ public final class JobAdmission {
 
     private static TaskGroup group(TaskGroup request) {
         String at = "groups." + request.getName();
-        if (request.getCommandCount() > 0 || !request.getImageEntrypoint()) {
-            command(at + ".command", request.getCommandList());
-        }
-        absolutePath(at + ".workingDir", request.getWorkingDir());
-        RuntimeEnvironmentAdmission.check(at, request);
+        process(at, request);
         TopologyAdmission.check(at + ".topology", request.getTopology(), request.getCount());
         size(at, request);
+        initContainers(at + ".initContainers", request);
         return request.toBuilder()
                 .setResources(ResourceAdmission.admit(at + ".resources", request.getResources()))
                 .clearEnv()
                 .addAllEnv(env(at + ".env", request.getEnvList()))
                 .build();
+    }
+
+    /** Each obeys the rules of a group. */
+    private static void initContainers(String field, TaskGroup request) {
+        Problems.range(field, request.getInitContainersCount(), 0, JobLimits.INIT_CONTAINERS_MAX);
+        Set<String> names = new HashSet<>();
+        for (InitContainer init : request.getInitContainersList()) {
+            Problems.require(Names.labelProblem(field + ".name", init.getName()));
+            if (!names.add(init.getName())) {
+                throw Problems.invalid(Names.message(field + ".name", init.getName(), "unique in the group"));
+            }
+            TaskGroup alone = InitContainers.asGroup(request, init);
+            process(field + "." + init.getName(), alone);
+            var unused = env(field + "." + init.getName() + ".env", alone.getEnvList());
+        }
+    }
+
+    private static void process(String at, TaskGroup request) {
+        if (request.getCommandCount() > 0 || !request.getImageEntrypoint()) {
+            command(at + ".command", request.getCommandList());
+        }
+        absolutePath(at + ".workingDir", request.getWorkingDir());
+        RuntimeEnvironmentAdmission.check(at, request);
     }
 
     private static void size(String at, TaskGroup request) {

@@ -20,6 +20,7 @@ public record JobSubsystem(ServerContext server, SchedulingLoop scheduling, Node
                 new Feasibility(PoolScheduler.probing()),
                 nodes.outputs(),
                 nodes.execs(),
+                nodes.telemetry(),
                 server.api()));
     }
 

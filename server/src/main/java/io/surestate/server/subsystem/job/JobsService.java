@@ -1,5 +1,6 @@
 package io.surestate.server.subsystem.job;
 
+import io.surestate.server.subsystem.node.telemetry.TelemetryCache;
 import com.google.protobuf.Message;
 import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
@@ -83,6 +84,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
     private final ExecRelay execs;
     private final JobLists lists;
     private final Feasibility feasibility;
+    private final PullProgress pulls;
 
     public JobsService(
             Mutations mutations,
@@ -90,7 +92,9 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
             Feasibility feasibility,
             OutputRelay outputs,
             ExecRelay execs,
+            TelemetryCache telemetry,
             ApiContext api) {
+        this.pulls = new PullProgress(telemetry::pulls);
         this.feasibility = feasibility;
 
         this.mutations = mutations;
@@ -281,6 +285,11 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                         ? GateReason.of(view.state(), found.job())
                         : Optional.empty();
                 gate.ifPresent(reply::setPendingReason);
+                if (leader.leading() && PullProgress.concerns(reply)) {
+                    pulls.addTo(reply);
+                } else if (PullProgress.concerns(reply) && canForward(request)) {
+                    return leader.unary(JobsGrpc.getGetJobMethod(), request);
+                }
                 return waits && gate.isEmpty()
                         ? withReason(view, request, reply)
                         : CompletableFuture.completedFuture(reply.build());
@@ -312,10 +321,13 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
             }
             return CompletableFuture.completedFuture(reply.build());
         }
-        if (request.getRead().getStale() || leader.leaderHint().isEmpty()) {
-            return CompletableFuture.completedFuture(reply.build());
-        }
-        return leader.unary(JobsGrpc.getGetJobMethod(), request);
+        return canForward(request)
+                ? leader.unary(JobsGrpc.getGetJobMethod(), request)
+                : CompletableFuture.completedFuture(reply.build());
+    }
+
+    private boolean canForward(GetJobRequest request) {
+        return !request.getRead().getStale() && !leader.leaderHint().isEmpty();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.surestate.server.subsystem.job;
 
+import io.surestate.api.ImageReference;
 import io.surestate.api.GroupSize;
 import io.surestate.api.ImageName;
 import io.surestate.api.Names;
@@ -22,7 +23,8 @@ final class RuntimeEnvironmentAdmission {
     private static final Duration WARNING_DEFAULT = Duration.ofMinutes(1);
     private static final Duration WARNING_MAX = Duration.ofDays(7);
     private static final String IMAGE_FORM =
-            "an absolute path without .., of a directory or an image layout, as PATH, PATH:TAG or PATH@sha256:DIGEST";
+            "a reference such as nvcr.io/nvidia/pytorch:25.01-py3, with a repository in lower case; or an absolute path "
+                    + "without .., of a directory or an image layout, as PATH, PATH:TAG or PATH@sha256:DIGEST";
 
     private RuntimeEnvironmentAdmission() {}
 
@@ -58,23 +60,28 @@ final class RuntimeEnvironmentAdmission {
                 .build();
     }
 
-    private static void checkOutputFile(String field, String pattern, TaskGroup requested) {
+    private static void checkOutputFile(String field, String pattern) {
         Problems.noNul(field, pattern);
         Problems.length(field, pattern, ApiLimits.REASON_CHARS_MAX);
-        if (!pattern.isEmpty() && !requested.getImage().isEmpty()) {
-            throw Problems.invalid(
-                    Names.message(field, pattern, "none with an image; redirect to a mount in the command"));
-        }
     }
 
     private static void checkImageOptions(String at, TaskGroup requested) {
         if (requested.getImage().isEmpty()
                 && (requested.getImageEntrypoint()
                         || requested.getImageWorkingDir()
+                        || requested.getPreferImageEnv()
+                        || requested.getImagePullSecretsCount() > 0
+                        || requested.getInitContainersCount() > 0
                         || requested.getEmptyDirsCount() > 0)) {
-            throw Problems.invalid(
-                    Names.message(at + ".image", "", "an image, with imageEntrypoint, imageWorkingDir or emptyDirs"));
+            throw Problems.invalid(Names.message(
+                    at + ".image",
+                    "",
+                    "an image, with imageEntrypoint, imageWorkingDir, imagePullSecrets, preferImageEnv, initContainers or emptyDirs"));
         }
+        Problems.range(at + ".imagePullSecrets", requested.getImagePullSecretsCount(), 0, JobLimits.PULL_SECRETS_MAX);
+        requested
+                .getImagePullSecretsList()
+                .forEach(name -> Problems.require(Names.subdomainProblem(at + ".imagePullSecrets", name)));
         Problems.range(at + ".emptyDirs", requested.getEmptyDirsCount(), 0, JobLimits.MOUNTS_PER_GROUP_MAX);
         for (String path : requested.getEmptyDirsList()) {
             if (path.isEmpty()) {
@@ -86,11 +93,12 @@ final class RuntimeEnvironmentAdmission {
 
     static void check(String at, TaskGroup requested) {
         JobAdmission.absolutePath(at + ".submitDir", requested.getSubmitDir());
-        checkOutputFile(at + ".output", requested.getOutput(), requested);
-        checkOutputFile(at + ".error", requested.getError(), requested);
+        checkOutputFile(at + ".output", requested.getOutput());
+        checkOutputFile(at + ".error", requested.getError());
         checkImageOptions(at, requested);
         if (!requested.getImage().isEmpty()
-                && ImageName.parse(requested.getImage()).isEmpty()) {
+                && ImageName.parse(requested.getImage()).isEmpty()
+                && ImageReference.parse(requested.getImage()).isEmpty()) {
             throw Problems.invalid(Names.message(at + ".image", requested.getImage(), IMAGE_FORM));
         }
         JobAdmission.known(at + ".network", requested.getNetwork(), NetworkMode.UNRECOGNIZED);

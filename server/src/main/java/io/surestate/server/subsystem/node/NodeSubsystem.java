@@ -1,5 +1,6 @@
 package io.surestate.server.subsystem.node;
 
+import io.surestate.server.subsystem.node.telemetry.TelemetryCache;
 import io.grpc.BindableService;
 import io.surestate.server.access.auth.JobTokenKeys;
 import io.surestate.server.controller.Controller;
@@ -17,6 +18,7 @@ import java.util.function.Function;
 public final class NodeSubsystem implements Subsystem {
     private final OutputRelay outputs;
     private final ExecRelay execs;
+    private final TelemetryCache telemetry;
     private final List<BindableService> services;
     private final Controller remediation;
 
@@ -27,6 +29,7 @@ public final class NodeSubsystem implements Subsystem {
             JobTokenKeys keys) {
         outputs = new OutputRelay(agents, server.serverId());
         execs = new ExecRelay(agents, server.serverId());
+        telemetry = agents.telemetry();
         remediation = new RemediationController(server.controllers());
         services = List.of(
                 new NodesService(server.mutations(), agents, migrationReason, server.api()),
@@ -35,6 +38,10 @@ public final class NodeSubsystem implements Subsystem {
 
     public OutputRelay outputs() {
         return outputs;
+    }
+
+    public TelemetryCache telemetry() {
+        return telemetry;
     }
 
     public ExecRelay execs() {

@@ -279,6 +279,7 @@ public final class AgentHub implements Controller {
                 return;
             }
             telemetry.heard(session.node(), heartbeat.getTelemetry(), heartbeat.getUsageList());
+            telemetry.imagesHeard(session.node(), heartbeat.getImages());
         }
         beats.add(new Beat(session, heartbeat.getSequence()));
         confirmBeats();

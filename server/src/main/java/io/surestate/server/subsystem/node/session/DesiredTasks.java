@@ -1,5 +1,10 @@
 package io.surestate.server.subsystem.node.session;
 
+import io.surestate.api.AgentFeatures;
+import io.surestate.api.v1.Node;
+import io.surestate.statemachine.job.ImageDigests;
+import io.surestate.statemachine.state.ClusterState;
+import java.util.List;
 import io.surestate.api.Roles;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.Allocation;
@@ -103,8 +108,33 @@ final class DesiredTasks {
         Optional<DesiredTask> owned = job.flatMap(entry -> entry.task(
                         allocation.getTask().getGroup(), allocation.getTask().getIndex())
                 .filter(task -> task.getAttempt() == allocation.getTask().getAttempt())
-                .map(task -> desired(entry, rankCache.group(entry, task.getGroup()), task, allocation)));
+                .map(task -> desired(entry, rankCache.group(entry, task.getGroup()), task, allocation))
+                .map(task -> task.getStarted() ? task : forStart(rankCache.state(), entry.job(), task)));
         return owned.or(() -> Optional.of(orphan(allocation)));
+    }
+
+    private static DesiredTask forStart(ClusterState state, Job job, DesiredTask task) {
+        Optional<String> field = AgentFeatures.usedBy(job.getSpec(), task.getGroup());
+        if (field.isEmpty()) {
+            return task;
+        }
+        Node node = state.node(task.getAllocation().getNode()).orElseThrow().node();
+        return AgentFeatures.areSupportedBy(node.getStatus().getAgentVersion())
+                ? task.toBuilder()
+                        .addAllImages(ImageDigests.of(state, job, task.getGroup()))
+                        .build()
+                : refusal(task, field.get());
+    }
+
+    /** An old agent can only be given a command that fails with the reason. */
+    private static DesiredTask refusal(DesiredTask task, String field) {
+        String reason = "surestate: " + field + ": unknown to this node's agent (expected: version 0.3.0 or newer)";
+        return task.toBuilder()
+                .setGroup(TaskGroup.newBuilder()
+                        .setName(task.getGroup().getName())
+                        .setCount(task.getGroup().getCount())
+                        .addAllCommand(List.of("sh", "-c", "echo \"$0\" >&2; exit 1", reason)))
+                .build();
     }
 
     /** Its job was force-cancelled: the agent must stop it and confirm the release. */

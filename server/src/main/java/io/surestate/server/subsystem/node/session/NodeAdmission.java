@@ -1,5 +1,8 @@
 package io.surestate.server.subsystem.node.session;
 
+import io.surestate.api.v1.ImageResolution;
+import io.surestate.api.v1.NodeImages;
+import io.surestate.api.ImageReference;
 import io.surestate.api.Names;
 import io.surestate.api.UsageRules;
 import io.surestate.api.limits.AgentLimits;
@@ -60,6 +63,15 @@ final class NodeAdmission {
         reportedDevices("report.devices", report.getDevicesList());
         conditions("report.conditions", report.getConditions());
         check(report.getHealth());
+        range("report.images", report.getImagesCount(), AgentLimits.IMAGES_PER_MESSAGE_MAX);
+        for (ImageResolution resolution : report.getImagesList()) {
+            length("report.images.allocationId", resolution.getAllocationId());
+            reference("report.images.reference", resolution.getImage().getReference());
+            if (!ImageReference.isDigest(resolution.getImage().getDigest())) {
+                throw Problems.invalid(Names.message(
+                        "report.images.digest", resolution.getImage().getDigest(), "sha256: and 64 hexadecimal digits"));
+            }
+        }
     }
 
     private static void check(HealthReport health) {
@@ -88,11 +100,21 @@ final class NodeAdmission {
             length("usage.allocationId", usage.getAllocationId());
             check("usage.total", usage.getTotal());
         }
+        NodeImages images = heartbeat.getImages();
+        range("images.cached", images.getCachedCount(), AgentLimits.IMAGES_PER_MESSAGE_MAX);
+        range("images.pulls", images.getPullsCount(), AgentLimits.IMAGES_PER_MESSAGE_MAX);
+        images.getCachedList().forEach(cached -> reference("images.cached", cached));
+        images.getPullsList().forEach(pull -> reference("images.pulls", pull.getReference()));
         Telemetry telemetry = heartbeat.getTelemetry();
         range("telemetry.devices", telemetry.getDevicesCount(), NodeLimits.DEVICES_PER_NODE_MAX);
         for (DeviceTelemetry device : telemetry.getDevicesList()) {
             range("telemetry.devices.ordinal", device.getOrdinal(), NodeLimits.DEVICES_PER_NODE_MAX);
         }
+    }
+
+    /** A complete reference is longer than one as it was written. */
+    private static void reference(String field, String value) {
+        Problems.length(field, value, 2 * ImageReference.CHARS_MAX);
     }
 
     private static void reportedDevices(String field, List<DeviceReport> devices) {

@@ -1,5 +1,6 @@
 package io.surestate.server.subsystem.node.telemetry;
 
+import io.surestate.api.v1.NodeImages;
 import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.LiveUsage;
 import io.surestate.api.v1.NodeTelemetry;
@@ -23,6 +24,7 @@ final class ObservedNode {
     private NodePressure nodePressure = NodePressure.NONE;
     private long heardNanos;
     private Map<String, LiveUsage> usage = Map.of();
+    private NodeImages images = NodeImages.getDefaultInstance();
 
     synchronized void heard(Telemetry telemetry, List<LiveUsage> tasks, long nanos) {
         usage = tasks.stream()
@@ -40,6 +42,14 @@ final class ObservedNode {
                         .clearMemoryBandwidthBytesPerSecond()
                         .build();
         heardNanos = nanos;
+    }
+
+    synchronized void heard(NodeImages reported) {
+        images = reported;
+    }
+
+    synchronized NodeImages images() {
+        return images;
     }
 
     synchronized Optional<LiveUsage> usage(String allocationId, long nanos) {

@@ -1,5 +1,7 @@
 package io.surestate.server.subsystem.node.telemetry;
 
+import io.surestate.api.v1.ImagePull;
+import io.surestate.api.v1.NodeImages;
 import io.surestate.api.v1.LiveUsage;
 import io.surestate.api.v1.NodeTelemetry;
 import io.surestate.api.v1.Telemetry;
@@ -37,6 +39,24 @@ public final class TelemetryCache implements NodeSignals {
     /** As above, with the use of all measured tasks of the node. */
     public void heard(String node, Telemetry telemetry, List<LiveUsage> usage) {
         byNode.computeIfAbsent(node, first -> new ObservedNode()).heard(telemetry, usage, monotonicNanos.getAsLong());
+    }
+
+    public void imagesHeard(String node, NodeImages images) {
+        byNode.computeIfAbsent(node, first -> new ObservedNode()).heard(images);
+    }
+
+    /** The pulls in progress on a node. */
+    public List<ImagePull> pulls(String node) {
+        return Optional.ofNullable(byNode.get(node))
+                .map(observed -> observed.images().getPullsList())
+                .orElse(List.of());
+    }
+
+    @Override
+    public boolean hasImages(String node, List<String> references) {
+        return Optional.ofNullable(byNode.get(node))
+                .filter(observed -> observed.images().getCachedList().containsAll(references))
+                .isPresent();
     }
 
     /** What a task uses; empty = unknown, or not heard of lately. */

@@ -1,0 +1,34 @@
+package io.surestate.api;
+
+import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.TaskGroup;
+import java.util.Optional;
+
+/** The job fields that agents of 0.2.0 and older do not know. They would ignore most of them, so they never get such a task. */
+public final class AgentFeatures {
+    /** Both releases report it. */
+    private static final String RELEASED_VERSION = "0.1.0";
+
+    private AgentFeatures() {}
+
+    public static boolean areSupportedBy(String agentVersion) {
+        return !agentVersion.equals(RELEASED_VERSION);
+    }
+
+    /** The first such field that a group of a job uses. */
+    public static Optional<String> usedBy(JobSpec job, TaskGroup group) {
+        if (group.getImage().isEmpty()) {
+            return Optional.empty();
+        }
+        if (!group.getImage().startsWith("/")) {
+            return Optional.of("image");
+        }
+        if (group.getInitContainersCount() > 0) {
+            return Optional.of("initContainers");
+        }
+        if (group.getPreferImageEnv()) {
+            return Optional.of("preferImageEnv");
+        }
+        return group.getOutput().isEmpty() && group.getError().isEmpty() ? Optional.empty() : Optional.of("output");
+    }
+}
