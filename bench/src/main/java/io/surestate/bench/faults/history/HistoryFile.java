@@ -8,6 +8,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ public final class HistoryFile implements Consumer<Event>, AutoCloseable {
             .registerSubtypes(Event.class.getPermittedSubclasses())
             .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
             .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .build();
 
     private final Writer out;
@@ -31,14 +33,28 @@ public final class HistoryFile implements Consumer<Event>, AutoCloseable {
     public static History read(Path file) throws IOException {
         List<Event> events = new ArrayList<>();
         try (BufferedReader lines = Files.newBufferedReader(file)) {
-            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                events.add(JSON.readValue(line, Event.class));
+            int number = 1;
+            for (String line = lines.readLine(); line != null; line = lines.readLine(), number++) {
+                if (!line.isBlank()) {
+                    events.add(event(number, line));
+                }
             }
-        } catch (JsonProcessingException malformed) {
-            throw new IOException(
-                    "line " + (events.size() + 1) + " is no event: " + malformed.getOriginalMessage(), malformed);
+        } catch (CharacterCodingException binary) {
+            throw new IOException("not UTF-8 text (expected: the history.jsonl of a campaign)", binary);
         }
         return new History(events);
+    }
+
+    private static Event event(int number, String line) throws IOException {
+        try {
+            Event event = JSON.readValue(line, Event.class);
+            if (event == null) {
+                throw new IOException("line " + number + " is no event: null");
+            }
+            return event;
+        } catch (JsonProcessingException malformed) {
+            throw new IOException("line " + number + " is no event: " + malformed.getOriginalMessage(), malformed);
+        }
     }
 
     @Override
