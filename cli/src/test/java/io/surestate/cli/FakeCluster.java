@@ -305,7 +305,8 @@ public final class FakeCluster implements AutoCloseable {
 
         @Override
         public void listNodes(ListNodesRequest request, StreamObserver<ListNodesResponse> caller) {
-            answer(
+            scripted(
+                    request,
                     caller,
                     ListNodesResponse.newBuilder()
                             .addNodes(Samples.node())

@@ -54,7 +54,9 @@ public final class NodeList extends ClusterCommand {
         if (watch.enabled()) {
             follow(session, listed, printer);
         } else if (nodes.isEmpty() && output.format() == OutputFormat.TABLE) {
-            context.err().println("No nodes: no agent has registered yet.");
+            context.err()
+                    .println(
+                            "No nodes. To add one, start surestate-agent on it. If an agent runs already, its log says why it cannot register; see docs/operate/troubleshooting.md.");
         } else {
             printer.many(
                     "nodes",
