@@ -73,14 +73,17 @@ public final class AgentMain implements Callable<Integer> {
         System.exit(new CommandLine(new AgentMain(System.err)).execute(args));
     }
 
+    private static void checkHooks(AgentConfig config) {
+        set(config.hooks()).requireExecutable();
+    }
+
     @Override
     public Integer call() {
         List<AgentConfig> effective = new ArrayList<>();
         try {
             for (Path config : configs) {
-                AgentConfig read =
-                        named(ConfigFile.read(config, AgentConfig.class).relativeTo(config));
-                AgentConfig.set(read.hooks()).requireExecutable();
+                AgentConfig read = named(ConfigFile.read(config, AgentConfig.class, AgentMain::checkHooks)
+                        .relativeTo(config));
                 effective.add(sysfsRoot.isEmpty() ? read : read.rooted(sysfsRoot));
             }
         } catch (ConfigException | IllegalArgumentException e) {

@@ -62,8 +62,12 @@ public record HooksConfig(
     public record JobHook(
             @Nullable String program, @Nullable Duration timeout) {
         public JobHook {
-            absolute("hooks.prolog or epilog: program", program);
-            timeout = time("hooks.prolog or epilog: timeout", timeout, Duration.ofMinutes(5));
+            timeout = timeout == null ? Duration.ofMinutes(5) : timeout;
+        }
+
+        private void check(String field) {
+            absolute(field + ".program", program);
+            inRange(field + ".timeout", Objects.requireNonNull(timeout));
         }
     }
 
@@ -96,17 +100,22 @@ public record HooksConfig(
         Ranges.problem("hooks.checks", checks.size(), 0, NodeLimits.CHECKS_PER_NODE_MAX)
                 .ifPresent(HooksConfig::refuse);
         Set<String> names = new HashSet<>();
-        for (Check check : checks) {
-            if (!names.add(String.valueOf(check.name()))) {
-                refuse(Names.message(
-                        "hooks.checks.name", String.valueOf(check.name()), "a name that no other check has"));
+        for (int i = 0; i < checks.size(); i++) {
+            String name = String.valueOf(checks.get(i).name());
+            if (!names.add(name)) {
+                refuse(Names.message("hooks.checks[" + i + "].name", name, "a name that no other check has"));
             }
         }
+        Optional.ofNullable(prolog).ifPresent(hook -> hook.check("hooks.prolog"));
+        Optional.ofNullable(epilog).ifPresent(hook -> hook.check("hooks.epilog"));
     }
 
     /** A mistyped path would otherwise fail as a hook does, and have the node drained and repaired. */
     void requireExecutable() {
-        Objects.requireNonNull(checks).forEach(check -> executable("checks", check.program()));
+        List<Check> all = Objects.requireNonNull(checks);
+        for (int i = 0; i < all.size(); i++) {
+            executable("checks[" + i + "]", all.get(i).program());
+        }
         Optional.ofNullable(prolog).ifPresent(hook -> executable("prolog", hook.program()));
         Optional.ofNullable(epilog).ifPresent(hook -> executable("epilog", hook.program()));
         Optional.ofNullable(repair).ifPresent(hook -> executable("repair", hook.program()));
@@ -128,13 +137,17 @@ public record HooksConfig(
 
     private static Duration time(String field, @Nullable Duration given, Duration otherwise) {
         Duration time = given == null ? otherwise : given;
+        inRange(field, time);
+        return time;
+    }
+
+    private static void inRange(String field, Duration time) {
         Ranges.durationProblem(
                         field,
                         time.toMillis(),
                         Duration.ofSeconds(1).toMillis(),
                         Duration.ofDays(1).toMillis())
                 .ifPresent(HooksConfig::refuse);
-        return time;
     }
 
     private static void refuse(String message) {

@@ -126,7 +126,7 @@ class AgentConfigTest {
                 "discovery: {plugins: [/a/x, /b/x]}|discovery.plugins: \"/b/x\" (expected: an absolute path",
                 "discovery: {programLimit: 2h}|discovery.programLimit",
                 "hooks: {prolog: {program: p}}|program: \"p\" (expected: an absolute path)",
-                "hooks: {checks: [{name: a, program: /a}, {name: a, program: /b}]}|hooks.checks.name",
+                "hooks: {checks: [{name: a, program: /a}, {name: a, program: /b}]}|hooks.checks[1].name",
                 "hooks: {checks: [{name: a, program: /a, interval: 0s}]}|hooks.checks.interval",
                 "hooks: {repair: {program: /r, attempts: 0}}|hooks.repair.attempts",
             })
@@ -175,5 +175,35 @@ class AgentConfigTest {
     void textIsKeptAsWritten() {
         assertThat(parse(LEAST + "labels:\n  a:\n  b: 010\n  c: OFF\n").labels())
                 .isEqualTo(Map.of("a", "", "b", "010", "c", "OFF"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "name: b|name: a|5: hooks.checks[1].name: ",
+                "interval: 2s|interval: 0s|7: hooks.checks.interval: ",
+                "program: /b|drain: true|5: hooks.checks.program: ",
+                "program: /p|program: p|9: hooks.prolog.program: ",
+                "timeout: 3s|timeout: 2d|12: hooks.epilog.timeout: ",
+                "stopGrace: 4s|stopGrace: 2h|13: stopGrace: "
+            })
+    void aBadValueIsNamedWithItsLine(String good, String bad, String message) {
+        String yaml = """
+                hooks:
+                  checks:
+                    - name: a
+                      program: /a
+                    - name: b
+                      program: /b
+                      interval: 2s
+                  prolog:
+                    program: /p
+                  epilog:
+                    program: /e
+                    timeout: 3s
+                stopGrace: 4s
+                """;
+        assertThatThrownBy(() -> parse(yaml.replace(good, bad) + LEAST)).hasMessageContaining(":" + message);
     }
 }

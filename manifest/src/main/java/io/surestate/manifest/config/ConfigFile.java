@@ -34,6 +34,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Reads a YAML configuration file into a record and writes the effective configuration back. Unknown and duplicate keys are errors
@@ -47,6 +48,11 @@ public final class ConfigFile {
 
     /** Reads the file; every problem is a {@link ConfigException} that begins with the file's name. */
     public static <T extends Record> T read(Path file, Class<T> type) {
+        return read(file, type, config -> {});
+    }
+
+    /** With a further check, whose {@link IllegalArgumentException} is shown like those of the record. */
+    public static <T extends Record> T read(Path file, Class<T> type, Consumer<T> check) {
         try {
             long size = Files.size(file);
             if (size > FileLimits.MANIFEST_BYTES_MAX) {
@@ -57,7 +63,13 @@ public final class ConfigFile {
             if (yaml.indexOf('\0') >= 0) {
                 throw notUtf8(file);
             }
-            return parse(file.toString(), yaml, type);
+            T config = parse(file.toString(), yaml, type);
+            try {
+                check.accept(config);
+            } catch (IllegalArgumentException refused) {
+                throw located(file.toString(), yaml, "", causeMessage(refused));
+            }
+            return config;
         } catch (CharacterCodingException otherEncoding) {
             throw notUtf8(file);
         } catch (AccessDeniedException denied) {
@@ -104,10 +116,22 @@ public final class ConfigFile {
                 }
                 return config;
             } catch (ValueInstantiationException refused) {
-                throw new ConfigException(source + ": " + causeMessage(refused));
+                throw located(
+                        source, document, refused.getPath().isEmpty() ? "" : path(refused), causeMessage(refused));
             } catch (JsonMappingException bad) {
                 throw new ConfigException(at(source, parser.currentTokenLocation()) + badValue(bad, parser));
             }
+        }
+    }
+
+    private static ConfigException located(String source, String document, String section, String message)
+            throws IOException {
+        try (JsonParser parser = MAPPER.createParser(document)) {
+            String line = new KeyLines(parser)
+                    .of(section, message)
+                    .map(number -> ":" + number)
+                    .orElse("");
+            return new ConfigException(source + line + ": " + message);
         }
     }
 

@@ -159,4 +159,13 @@ class ConfigFileTest {
         Path file = Files.writeString(directory.resolve("a.yaml"), "name: é\n", StandardCharsets.ISO_8859_1);
         assertThatThrownBy(() -> ConfigFile.read(file, Sample.class)).hasMessageContaining("a.yaml: not UTF-8 text");
     }
+
+    @Test
+    void aFurtherCheckNamesFileAndLine(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("a.yaml"), "name: a\npeers:\n  - {id: a}\n  - {id: b}\n");
+        assertThatThrownBy(() -> ConfigFile.read(file, Sample.class, sample -> {
+                    throw new IllegalArgumentException("peers[1].id: unknown");
+                }))
+                .hasMessage(file + ":4: peers[1].id: unknown");
+    }
 }
