@@ -4,8 +4,11 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import io.surestate.api.Names;
+import io.surestate.api.limits.JobLimits;
+import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Resources;
+import io.surestate.api.v1.TenantLimits;
 import io.surestate.api.v1.Unit;
 import io.surestate.manifest.Quantity;
 import java.util.Locale;
@@ -16,6 +19,10 @@ final class Scalars {
     private Scalars() {}
 
     static Object read(Tokens tokens, String path, FieldDescriptor field, Unit unit) {
+        Optional<Number> unlimited = unlimited(field);
+        if (unlimited.isPresent() && tokens.text().matches("(?i)infinite|unlimited")) {
+            return unlimited.get();
+        }
         if (unit != Unit.UNIT_UNSPECIFIED) {
             return amount(tokens, path, field, unit);
         }
@@ -50,9 +57,6 @@ final class Scalars {
     }
 
     private static Object amount(Tokens tokens, String path, FieldDescriptor field, Unit unit) {
-        if (isTimeLimit(field) && tokens.text().matches("(?i)infinite|unlimited")) {
-            return 0L;
-        }
         boolean written =
                 tokens.token() == JsonToken.VALUE_STRING || tokens.token().isNumeric();
         try {
@@ -86,6 +90,21 @@ final class Scalars {
     private static boolean isMemoryRequest(FieldDescriptor field) {
         return field.getContainingType().equals(Resources.getDescriptor())
                 && field.getNumber() == Resources.MEMORY_BYTES_FIELD_NUMBER;
+    }
+
+    /** The value that limits nothing, if the field is a limit. */
+    private static Optional<Number> unlimited(FieldDescriptor field) {
+        if (!field.getContainingType().equals(TenantLimits.getDescriptor())) {
+            return isTimeLimit(field) ? Optional.of(0L) : Optional.empty();
+        }
+        return switch (field.getNumber()) {
+            case TenantLimits.MAX_PENDING_JOBS_FIELD_NUMBER, TenantLimits.MAX_PENDING_TASKS_FIELD_NUMBER ->
+                Optional.of(SchedulingLimits.PENDING_LIMIT_MAX);
+            case TenantLimits.MAX_PRIORITY_FIELD_NUMBER -> Optional.of(JobLimits.PRIORITY_ABSOLUTE_MAX);
+            case TenantLimits.DEFAULT_TIME_LIMIT_MILLIS_FIELD_NUMBER, TenantLimits.MAX_TIME_LIMIT_MILLIS_FIELD_NUMBER ->
+                Optional.of(0L);
+            default -> Optional.empty();
+        };
     }
 
     private static boolean isTimeLimit(FieldDescriptor field) {

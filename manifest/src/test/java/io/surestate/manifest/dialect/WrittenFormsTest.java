@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.surestate.api.Text;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.TaskGroup;
+import io.surestate.api.v1.TenantLimits;
 import io.surestate.manifest.Quantity;
 import java.io.IOException;
 import java.time.Instant;
@@ -108,5 +109,28 @@ class WrittenFormsTest {
     @Test
     void aTimeLimitMayBeInfinite() {
         assertThat(job("timeLimit: infinite")).isEqualTo(job(""));
+    }
+
+    private static TenantLimits limits(String keys) {
+        TenantLimits.Builder limits = TenantLimits.newBuilder();
+        new ManifestReader().read("f", keys, limits);
+        return limits.build();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "maxPendingJobs,1000000000",
+        "maxPendingTasks,1000000000",
+        "maxPriority,1000",
+        "defaultTimeLimit,0s",
+        "maxTimeLimit,0s"
+    })
+    void aLimitOfATenantMayBeUnlimited(String key, String meant) {
+        assertThat(limits(key + ": unlimited")).isEqualTo(limits(key + ": " + meant));
+    }
+
+    @Test
+    void aCountOfTasksMayNotBeUnlimited() {
+        assertThatThrownBy(() -> group("count: unlimited")).hasMessageContaining("a whole number");
     }
 }
