@@ -54,4 +54,9 @@ public interface SchedulingLimits {
 
     /** The largest limit on the pending jobs or tasks of a tenant. */
     int PENDING_LIMIT_MAX = 1_000_000_000;
+
+    /** The shortest time before an idle policy warns, and between its warning and the cancel. */
+    long IDLE_POLICY_MILLIS_MIN = 1_000;
+
+    long IDLE_POLICY_MILLIS_MAX = 365 * 86_400_000L;
 }

@@ -21,8 +21,6 @@ import java.util.TreeMap;
 
 /** Tenants, with their weights, quotas and limits. */
 public final class TenantKind extends ResourceKind<Tenant> {
-    private static final long IDLE_MILLIS_MIN = 1_000;
-    private static final long IDLE_MILLIS_MAX = 365 * 86_400_000L;
 
     TenantKind() {
         super(KindCase.TENANT, Tenant.class, Tenant.parser(), Tenant::getName, SchedulingLimits.TENANTS_MAX);
@@ -51,10 +49,18 @@ public final class TenantKind extends ResourceKind<Tenant> {
         long warn = requested.getWarnAfterMillis();
         long cancel = requested.getCancelAfterMillis();
         if (warn != 0 || cancel != 0) {
-            require(Ranges.durationProblem("idlePolicy.warnAfter", warn, IDLE_MILLIS_MIN, IDLE_MILLIS_MAX));
+            require(Ranges.durationProblem(
+                    "idlePolicy.warnAfter",
+                    warn,
+                    SchedulingLimits.IDLE_POLICY_MILLIS_MIN,
+                    SchedulingLimits.IDLE_POLICY_MILLIS_MAX));
         }
         if (cancel != 0) {
-            require(Ranges.durationProblem("idlePolicy.cancelAfter", cancel, warn + IDLE_MILLIS_MIN, IDLE_MILLIS_MAX));
+            require(Ranges.durationProblem(
+                    "idlePolicy.cancelAfter",
+                    cancel,
+                    warn + SchedulingLimits.IDLE_POLICY_MILLIS_MIN,
+                    SchedulingLimits.IDLE_POLICY_MILLIS_MAX));
         }
         return IdlePolicy.newBuilder()
                 .setWarnAfterMillis(warn)
