@@ -51,7 +51,15 @@ public interface NodeLimits {
 
     long LEASE_MARGIN_MILLIS_DEFAULT = 2_000;
 
+    long LEASE_MARGIN_MILLIS_MIN = 100;
+
+    long LEASE_MARGIN_MILLIS_MAX = 60_000;
+
     long HEARTBEAT_MILLIS_DEFAULT = 1_000;
+
+    long HEARTBEAT_MILLIS_MIN = 100;
+
+    long HEARTBEAT_MILLIS_MAX = 60_000;
 
     /** Heartbeats that may be missing before a node is suspected. */
     int HEARTBEATS_MISSED_MAX = 3;

@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  *     cluster; later use {@code ssctl apply}. Default: {@code 20s}.
  * @param leaseMargin Extra wait after the lease before a node is declared lost; 100ms to 1m. Only for a new cluster; later use {@code ssctl apply}.
  *     Default: {@code 2s}.
- * @param heartbeat Interval of agent heartbeats; 100ms to 1m, and at most {@code lease}. Only for a new cluster; later use {@code ssctl apply}.
- *     Default: {@code 1s}.
+ * @param heartbeat Interval of agent heartbeats; 100ms to 1m, and at most {@code lease}; more than a third of it gives a warning.
+ *     Only for a new cluster; later use {@code ssctl apply}. Default: {@code 1s}.
  * @param reserveAfter How long a job waits for a backfill reservation where time limits give it no start; 1s to 30d. Only for a new
  *     cluster; later use {@code ssctl apply}. Default: {@code 5m}.
  * @param holdDown How long a device must stay healthy after its second fault, doubling with each further one; 1s to 1d.
@@ -169,8 +169,8 @@ public record ServerConfig(
             throw new IllegalArgumentException("lease: " + lease.toMillis() + "ms (expected: at least "
                     + NodeLimits.LEASE_ELECTIONS_MIN + " times electionTimeout, so that it outlasts an election)");
         }
-        range("leaseMargin", leaseMargin, 100, 60_000);
-        range("heartbeat", heartbeat, 100, 60_000);
+        range("leaseMargin", leaseMargin, NodeLimits.LEASE_MARGIN_MILLIS_MIN, NodeLimits.LEASE_MARGIN_MILLIS_MAX);
+        range("heartbeat", heartbeat, NodeLimits.HEARTBEAT_MILLIS_MIN, NodeLimits.HEARTBEAT_MILLIS_MAX);
         range(
                 "reserveAfter",
                 reserveAfter,
@@ -191,6 +191,16 @@ public record ServerConfig(
         return heartbeatProblem()
                 .or(() -> BootstrapAddresses.problem(
                         servers.stream().map(ServerAddress::voter).toList()));
+    }
+
+    /** What a new cluster accepts from this file although {@code ssctl apply} refuses it. */
+    public Optional<String> bootstrapWarning() {
+        return heartbeat.multipliedBy(NodeLimits.HEARTBEATS_MISSED_MAX).compareTo(lease) <= 0
+                ? Optional.empty()
+                : Optional.of(Names.message(
+                        "heartbeat",
+                        Quantity.formatDuration(heartbeat.toMillis()),
+                        "at most a third of the lease, or leases expire on healthy nodes"));
     }
 
     private Optional<String> heartbeatProblem() {

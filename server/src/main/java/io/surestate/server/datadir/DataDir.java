@@ -9,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A server's data directory, locked by one process and bound to one cluster and server id. A voter on an empty
@@ -18,6 +20,7 @@ public final class DataDir implements AutoCloseable {
     /** The directory in which a restore works. */
     static final String RESTORING = "restore.partial";
 
+    private static final Logger LOG = LoggerFactory.getLogger(DataDir.class);
     private static final long FREE_BYTES_MIN = 64L << 20;
 
     private final Path directory;
@@ -91,6 +94,7 @@ public final class DataDir implements AutoCloseable {
         config.bootstrapProblem().ifPresent(problem -> {
             throw new ConfigException(problem);
         });
+        config.bootstrapWarning().ifPresent(warning -> LOG.warn("The new cluster gets {}", warning));
     }
 
     private static void requireMine(Path directory, DirectoryIdentity found, String mine, FirstStart first)

@@ -3,6 +3,9 @@ package io.surestate.server.datadir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.surestate.manifest.config.ConfigException;
 import io.surestate.manifest.config.ConfigFile;
 import io.surestate.server.config.ServerConfig;
@@ -12,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 class DataDirTest {
     @TempDir
@@ -101,6 +105,26 @@ class DataDirTest {
         DataDir.open(withHeartbeat("20s"), FirstStart.BOOTSTRAP).close();
         // The file was edited between --init and the first start.
         expectRefused(withHeartbeat("21s"), FirstStart.REFUSED, message);
+    }
+
+    @Test
+    void aNewClusterIsWarnedOfAHeartbeatAboveAThirdOfTheLease() {
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        Logger logger = (Logger) LoggerFactory.getLogger(DataDir.class);
+        logger.addAppender(lines);
+        try {
+            DataDir.open(withHeartbeat("6666ms"), FirstStart.BOOTSTRAP).close();
+            DataDir.open(withHeartbeat("7s"), FirstStart.REFUSED).close();
+        } finally {
+            logger.detachAppender(lines);
+        }
+
+        assertThat(lines.list)
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .singleElement()
+                .asString()
+                .contains("heartbeat: \"7s\" (expected: at most a third of the lease");
     }
 
     @Test

@@ -28,8 +28,6 @@ import org.pcollections.TreePMap;
  */
 public final class SettingsKind extends ResourceKind<ClusterSettings> {
     private static final String NAME = "cluster";
-    private static final long INTERVAL_MILLIS_MIN = 100;
-    private static final long INTERVAL_MILLIS_MAX = 60_000;
     private static final ClusterSettings DEFAULTS = ClusterSettings.newBuilder()
             .setLeaseMillis(NodeLimits.LEASE_MILLIS_DEFAULT)
             .setLeaseMarginMillis(NodeLimits.LEASE_MARGIN_MILLIS_DEFAULT)
@@ -52,9 +50,15 @@ public final class SettingsKind extends ResourceKind<ClusterSettings> {
         long lease = settings.getLeaseMillis();
         require(Ranges.durationProblem("lease", lease, NodeLimits.LEASE_MILLIS_MIN, NodeLimits.LEASE_MILLIS_MAX));
         require(Ranges.durationProblem(
-                "leaseMargin", settings.getLeaseMarginMillis(), INTERVAL_MILLIS_MIN, INTERVAL_MILLIS_MAX));
+                "leaseMargin",
+                settings.getLeaseMarginMillis(),
+                NodeLimits.LEASE_MARGIN_MILLIS_MIN,
+                NodeLimits.LEASE_MARGIN_MILLIS_MAX));
         require(Ranges.durationProblem(
-                "heartbeat", settings.getHeartbeatMillis(), INTERVAL_MILLIS_MIN, INTERVAL_MILLIS_MAX));
+                "heartbeat",
+                settings.getHeartbeatMillis(),
+                NodeLimits.HEARTBEAT_MILLIS_MIN,
+                NodeLimits.HEARTBEAT_MILLIS_MAX));
         if (settings.getHeartbeatMillis() * NodeLimits.HEARTBEATS_MISSED_MAX > lease) {
             throw new InvalidResourceException("heartbeat: " + settings.getHeartbeatMillis()
                     + " ms (expected: at most a third of the lease, or leases expire on healthy nodes)");
