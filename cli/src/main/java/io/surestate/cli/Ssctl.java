@@ -76,6 +76,10 @@ import io.surestate.cli.resource.ResourceDiffCommand;
 import io.surestate.cli.resource.ResourceGet;
 import io.surestate.cli.rules.RulesList;
 import io.surestate.cli.rules.RulesSet;
+import io.surestate.cli.secret.SecretDelete;
+import io.surestate.cli.secret.SecretList;
+import io.surestate.cli.secret.SecretReencrypt;
+import io.surestate.cli.secret.SecretSet;
 import io.surestate.cli.setup.ClusterEnrol;
 import io.surestate.cli.setup.ClusterInit;
 import io.surestate.cli.setup.ClusterRenew;
@@ -167,6 +171,7 @@ public final class Ssctl {
         commands.put("cancel", () -> shortcut("cancel", "cancel"));
         commands.put("queue", () -> new QueueShow(context, connection));
         commands.put("usage", () -> new Usage(context, connection));
+        commands.put("secret", () -> new Group("Set, list and delete secrets for jobs.", secretCommands()));
         commands.put("apply", () -> new ResourceApply(context, connection));
         commands.put("get", () -> new ResourceGet(context, connection));
         commands.put("diff", () -> new ResourceDiffCommand(context, connection));
@@ -253,6 +258,15 @@ public final class Ssctl {
         commands.put("fetch", () -> new JobFetch(context, connection));
         commands.put("exec", () -> new JobExec(context, connection));
         commands.put("events", () -> new JobEvents(context, connection));
+        return commands;
+    }
+
+    private Map<String, Supplier<Object>> secretCommands() {
+        Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
+        commands.put("set", () -> new SecretSet(context, connection));
+        commands.put("list", () -> new SecretList(context, connection));
+        commands.put("delete", () -> new SecretDelete(context, connection));
+        commands.put("reencrypt", () -> new SecretReencrypt(context, connection));
         return commands;
     }
 

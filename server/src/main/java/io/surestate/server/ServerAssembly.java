@@ -34,6 +34,7 @@ import io.surestate.server.subsystem.node.NodeSubsystem;
 import io.surestate.server.subsystem.queue.QueueSubsystem;
 import io.surestate.server.subsystem.request.RequestSubsystem;
 import io.surestate.server.subsystem.resource.ResourceSubsystem;
+import io.surestate.server.subsystem.secret.SecretSubsystem;
 import io.surestate.server.subsystem.settings.SettingsSubsystem;
 import io.surestate.server.subsystem.usage.UsageSubsystem;
 import io.surestate.server.subsystem.watch.WatchSubsystem;
@@ -89,6 +90,7 @@ public final class ServerAssembly implements AutoCloseable {
                 new UsageSubsystem(server, core.agents().telemetry()),
                 new QueueSubsystem(server, core.scheduling()),
                 new ResourceSubsystem(server, this::problem),
+                new SecretSubsystem(server, core.agents(), Optional.ofNullable(config.secretKeyFile())),
                 settings(server),
                 new WatchSubsystem(server, core.watchFeed()),
                 new RequestSubsystem(server, core.commit(), memory),

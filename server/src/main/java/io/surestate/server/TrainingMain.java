@@ -128,6 +128,7 @@ public final class TrainingMain {
                 template.logSegment(),
                 BackupConfig.NONE,
                 tls,
+                null,
                 null);
     }
 

@@ -24,6 +24,13 @@ final class ProcessOptions {
     private List<String> env = List.of();
 
     @Option(
+            names = "--secret",
+            paramLabel = SecretOption.SYNTAX,
+            description =
+                    "Give the tasks a secret as a variable, by default its name in capitals, or as a file in $SURESTATE_SECRETS_DIR; may be repeated.")
+    private List<String> secrets = List.of();
+
+    @Option(
             names = "--chdir",
             paramLabel = "DIR",
             description =
@@ -66,6 +73,7 @@ final class ProcessOptions {
     void applyFiles(TaskGroup.Builder group, Submitter submitter) {
         chdir.map(submitter::absolute).ifPresent(group::setWorkingDir);
         error.ifPresent(group::setError);
+        secrets.stream().map(SecretOption::parse).forEach(group::addSecrets);
         for (String word : output) {
             // A bare word is more likely a mistyped format than a file.
             if (!word.matches("[A-Za-z]*")) {

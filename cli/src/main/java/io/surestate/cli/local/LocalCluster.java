@@ -3,6 +3,7 @@ package io.surestate.cli.local;
 import io.surestate.api.Names;
 import io.surestate.cli.setup.ClusterDirectory;
 import io.surestate.cli.setup.HostSpec;
+import io.surestate.cli.setup.SecretKeyFile;
 import io.surestate.client.Credentials;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -118,6 +119,8 @@ public final class LocalCluster implements AutoCloseable {
         Path config = write(
                 server.directory().resolve("surestated.yaml"),
                 LocalConfigs.server(plan.clusterId(), server, plan.servers(), plan.timing(), used)
+                        + LocalConfigs.secretKeys(
+                                SecretKeyFile.create(server.directory().resolveSibling(SecretKeyFile.NAME)))
                         + plan.security()
                                 .map(directory -> LocalConfigs.serverSecurity(directory, id))
                                 .orElse(""));

@@ -65,6 +65,10 @@ final class LocalConfigs {
         return text.toString();
     }
 
+    static String secretKeys(Path file) {
+        return "secretKeyFile: " + quoted(file.toAbsolutePath().toString()) + "\n";
+    }
+
     static String serverSecurity(ClusterDirectory directory, String id) {
         return tls(directory.serverFiles(id)) + "auth: {bootstrapTokenSha256: "
                 + quoted(directory.bootstrapTokenSha256()) + "}\n";

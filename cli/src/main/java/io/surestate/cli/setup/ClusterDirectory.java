@@ -44,6 +44,7 @@ public final class ClusterDirectory {
         }
         ClusterDirectory directory = new ClusterDirectory(root, time);
         directory.issuer.create();
+        SecretKeyFile.create(root.resolve(SecretKeyFile.NAME));
         String token = Tokens.generate();
         ClusterSpec spec = new ClusterSpec(
                 clusterId,
@@ -68,7 +69,16 @@ public final class ClusterDirectory {
     public void enrolServer(HostSpec host, boolean joins, List<String> altNames, Duration validity) {
         ClusterSpec spec = spec();
         TlsFiles files = serverFiles(host.name());
-        writeConfig(files, hostDirectory(host.name()).resolve("surestated.yaml"), spec.serverConfig(host, joins));
+        Path secretKeys = root.resolve(SecretKeyFile.NAME);
+        // A new key would differ from that of the running servers.
+        boolean hasKeys = Files.exists(secretKeys);
+        writeConfig(
+                files,
+                hostDirectory(host.name()).resolve("surestated.yaml"),
+                spec.serverConfig(host, joins) + (hasKeys ? "secretKeyFile: " + SecretKeyFile.NAME + "\n" : ""));
+        if (hasKeys) {
+            SecretKeyFile.copy(secretKeys, hostDirectory(host.name()).resolve(SecretKeyFile.NAME));
+        }
         writeInstaller(host);
         List<String> names = Stream.concat(Stream.of(host.host(), "localhost", "127.0.0.1"), altNames.stream())
                 .toList();

@@ -2,6 +2,7 @@ package io.surestate.manifest.kubernetes;
 
 import io.surestate.api.Names;
 import io.surestate.api.limits.JobLimits;
+import io.surestate.api.v1.SecretRef;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.manifest.dialect.ManifestException;
 import java.util.List;
@@ -26,6 +27,7 @@ final class PodEnvironment {
     private final Map<String, YamlField> configMaps;
     private final String jobName;
     private final Map<String, String> variables = new TreeMap<>(Map.of(INDEX, deferred(INDEX)));
+    private final Map<String, SecretRef> secrets = new TreeMap<>();
     private long substitutedChars;
 
     PodEnvironment(ImportReport report, Map<String, YamlField> configMaps, String jobName) {
@@ -47,7 +49,9 @@ final class PodEnvironment {
             Names.envNameProblem("env", name).ifPresent(problem -> {
                 throw new ManifestException(container.describe(problem));
             });
-            if (value.contains(MARK)) {
+            if (secrets.containsKey(name)) {
+                group.addSecrets(secrets.get(name));
+            } else if (value.contains(MARK)) {
                 exports.append("export " + name + "=" + shellWord(value) + "; ");
             } else {
                 group.addEnvBuilder().setName(name).setValue(value);
@@ -56,7 +60,9 @@ final class PodEnvironment {
         if (exports.isEmpty() && words.stream().noneMatch(word -> word.contains(MARK))) {
             group.addAllCommand(words);
         } else if (group.getImageEntrypoint()) {
-            report.refuse(container.get("command").invalid("a command, to pass on a fieldRef or $(" + INDEX + ")"));
+            report.refuse(container
+                    .get("command")
+                    .invalid("a command, to pass on a fieldRef, a reference to a secret or $(" + INDEX + ")"));
         } else {
             group.addAllCommand(List.of(
                     "sh",
@@ -76,8 +82,12 @@ final class PodEnvironment {
     private void add(YamlField variable) {
         String name = variable.get("name").text();
         YamlField from = variable.get("valueFrom");
-        from.ignore("secretKeyRef").forEach(this::refuseSecret);
-        if (!from.isSet()) {
+        if (secrets.containsKey(name)) {
+            report.refuse(variable.get("name").invalid("a name that no secretKeyRef has"));
+        }
+        if (from.get("secretKeyRef").isSet()) {
+            addSecret(name, from.get("secretKeyRef"));
+        } else if (!from.isSet()) {
             variables.put(name, expand(variable.get("value")));
         } else if (from.get("fieldRef").isSet()) {
             variables.put(name, podField(from.get("fieldRef")));
@@ -92,11 +102,27 @@ final class PodEnvironment {
         });
     }
 
+    private void addSecret(String variable, YamlField reference) {
+        if (reference.get("key").text().isEmpty()) {
+            report.refuse(reference.get("key").invalid("a key of that Secret"));
+        }
+        secrets.put(
+                variable,
+                SecretRef.newBuilder()
+                        .setName(reference.get("name").text())
+                        .setKey(reference.get("key").text())
+                        .setOptional(reference.get("optional").flag())
+                        .setEnv(variable)
+                        .build());
+        variables.put(variable, deferred(variable));
+    }
+
+    /** Only the servers know a secret's keys. */
     private void refuseSecret(YamlField reference) {
         if (reference.get("optional").flag()) {
             report.warn(reference, "no counterpart; ignored");
         } else {
-            report.refuse(reference, "a file that the command reads, since all readers of a job see its variables");
+            report.refuse(reference, "a variable with a secretKeyRef for each key");
         }
     }
 

@@ -4,6 +4,7 @@ import io.surestate.api.v1.TaskGroup;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Translates the volumes that a container mounts. */
@@ -37,6 +38,8 @@ record PodVolumes(ImportOptions options, ImportReport report) {
         if (volume.get("downwardAPI").exists()) {
             // Its files differ for each pod, so no directory can stand in for it.
             report.refuse(volume.get("downwardAPI"), "a variable with a fieldRef, or $JOB_COMPLETION_INDEX");
+        } else if (source.isEmpty() && volume.get("secret").exists() && !options.noImage()) {
+            secretFiles(volume.get("secret"), subPath, target, group);
         } else if (source.isEmpty() && !empty) {
             report.refuse(volume, "--volume " + name(volume) + "=PATH, a directory on the nodes");
         } else if (options.noImage()) {
@@ -53,6 +56,31 @@ record PodVolumes(ImportOptions options, ImportReport report) {
         } else {
             group.addEmptyDirs(target);
         }
+    }
+
+    /** Only the servers know a secret's keys, so the volume or its mount must name them. */
+    private void secretFiles(YamlField secret, String subPath, String target, TaskGroup.Builder group) {
+        report.ignore(secret, "defaultMode");
+        Map<String, String> keyByPath = new TreeMap<>();
+        secret.get("items")
+                .items()
+                .forEach(item -> keyByPath.put(
+                        path(item.get("path").text()), item.get("key").text()));
+        if (keyByPath.isEmpty() && !subPath.isEmpty()) {
+            keyByPath.put(subPath, subPath);
+        }
+        keyByPath.keySet().removeIf(file -> !subPath.isEmpty() && !(file + "/").startsWith(subPath + "/"));
+        if (keyByPath.isEmpty()) {
+            report.refuse(
+                    secret,
+                    "items that name each key, or a subPath that names one; or --volume "
+                            + secret.get("secretName").text() + "=PATH, a directory on the nodes");
+        }
+        keyByPath.forEach((file, key) -> group.addSecretsBuilder()
+                .setName(secret.get("secretName").text())
+                .setKey(key)
+                .setOptional(secret.get("optional").flag())
+                .setPath(path(target + "/" + file.substring(subPath.length()))));
     }
 
     private static boolean isReadOnly(YamlField volume) {

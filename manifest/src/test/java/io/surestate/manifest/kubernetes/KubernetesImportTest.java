@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.TaskGroup;
 import io.surestate.manifest.dialect.ManifestReader;
 import java.util.ArrayList;
 import java.util.List;
@@ -118,6 +119,27 @@ class KubernetesImportTest {
                         "configMapRef.name",
                         "env[0].valueFrom.secretKeyRef",
                         "fieldPath");
+    }
+
+    @Test
+    void secretsBecomeReferencesThatTheCommandCanUse() {
+        TaskGroup group = read(
+                        "",
+                        "volumes: [{name: v, secret: {secretName: tls, items: [{key: k, path: a/b}]}}, {name: w, secret: {secretName: s3}}]",
+                        "command: [x, '$(T)'], env: [{name: T, valueFrom: {secretKeyRef: {name: hf, key: token, optional: true}}}], "
+                                + "volumeMounts: [{name: v, mountPath: /m}, {name: w, mountPath: /etc/s3.cfg, subPath: cfg}]")
+                .getGroups(0);
+        assertThat(group.getSecretsList())
+                .extracting(ref -> String.join(
+                        " ", ref.getName(), ref.getKey(), ref.getEnv() + ref.getPath(), "" + ref.getOptional()))
+                .containsExactly("hf token T true", "tls k /m/a/b false", "s3 cfg /etc/s3.cfg false");
+        assertThat(group.getEnvList()).isEmpty();
+        assertThat(group.getCommand(2)).isEqualTo("exec 'x' ''\"$T\"''");
+        assertThatThrownBy(() -> read(
+                        "",
+                        "volumes: [{name: v, secret: {secretName: tls}}]",
+                        "envFrom: [{secretRef: {name: s}}], volumeMounts: [{name: v, mountPath: /m}]"))
+                .hasMessageContainingAll("a secretKeyRef for each key", "items that name each key");
     }
 
     @Test

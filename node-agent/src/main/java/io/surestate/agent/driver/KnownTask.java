@@ -12,12 +12,12 @@ import io.surestate.api.v1.TaskState;
  * @param report what is true of it now
  */
 public record KnownTask(DesiredTask desired, TaskReport report) {
-    /** Without arguments, environment, mounts and gang, which are large and needed for the start alone. */
+    /** Without arguments, environment, mounts, gang and secrets, which are large or confidential, and needed for the start alone. */
     public static DesiredTask withoutLaunchData(DesiredTask task) {
         TaskGroup.Builder group =
                 task.getGroup().toBuilder().clearEnv().clearMounts().clearCommand();
         task.getGroup().getCommandList().stream().findFirst().ifPresent(group::addCommand);
-        return task.toBuilder().setGroup(group).clearGang().build();
+        return task.toBuilder().setGroup(group).clearGang().clearSecrets().build();
     }
 
     public String allocationId() {

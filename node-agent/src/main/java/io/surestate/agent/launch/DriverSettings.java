@@ -5,6 +5,7 @@ import io.surestate.agent.device.MpsDaemon;
 import io.surestate.agent.host.Accounts;
 import io.surestate.agent.host.Tools;
 import io.surestate.agent.proc.ProcessTable;
+import io.surestate.agent.secret.SecretStore;
 import io.surestate.api.PortRange;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.TaskRef;
@@ -57,6 +58,10 @@ public record DriverSettings(
     public String token(DesiredTask task) {
         return ProcessTable.token(
                 task.getAllocation().getId(), task.getAllocation().getEpoch(), nodeId);
+    }
+
+    public SecretStore secrets() {
+        return new SecretStore(nodeId);
     }
 
     public Optional<CheckpointDirectory> checkpoints(DesiredTask task) {

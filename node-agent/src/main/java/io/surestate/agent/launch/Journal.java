@@ -86,7 +86,7 @@ public final class Journal {
             out.writeInt(MAGIC);
             out.writeUTF(start.incarnation());
             out.writeUTF(start.bootId());
-            byte[] task = start.task().toByteArray();
+            byte[] task = start.task().toBuilder().clearSecrets().build().toByteArray();
             out.writeInt(task.length);
             out.write(task);
             out.writeLong(checksum(bytes.toByteArray()));

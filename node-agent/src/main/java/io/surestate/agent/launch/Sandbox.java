@@ -5,6 +5,7 @@ import io.surestate.agent.environment.HostFiles;
 import io.surestate.agent.host.Account;
 import io.surestate.agent.host.DurableFiles;
 import io.surestate.agent.host.TaskDeniedException;
+import io.surestate.agent.secret.SecretStore;
 import io.surestate.api.Names;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.daemon.Program;
@@ -140,15 +141,16 @@ final class Sandbox {
                     List.of(settings.dataDir()
                             .resolve("sandboxes")
                             .resolve(task.getAllocation().getTask().getJobUid())));
-            add(
-                    fields,
-                    "private",
-                    PRIVATE.stream()
-                            .filter(path -> !mps.mounts().contains(path))
-                            .toList());
+            List<Path> own = PRIVATE.stream()
+                    .filter(path -> !mps.mounts().contains(path))
+                    .toList();
+            add(fields, "private", own);
             add(fields, "share", shared(mps.mounts()));
             add(fields, "expose", exposed());
-            add(fields, "hide", hidden());
+            List<Path> hidden = hidden();
+            // A private directory hides it already.
+            SecretStore.base().filter(base -> isBelow(base, own)).ifPresent(hidden::remove);
+            add(fields, "hide", hidden);
         }
         return fields;
     }
@@ -185,6 +187,7 @@ final class Sandbox {
         for (Path secret : policy.secrets()) {
             paths.add(realPath(secret));
         }
+        SecretStore.base().ifPresent(paths::add);
         return paths;
     }
 

@@ -56,6 +56,9 @@ public final class TaskStart {
     public void check(DesiredTask task) {
         TaskRef ref = task.getAllocation().getTask();
         TaskGroup group = task.getGroup();
+        if (!task.getStartError().isEmpty()) {
+            throw new IllegalArgumentException(task.getStartError());
+        }
         if (!group.getImageEntrypoint()
                 && (group.getCommandCount() == 0 || group.getCommand(0).isEmpty())) {
             throw new IllegalArgumentException(Names.message("command", "", "a program"));
@@ -146,7 +149,9 @@ public final class TaskStart {
         Journal.write(
                 directory,
                 new Journal.Start(task.toBuilder().clearGang().build(), settings.incarnation(), settings.bootId()),
-                plan.with(LaunchOptions.of(task, user, settings.retention())));
+                plan.with(LaunchOptions.of(task, user, settings.retention()))
+                        .with(HostSecrets.write(settings.secrets(), task, directory)
+                                .fields()));
         DurableFiles.sync(settings.tasksDir());
         spawner.launch(directory, settings.incarnation());
     }

@@ -18,6 +18,7 @@ import io.surestate.agent.proc.ProcessScans;
 import io.surestate.agent.proc.ProcessTable;
 import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.DesiredTask;
+import io.surestate.api.v1.SecretValues;
 import io.surestate.api.v1.TaskState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -95,6 +96,7 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
             tasks.put(task.directory().id(), task);
         }
         Set<String> known = Set.copyOf(tasks.keySet());
+        settings.secrets().sweep(known);
         workers.housekeeping().execute(() -> {
             settings.isolation().sweep(known);
             retention.sweep();
@@ -128,7 +130,10 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
             return;
         }
         Executor worker = task.getGroup().getImage().isEmpty() ? workers.files() : workers.images();
-        int bytes = task.getGroup().getSerializedSize();
+        int bytes = task.getGroup().getSerializedSize()
+                + task.getSecretsList().stream()
+                        .mapToInt(SecretValues::getSerializedSize)
+                        .sum();
         queuedBytes.addAndGet(bytes);
         worker.execute(() -> {
             try {
@@ -213,6 +218,7 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
         } catch (IOException e) {
             LOG.warn("Container of allocation {} not deleted: {}", allocationId, e.toString());
         }
+        settings.secrets().remove(allocationId);
         settings.isolation().group(allocationId).ifPresent(ControlGroup::remove);
     }
 

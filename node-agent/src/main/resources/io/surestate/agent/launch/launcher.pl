@@ -76,7 +76,7 @@ sub plan {
     open my $file, '<', 'task.journal' or fail("task.journal: $!");
     local $/ = "\0";
     my %plan = map { $_ => [] } qw(oom door filter folder cores account network variable word ids sandbox private share hide expose pin
-        submit stdout stderr truncate parts);
+        secrets submit stdout stderr truncate parts);
     while (my $field = <$file>) {
         # What follows the last of them is for the agent.
         push @{ $plan{$1} }, $2 if $field =~ /\A(\w+) (.*)\0\z/s;
@@ -138,6 +138,22 @@ sub enter_submit_directory {
     return $entered && @as_account ? ('-C', $directory) : ();
 }
 
+# The variables whose values are secret, each as NAME=VALUE.
+sub secret_variables {
+    my ($plan, $record) = @_;
+    my ($path) = @{ $plan->{secrets} } or return;
+    open my $file, '<', $path or refuse($record, "secrets: $path: $!");
+    local $/ = "\0";
+    chomp(my @secrets = <$file>);
+    return @secrets;
+}
+
+# Anybody can read a command line, so env expands these from its own environment, where their names affect no helper.
+sub hidden_from_arguments {
+    $ENV{"SURESTATE_SECRET_$_"} = $_[$_] for 0 .. $#_;
+    return @_ ? ('-S', join ' ', map { "\${SURESTATE_SECRET_$_}" } 0 .. $#_) : ();
+}
+
 # Executes a program in the plan's directory and account. %context has the sandbox's namespaces, and either the record of a
 # new task or the leader of a running one.
 sub become {
@@ -151,6 +167,7 @@ sub become {
     if (open my $score, '>', '/proc/self/oom_score_adj') {
         syswrite $score, $plan->{oom}[0] // 0;
     }
+    my @secrets = $context{record} || $context{leader} ? secret_variables($plan, $context{record}) : ();
     my $authenticated = @{ $plan->{ids} };
     if ($authenticated) {
         my $error = attempt(sub { @{ $plan->{pin} } ? Sandbox::pin_sources($plan) : Sandbox::confine($plan, @context{qw(namespaces leader)}) });
@@ -164,12 +181,14 @@ sub become {
     push @before, $context{leader} ? ('nsenter', "--net=/proc/$context{leader}/ns/net") : @OWN_NETWORK if @{ $plan->{network} };
     push @before, as_account($plan);
     unshift @variables, map { 'HOME=' . (getpwnam $_)[7] } @{ $plan->{account} };
+    my %secret = map { split /=/, $_, 2 } @secrets;
+    @variables = grep { !exists $secret{s/=.*//sr} } @variables;
     if (@before && !$authenticated) {
         # What comes before the program may have rights that the program's variables must not touch.
         @words = ('sh', '-c', 'exec "$@"', 'sh', @words) if $words[0] =~ /=/;
-        @words = (@before, 'env', '-i', @env_options, @variables, @words);
+        @words = (@before, 'env', '-i', @env_options, hidden_from_arguments(@secrets), @variables, @words);
     } else {
-        %ENV = map { split /=/, $_, 2 } @variables;
+        %ENV = map { split /=/, $_, 2 } @variables, @secrets;
     }
     $SIG{$_} = 'DEFAULT' for qw(HUP INT QUIT PIPE TERM CHLD);
     no warnings 'exec';

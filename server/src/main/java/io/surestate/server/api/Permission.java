@@ -20,10 +20,11 @@ public enum Permission {
             Nodes/GetNode Nodes/ListNodes Nodes/ListTelemetry Nodes/ListRefusedAgents
             Ledger/ListAllocations Ledger/ListHolds Ledger/ListHistory
             Scheduling/ListTenants Scheduling/ListReservations Scheduling/GetQueue Scheduling/ExplainJob
-            Configuration/GetResource Configuration/ListResources Configuration/DiffResources
+            Configuration/GetResource Configuration/ListResources Configuration/DiffResources Secrets/ListSecrets
             Watch/WatchChanges ServerReflection/ServerReflectionInfo"""),
     OWN_REQUESTS("admin operator scheduler user", "Requests/GetOutcome Requests/AcknowledgeOutcomes"),
     JOBS("admin user", "Jobs/SubmitJob Jobs/ResizeJob Jobs/UpdateJob Jobs/ReadOutput Jobs/FetchFiles"),
+    SECRETS("admin user", "Secrets/SetSecret Secrets/DeleteSecret"),
     CANCEL("admin operator user", "Jobs/CancelJob"),
     EXEC("admin user", "Jobs/Exec"),
     PLANS(
@@ -33,7 +34,7 @@ public enum Permission {
             Nodes/FenceNode Nodes/CordonNode Nodes/UncordonNode Nodes/PlanNode Nodes/RemoveNode Nodes/LabelNode
             Cluster/AddServer Cluster/RemoveServer Cluster/Freeze Cluster/Unfreeze Cluster/SetAccelerator
             Cluster/SetCountable Cluster/SetRules Cluster/RaiseFeatureLevel Cluster/SetHistoryLimits
-            Configuration/ApplyResources Configuration/DeleteResources
+            Configuration/ApplyResources Configuration/DeleteResources Secrets/ReencryptSecrets
             Scheduling/CreateTenant Scheduling/UpdateTenant Scheduling/DeleteTenant
             Scheduling/CreateReservation Scheduling/DeleteReservation Scheduling/SetQueueSettings"""),
     DIAGNOSTICS("admin operator server", "Diagnostics/GetDiagnostics"),

@@ -30,10 +30,11 @@ public record VisibleResources(List<ResourceKind<?>> kinds, String tenant) {
                 ResourceKinds.ALL.stream().filter(named::contains).toList(), Authorizer.tenantFilter(""));
     }
 
-    /** All kinds that the current caller may read. */
+    /** All kinds that files describe and that the current caller may read. */
     public static VisibleResources all() {
         return new VisibleResources(
                 ResourceKinds.ALL.stream()
+                        .filter(ResourceKind::isDeclarative)
                         .filter(kind -> !kind.isAdminOnly() || Authorizer.isAuthenticatedAdmin())
                         .toList(),
                 Authorizer.tenantFilter(""));

@@ -50,6 +50,8 @@ import org.jspecify.annotations.Nullable;
  * @param tls Certificates that encrypt all three ports. Relative paths start at this file's directory; changed files are
  *     reloaded. Default: no encryption.
  * @param auth Authentication and roles; needs {@code tls}. Default: every caller may do everything.
+ * @param secretKeyFile File with the keys that encrypt secrets, the same on all servers and outside {@code dataDir}. A
+ *     relative path starts at this file's directory; a changed file is reloaded. Default: none, so no secrets.
  */
 public record ServerConfig(
         String clusterId,
@@ -72,7 +74,9 @@ public record ServerConfig(
         TlsFiles tls,
 
         @JsonInclude(JsonInclude.Include.NON_NULL) @NotEmpty @Nullable
-        AuthConfig auth) {
+        AuthConfig auth,
+
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Path secretKeyFile) {
     private static final String HTTP_DEFAULT = "127.0.0.1:7302";
     public static final Duration ELECTION_TIMEOUT_DEFAULT = Duration.ofSeconds(1);
 
@@ -122,7 +126,8 @@ public record ServerConfig(
             @Nullable String logSegment,
             @Nullable BackupConfig backup,
             @Nullable TlsFiles tls,
-            @Nullable AuthConfig auth) {
+            @Nullable AuthConfig auth,
+            @Nullable Path secretKeyFile) {
         this.clusterId = clusterId == null ? "" : clusterId;
         this.serverId = serverId == null ? "" : serverId;
         this.servers = servers == null ? List.of() : List.copyOf(servers);
@@ -140,6 +145,7 @@ public record ServerConfig(
         this.backup = backup == null ? BackupConfig.NONE : backup;
         this.tls = tls;
         this.auth = auth;
+        this.secretKeyFile = secretKeyFile;
         check();
     }
 
@@ -161,6 +167,12 @@ public record ServerConfig(
         if (auth != null && tls == null) {
             throw new IllegalArgumentException(
                     "auth: given without tls (expected: a tls section too, so that tokens are encrypted)");
+        }
+        if (secretKeyFile != null
+                && secretKeyFile.isAbsolute()
+                && secretKeyFile.normalize().startsWith(dataDir.toAbsolutePath().normalize())) {
+            throw new IllegalArgumentException(Names.message(
+                    "secretKeyFile", secretKeyFile.toString(), "outside dataDir, which holds what it encrypts"));
         }
         hostPort("http", http);
         range("electionTimeout", electionTimeout, 100, 60_000);
@@ -217,12 +229,15 @@ public record ServerConfig(
         if (logSegmentBytes() <= memory.logSegment()) {
             return this;
         }
-        return with(Quantity.formatBytes(memory.logSegment()), tls);
+        return with(Quantity.formatBytes(memory.logSegment()), tls, secretKeyFile);
     }
 
-    /** With certificate paths resolved against the directory of the configuration file. */
+    /** With the paths of certificates and keys resolved against the directory of the configuration file. */
     public ServerConfig relativeTo(Path configFile) {
-        return tls == null ? this : with(logSegment, tls.relativeTo(configFile));
+        return with(
+                logSegment,
+                tls == null ? null : tls.relativeTo(configFile),
+                secretKeyFile == null ? null : configFile.toAbsolutePath().resolveSibling(secretKeyFile));
     }
 
     /** Whether other machines can reach the client or Raft port while callers are not authenticated. */
@@ -234,7 +249,7 @@ public record ServerConfig(
                                 .isLoopback());
     }
 
-    private ServerConfig with(String segment, @Nullable TlsFiles files) {
+    private ServerConfig with(String segment, @Nullable TlsFiles files, @Nullable Path keyFile) {
         return new ServerConfig(
                 clusterId,
                 serverId,
@@ -252,7 +267,8 @@ public record ServerConfig(
                 segment,
                 backup,
                 files,
-                auth);
+                auth,
+                keyFile);
     }
 
     public long logSegmentBytes() {

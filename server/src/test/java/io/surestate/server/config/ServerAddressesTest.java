@@ -36,6 +36,7 @@ class ServerAddressesTest {
                 null,
                 null,
                 null,
+                null,
                 null);
     }
 

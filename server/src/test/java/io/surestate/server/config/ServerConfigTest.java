@@ -56,6 +56,7 @@ public class ServerConfigTest {
                 null,
                 null,
                 null,
+                null,
                 null);
     }
 
@@ -139,6 +140,7 @@ public class ServerConfigTest {
                 null,
                 null,
                 0,
+                null,
                 null,
                 null,
                 null,

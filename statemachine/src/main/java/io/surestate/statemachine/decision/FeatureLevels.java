@@ -68,6 +68,9 @@ public final class FeatureLevels {
     /** Jobs can name images in registries and init containers, and record the digests of their tags. */
     public static final int REGISTRY_IMAGES = 8;
 
+    /** Tenants have secrets, and jobs can refer to them. */
+    public static final int SECRETS = 8;
+
     /** Highest level whose entries this build applies; of new clusters. */
     public static final int NEWEST = 8;
 

@@ -56,6 +56,11 @@ public abstract class ResourceKind<T extends Message> {
         return false;
     }
 
+    /** Whether files describe the objects. Otherwise only a service of their own changes them, and a list of all kinds leaves them out. */
+    public boolean isDeclarative() {
+        return true;
+    }
+
     /** The object as a caller sees it that is bound to this tenant (empty = to none); empty = not at all. */
     public Optional<T> visible(ClusterState state, T object, String tenant) {
         return Optional.of(object);

@@ -10,9 +10,10 @@ public final class ResourceKinds {
     public static final TenantKind TENANT = new TenantKind();
     public static final ReservationKind RESERVATION = new ReservationKind();
     public static final SettingsKind SETTINGS = new SettingsKind();
+    public static final SecretKind SECRET = new SecretKind();
 
     /** By name. */
-    public static final List<ResourceKind<?>> ALL = List.of(RESERVATION, SETTINGS, TENANT, TOKEN);
+    public static final List<ResourceKind<?>> ALL = List.of(RESERVATION, SECRET, SETTINGS, TENANT, TOKEN);
 
     private ResourceKinds() {}
 

@@ -10,6 +10,7 @@ import io.surestate.server.config.ServerConfig;
 import io.surestate.server.config.ServerConfig.ServerAddress;
 import io.surestate.server.subsystem.backup.BackupConfig;
 import io.surestate.tls.TlsFiles;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -171,7 +172,13 @@ public record ClusterLayout(
                 logSegment,
                 BackupConfig.NONE,
                 security.isPresent() ? tls(server) : null,
-                security.map(Security::auth).orElse(null));
+                security.map(Security::auth).orElse(null),
+                Files.exists(secretKeyFile()) ? secretKeyFile() : null);
+    }
+
+    /** Servers that start after a test has written it use it. */
+    public Path secretKeyFile() {
+        return directory.resolve("secrets.key");
     }
 
     public Endpoint endpoint(int server) {

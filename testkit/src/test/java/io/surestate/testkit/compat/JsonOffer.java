@@ -62,6 +62,7 @@ final class JsonOffer {
             entry("reservation list", List.of("")),
             entry("rules list", List.of("")),
             entry("run", List.of("-o json -- true")),
+            entry("secret list", List.of("")),
             entry("server list", List.of("")),
             entry(
                     "simulate",

@@ -62,6 +62,7 @@ public final class Mutations {
      * The command for a validated request.
      *
      * @param tenant under which the request id is kept; the command acts on it unless it names another
+     * @param command has a fingerprint only if a hash of the request must not be stored
      * @param refusal why a request that was not decided yet is not even proposed, given a state; empty = it is
      */
     public record Mutation<Q extends Message, R>(
@@ -190,7 +191,8 @@ public final class Mutations {
                 header.getExpiresMillis() == 0 ? now + ApiLimits.REQUEST_TTL_MILLIS_DEFAULT : header.getExpiresMillis();
         Problems.range("header.expiresMillis (cluster time)", expires, 1, now + ApiLimits.REQUEST_TTL_MILLIS_MAX);
         return command.setRequest(key(ask.tenant(), header.getRequestId()))
-                .setFingerprint(fingerprint(ask.request()))
+                .setFingerprint(
+                        command.getFingerprint().isEmpty() ? fingerprint(ask.request()) : command.getFingerprint())
                 .setExpiresMillis(expires)
                 .build();
     }

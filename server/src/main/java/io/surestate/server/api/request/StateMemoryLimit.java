@@ -106,7 +106,9 @@ public final class StateMemoryLimit {
     }
 
     private long limit(Envelope command) {
-        return command.hasSubmitJob() || command.hasPlanNode() ? bytesMax : bytesMax + bytesMax / HEADROOM_DIVISOR;
+        return command.hasSubmitJob() || command.hasPlanNode() || isSecret(command)
+                ? bytesMax
+                : bytesMax + bytesMax / HEADROOM_DIVISOR;
     }
 
     /** 0 = never refused: it frees something, or is an operator's setting. */
@@ -116,8 +118,15 @@ public final class StateMemoryLimit {
             case COMMIT_PLAN -> growth(command.getCommitPlan().getPlan());
             case HOLD_PLAN -> growth(command.getHoldPlan().getPlan());
             case PLAN_NODE, RESIZE_JOB, UPDATE_JOB -> HeapSize.ofEntity(command);
+            case PUT_RESOURCES -> isSecret(command) ? HeapSize.ofEntity(command) : 0;
             default -> 0;
         };
+    }
+
+    /** A secret that a user sets. Re-encryption, which expects a revision, adds nothing. */
+    private static boolean isSecret(Envelope command) {
+        return command.getPutResources().getResourcesList().stream()
+                .anyMatch(resource -> resource.hasSecret() && !resource.hasExpectedRevision());
     }
 
     private static long growth(Plan plan) {

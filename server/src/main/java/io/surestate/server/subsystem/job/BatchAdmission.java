@@ -152,6 +152,9 @@ final class BatchAdmission {
         if (spec.getStopGraceMillis() != 0) {
             return FeatureLevels.STOP_GRACE;
         }
+        if (spec.getGroupsList().stream().anyMatch(group -> group.getSecretsCount() > 0)) {
+            return FeatureLevels.SECRETS;
+        }
         if (spec.getGroupsList().stream()
                 .anyMatch(group -> AgentFeatures.usedBy(spec, group).isPresent())) {
             return FeatureLevels.REGISTRY_IMAGES;

@@ -1,8 +1,7 @@
 package io.surestate.server.subsystem.job;
 
-import io.surestate.api.v1.InitContainer;
-import io.surestate.api.InitContainers;
 import io.surestate.api.GroupSize;
+import io.surestate.api.InitContainers;
 import io.surestate.api.Names;
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.limits.JobLimits;
@@ -10,6 +9,7 @@ import io.surestate.api.v1.CheckpointPolicy;
 import io.surestate.api.v1.CheckpointSignal;
 import io.surestate.api.v1.EnvVar;
 import io.surestate.api.v1.ExitCodes;
+import io.surestate.api.v1.InitContainer;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.JobType;
@@ -196,6 +196,7 @@ public final class JobAdmission {
         }
         absolutePath(at + ".workingDir", request.getWorkingDir());
         RuntimeEnvironmentAdmission.check(at, request);
+        SecretAdmission.check(at + ".secrets", request);
     }
 
     private static void size(String at, TaskGroup request) {

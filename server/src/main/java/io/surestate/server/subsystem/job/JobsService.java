@@ -1,6 +1,5 @@
 package io.surestate.server.subsystem.job;
 
-import io.surestate.server.subsystem.node.telemetry.TelemetryCache;
 import com.google.protobuf.Message;
 import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
@@ -62,6 +61,7 @@ import io.surestate.server.replication.commit.CommandOutcome;
 import io.surestate.server.subsystem.job.batch.JobScope;
 import io.surestate.server.subsystem.node.relay.ExecRelay;
 import io.surestate.server.subsystem.node.relay.OutputRelay;
+import io.surestate.server.subsystem.node.telemetry.TelemetryCache;
 import io.surestate.server.subsystem.scheduling.Feasibility;
 import io.surestate.server.subsystem.scheduling.SchedulingLoop;
 import io.surestate.statemachine.StateView;
@@ -137,6 +137,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                                 outcome.getRejected().getCode(),
                                 outcome.getRejected().getMessage()))
                         .or(() -> BatchAdmission.refusal(view, admitted))
+                        .or(() -> SecretAdmission.refusal(view.state(), admitted))
                         .or(() -> request.getAllowFuture() ? Optional.empty() : feasibility.refusal(view, admitted)),
                 done -> SubmitJobResponse.newBuilder()
                         // A job that is only validated has no uid.

@@ -59,7 +59,10 @@ final class ResourceAdmission {
     static List<ResourceRef> references(List<ResourceRef> references) {
         Problems.range("resources", references.size(), 1, ApiLimits.RESOURCES_PER_REQUEST_MAX);
         for (ResourceRef reference : references) {
-            VisibleResources.kind("kind", reference.getKind());
+            if (!VisibleResources.kind("kind", reference.getKind()).isDeclarative()) {
+                throw Problems.invalid(
+                        "kind: " + reference.getKind() + " (expected: ssctl " + reference.getKind() + " delete)");
+            }
             Problems.range("name (characters)", reference.getName().length(), 1, ApiLimits.NAME_CHARS_MAX);
         }
         once(references.stream().map(reference -> reference.getKind() + "/" + reference.getName()));

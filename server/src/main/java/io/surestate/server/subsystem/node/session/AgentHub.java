@@ -110,6 +110,11 @@ public final class AgentHub implements Controller {
         this.self = self;
     }
 
+    /** Before the first agent connects. */
+    public void setStartData(StartData startData) {
+        desiredStates.setStartData(startData);
+    }
+
     @Override
     public void begin(long term) {
         leading = true;

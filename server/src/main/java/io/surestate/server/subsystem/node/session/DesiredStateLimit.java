@@ -65,6 +65,7 @@ final class DesiredStateLimit {
                 .clearGroup()
                 .clearRank()
                 .clearImages()
+                .clearSecrets()
                 .clearDevicePeers()
                 .clearJobName()
                 .clearDisplayName()

@@ -32,6 +32,7 @@ final class DesiredStateUpdates {
     private final Map<String, Resend> resends = new HashMap<>();
 
     private long resendCheckNanos;
+    private volatile StartData startData = StartData.NONE;
 
     private record Resend(long dueNanos, long intervalMillis) {}
 
@@ -47,6 +48,10 @@ final class DesiredStateUpdates {
         this.changed = changed;
         this.sessions = sessions;
         this.monotonicNanos = monotonicNanos;
+    }
+
+    void setStartData(StartData startData) {
+        this.startData = startData;
     }
 
     /** No agent is registered in the new term yet; each is sent everything when it is. */
@@ -93,7 +98,7 @@ final class DesiredStateUpdates {
         if (!session.isDesiredStateDue(nowNanos)) {
             return false;
         }
-        DesiredState desired = DesiredTasks.of(rankCache, session.node());
+        DesiredState desired = DesiredTasks.of(rankCache, session.node(), startData);
         if (!window.acquire(session.link(), desired.getSerializedSize())) {
             session.postponeDesiredState(nowNanos);
             return false;

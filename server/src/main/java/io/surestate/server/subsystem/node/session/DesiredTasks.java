@@ -1,10 +1,6 @@
 package io.surestate.server.subsystem.node.session;
 
 import io.surestate.api.AgentFeatures;
-import io.surestate.api.v1.Node;
-import io.surestate.statemachine.job.ImageDigests;
-import io.surestate.statemachine.state.ClusterState;
-import java.util.List;
 import io.surestate.api.Roles;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.Allocation;
@@ -16,6 +12,7 @@ import io.surestate.api.v1.Gang;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Label;
+import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeHealth;
 import io.surestate.api.v1.Rank;
 import io.surestate.api.v1.RepairOrder;
@@ -23,8 +20,12 @@ import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.TaskRef;
 import io.surestate.api.v1.TaskState;
+import io.surestate.statemachine.job.ImageDigests;
 import io.surestate.statemachine.job.TaskReports;
+import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -37,13 +38,17 @@ final class DesiredTasks {
     private DesiredTasks() {}
 
     /** Tasks and gangs; a revision is for the session to give. */
-    static DesiredState of(GangRanks rankCache, String node) {
+    static DesiredState of(GangRanks rankCache, String node, StartData startData) {
+        // The tasks of a group share one copy.
+        Map<String, DesiredTask> byGroup = new HashMap<>();
+        StartData cached = (state, job, group, name) -> byGroup.computeIfAbsent(
+                job.getUid() + "/" + group.getName(), key -> startData.of(state, job, group, name));
         DesiredState.Builder desired = DesiredState.newBuilder();
         Map<String, Gang> gangs = new TreeMap<>();
         rankCache.state().node(node).ifPresent(entry -> {
             DevicePeers peers = new DevicePeers(rankCache.state(), entry);
             entry.allocations().stream()
-                    .flatMap(allocation -> desired(rankCache, allocation).stream())
+                    .flatMap(allocation -> desired(rankCache, allocation, cached).stream())
                     .map(task -> ranked(task, rankCache, gangs))
                     .forEach(task -> desired.addTasks(task.hasRank() ? peers.addTo(task) : task));
         });
@@ -100,7 +105,7 @@ final class DesiredTasks {
                         .noneMatch(variable -> variable.getName().equals(MASTER_PORT));
     }
 
-    private static Optional<DesiredTask> desired(GangRanks rankCache, Allocation allocation) {
+    private static Optional<DesiredTask> desired(GangRanks rankCache, Allocation allocation, StartData startData) {
         if (!TaskReports.mayRun(allocation)) {
             return Optional.empty();
         }
@@ -109,11 +114,13 @@ final class DesiredTasks {
                         allocation.getTask().getGroup(), allocation.getTask().getIndex())
                 .filter(task -> task.getAttempt() == allocation.getTask().getAttempt())
                 .map(task -> desired(entry, rankCache.group(entry, task.getGroup()), task, allocation))
-                .map(task -> task.getStarted() ? task : forStart(rankCache.state(), entry.job(), task)));
+                .map(task -> task.getStarted() || task.getStop()
+                        ? task
+                        : forStart(rankCache.state(), entry.job(), task, startData)));
         return owned.or(() -> Optional.of(orphan(allocation)));
     }
 
-    private static DesiredTask forStart(ClusterState state, Job job, DesiredTask task) {
+    private static DesiredTask forStart(ClusterState state, Job job, DesiredTask task, StartData startData) {
         Optional<String> field = AgentFeatures.usedBy(job.getSpec(), task.getGroup());
         if (field.isEmpty()) {
             return task;
@@ -122,6 +129,7 @@ final class DesiredTasks {
         return AgentFeatures.areSupportedBy(node.getStatus().getAgentVersion())
                 ? task.toBuilder()
                         .addAllImages(ImageDigests.of(state, job, task.getGroup()))
+                        .mergeFrom(startData.of(state, job, task.getGroup(), node.getName()))
                         .build()
                 : refusal(task, field.get());
     }

@@ -19,7 +19,8 @@ class DesiredTasksTest {
                 spec -> spec.addAnnotationsBuilder().setKey("slurm/job-name").setValue("x"));
         cluster.submit("own", spec -> spec.setStopGraceMillis(2_000));
 
-        assertThat(DesiredTasks.of(new GangRanks(cluster.server.state()), "n1").getTasksList())
+        assertThat(DesiredTasks.of(new GangRanks(cluster.server.state()), "n1", StartData.NONE)
+                        .getTasksList())
                 .extracting(DesiredTask::getGraceMillis, DesiredTask::getGraceExplicit)
                 .containsExactly(tuple(5_000L, false), tuple(30_000L, false), tuple(2_000L, true));
     }

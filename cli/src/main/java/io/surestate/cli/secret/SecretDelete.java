@@ -1,0 +1,41 @@
+package io.surestate.cli.secret;
+
+import io.surestate.api.v1.DeleteSecretRequest;
+import io.surestate.api.v1.SecretsGrpc;
+import io.surestate.cli.CliContext;
+import io.surestate.cli.ExitCode;
+import io.surestate.cli.connect.ClusterCommand;
+import io.surestate.cli.connect.Connection;
+import io.surestate.cli.connect.Session;
+import io.surestate.cli.input.RequestIdOption;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** Deletes a secret ({@code ssctl secret delete}). */
+@Command(
+        description = "Delete a secret. Running tasks keep its values; tasks that need it fail when they start.",
+        footer = {"", "Example:", "  ssctl secret delete hf-token"})
+public final class SecretDelete extends ClusterCommand {
+    @Parameters(paramLabel = "NAME", description = "Name of the secret in your tenant.")
+    private String name = "";
+
+    @Mixin
+    private final RequestIdOption mutation = new RequestIdOption();
+
+    public SecretDelete(CliContext context, Connection connection) {
+        super(context, connection);
+    }
+
+    @Override
+    protected int execute(Session session) {
+        session.call(
+                SecretsGrpc.getDeleteSecretMethod(),
+                DeleteSecretRequest.newBuilder()
+                        .setHeader(session.header(mutation.requestId()))
+                        .setName(name)
+                        .build());
+        context.out().println("secret " + name + " deleted");
+        return ExitCode.DONE;
+    }
+}

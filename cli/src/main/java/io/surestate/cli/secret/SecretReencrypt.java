@@ -1,0 +1,43 @@
+package io.surestate.cli.secret;
+
+import io.surestate.api.v1.ReencryptSecretsRequest;
+import io.surestate.api.v1.ReencryptSecretsResponse;
+import io.surestate.api.v1.SecretsGrpc;
+import io.surestate.cli.CliContext;
+import io.surestate.cli.CliException;
+import io.surestate.cli.ExitCode;
+import io.surestate.cli.connect.ClusterCommand;
+import io.surestate.cli.connect.Connection;
+import io.surestate.cli.connect.Session;
+import picocli.CommandLine.Command;
+
+/** Finishes the rotation of the key ({@code ssctl secret reencrypt}). */
+@Command(
+        description = "Encrypt the secrets of all tenants with the first key of the servers' secretKeyFile.",
+        footer = {"", "Example:", "  ssctl secret reencrypt"})
+public final class SecretReencrypt extends ClusterCommand {
+    public SecretReencrypt(CliContext context, Connection connection) {
+        super(context, connection);
+    }
+
+    @Override
+    protected int execute(Session session) {
+        int done = 0;
+        ReencryptSecretsResponse reply;
+        do {
+            reply = session.call(
+                    SecretsGrpc.getReencryptSecretsMethod(),
+                    ReencryptSecretsRequest.newBuilder()
+                            .setHeader(session.header(""))
+                            .build());
+            done += reply.getReencrypted();
+        } while (reply.getRemaining() > 0);
+        context.out().println("Secrets re-encrypted with key " + reply.getEncryptionKeyId() + ": " + done);
+        if (reply.getUnreadable() > 0) {
+            throw CliException.refused(
+                    "FAILED: secrets that the leader cannot decrypt: " + reply.getUnreadable()
+                            + " (expected: the keys that ssctl secret list shows in secretKeyFile; or set or delete those secrets)");
+        }
+        return ExitCode.DONE;
+    }
+}

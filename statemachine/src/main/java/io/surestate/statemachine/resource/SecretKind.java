@@ -1,0 +1,66 @@
+package io.surestate.statemachine.resource;
+
+import io.surestate.api.limits.SecretLimits;
+import io.surestate.api.v1.ConfigResource;
+import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.Secret;
+import io.surestate.log.v1.Outcome;
+import io.surestate.statemachine.decision.Outcomes;
+import io.surestate.statemachine.decision.StateTransaction;
+import io.surestate.statemachine.state.ClusterState;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/** The secrets of tenants. The leader encrypts their values before it proposes them, so apply needs no key. */
+public final class SecretKind extends ResourceKind<Secret> {
+    /** No name contains it. */
+    private static final char SEPARATOR = '_';
+
+    SecretKind() {
+        super(ConfigResource.KindCase.SECRET, Secret.class, Secret.parser(), Secret::getId, SecretLimits.SECRETS_MAX);
+    }
+
+    public static String id(String tenant, String name) {
+        return tenant + SEPARATOR + name;
+    }
+
+    public Optional<Secret> find(ClusterState state, String tenant, String name) {
+        return Optional.ofNullable(in(state).get(id(tenant, name)));
+    }
+
+    /** By id. */
+    public SortedMap<String, Secret> ofTenant(ClusterState state, String tenant) {
+        return in(state).subMap(id(tenant, ""), tenant + (char) (SEPARATOR + 1));
+    }
+
+    @Override
+    public Secret admit(Secret secret) {
+        throw new InvalidResourceException("cannot be applied (expected: ssctl secret set)");
+    }
+
+    @Override
+    public boolean isDeclarative() {
+        return false;
+    }
+
+    @Override
+    public Optional<Secret> visible(ClusterState state, Secret object, String tenant) {
+        return tenant.isEmpty() || object.getTenant().equals(tenant)
+                ? Optional.of(object.toBuilder().clearCiphertext().build())
+                : Optional.empty();
+    }
+
+    @Override
+    protected Optional<Outcome> checkPut(ClusterState before, StateTransaction txn, List<Secret> changed) {
+        return changed.stream()
+                .filter(secret -> !in(before).containsKey(secret.getId()))
+                .filter(secret ->
+                        ofTenant(txn.state(), secret.getTenant()).size() > SecretLimits.SECRETS_PER_TENANT_MAX)
+                .findFirst()
+                .map(secret -> Outcomes.rejected(
+                        ErrorCode.ERROR_CODE_ILLEGAL_STATE,
+                        "secret: one too many for tenant " + secret.getTenant() + " (expected: at most "
+                                + SecretLimits.SECRETS_PER_TENANT_MAX + "; delete some first)"));
+    }
+}
