@@ -40,6 +40,7 @@
 
     <archunit.version>1.5.0</archunit.version>
     <commons-compress.version>1.28.0</commons-compress.version>
+    <zstd-jni.version>1.5.7-28</zstd-jni.version>
     <commons-io.version>2.20.0</commons-io.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
@@ -106,6 +107,11 @@
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-compress</artifactId>
         <version>${commons-compress.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.luben</groupId>
+        <artifactId>zstd-jni</artifactId>
+        <version>${zstd-jni.version}</version>
       </dependency>
       <dependency>
         <groupId>commons-io</groupId>

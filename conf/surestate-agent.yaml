@@ -38,11 +38,16 @@ drivers:
   # Default account of tasks, and accounts that jobs may request. Without user, tasks run as the agent, usually root.
   # user: nobody
   # users: [alice, bob]
-  # Directories under which images and mount sources are allowed. Default: none.
+  # Directories under which local images and mount sources are allowed. Default: none.
   # images: [/images]
   # mounts: [/data]
   # Enforce GPU shares with this CUDA MPS daemon (docs/use/isolation.md).
   # mpsPipeDirectory: /run/nvidia-mps
+
+# Images from registries (docs/use/containers.md). By default, jobs may name any registry.
+# containers:
+#   allow: [nvcr.io/nvidia, docker.io/library]
+#   cacheSize: 200Gi
 
 # Time between SIGTERM and SIGKILL (docs/use/jobs.md): the least for jobs that set none, and the most for any job.
 stopGrace: 5s

@@ -26,7 +26,6 @@ import io.surestate.agent.fake.TaskScript;
 import io.surestate.agent.host.AccountMapping;
 import io.surestate.agent.host.Accounts;
 import io.surestate.agent.host.Tools;
-import io.surestate.agent.launch.Containers;
 import io.surestate.agent.launch.DriverSettings;
 import io.surestate.agent.launch.Isolation;
 import io.surestate.agent.launch.JobCredentials;
@@ -37,8 +36,6 @@ import io.surestate.agent.launch.TaskExec;
 import io.surestate.agent.metrics.MetricsEndpoint;
 import io.surestate.agent.net.GrpcAgentLink;
 import io.surestate.agent.net.ProcUptime;
-import io.surestate.agent.oci.AllowedDirectories;
-import io.surestate.agent.oci.ImageStore;
 import io.surestate.agent.output.ArchiveStreams;
 import io.surestate.agent.output.ExecSessions;
 import io.surestate.agent.output.OutputStreams;
@@ -56,6 +53,7 @@ import io.surestate.api.Names;
 import io.surestate.api.PortRange;
 import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.DeviceTelemetry;
+import io.surestate.api.v1.NodeImages;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.client.ClusterClient;
 import io.surestate.client.Credentials;
@@ -78,7 +76,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -89,11 +86,9 @@ final class AgentAssembly {
     private static final Logger LOG = LoggerFactory.getLogger(AgentAssembly.class);
     private static final int FAKE_STREAMS_PER_CONNECTION = 250;
     private static final long FAKE_START_SPREAD_MILLIS = 2_000;
-    private static final long IMAGE_BYTES_MAX = 256L << 30;
-    /** NVLinks, the checkpoint directory, MPS and the use of tasks: each may block a thread. */
-    private static final int OTHER_PROBES = 4;
+    /** NVLinks, the checkpoint directory, MPS, images and the use of tasks: each may block a thread. */
+    private static final int OTHER_PROBES = 5;
 
-    private static final int IMAGES_KEPT_MAX = 16;
     private static final long DISK_BYTES_MIN = 16L << 20;
     private static final long RETENTION_MILLIS = 10_000;
     private static final long TELEMETRY_MILLIS = 5_000;
@@ -168,7 +163,7 @@ final class AgentAssembly {
                         "nvlink", nvlinks.refresh(devices.snapshot().spec())),
                 NVLINK_POLL_MILLIS);
         DriverSettings settings =
-                driverSettings(dataDir, identity, () -> devices.snapshot().spec());
+                driverSettings(dataDir, identity, () -> devices.snapshot().spec(), threads);
         watchTaskPrerequisites(settings, CheckpointMounts.of(dataDir.path()), devices, threads);
         UsageMeter usage = new UsageMeter(proc, dataDir.tasks(), settings::token, devices::telemetry);
         threads.repeatPoll("usage", () -> usage.sample(clock.nowMillis()), AgentLimits.USAGE_SAMPLE_MILLIS);
@@ -212,7 +207,7 @@ final class AgentAssembly {
                                 new ExecSessions(client, new TaskExec(settings, scans.table()), threads.commands()),
                                 new ArchiveStreams(client, new TaskArchive(settings), threads.commands())),
                         devices::snapshot,
-                        telemetry(() -> nvlinks.with(readings(devices, settings.mps())), usage, threads),
+                        telemetry(() -> nvlinks.with(readings(devices, settings.mps())), usage, settings, threads),
                         random,
                         hooks.health()),
                 0);
@@ -291,14 +286,18 @@ final class AgentAssembly {
 
     /** Read on a thread that may be slow. */
     private Supplier<Optional<TelemetrySample>> telemetry(
-            Supplier<List<DeviceTelemetry>> devices, UsageMeter usage, AgentThreads threads) {
+            Supplier<List<DeviceTelemetry>> devices, UsageMeter usage, DriverSettings settings, AgentThreads threads) {
         MachineTelemetry machine = new MachineTelemetry(System::nanoTime, devices, Path.of(set(config.sysfsRoot())));
         threads.repeat("telemetry", machine::refresh, TELEMETRY_MILLIS);
-        return () -> machine.newest().map(sample -> sample.with(usage.live(clock.nowMillis())));
+        Supplier<NodeImages> images = settings.containers()
+                .<Supplier<NodeImages>>map(containers -> containers.pulls()::report)
+                .orElse(NodeImages::getDefaultInstance);
+        return () -> machine.newest()
+                .map(sample -> sample.with(usage.live(clock.nowMillis())).with(images.get()));
     }
 
-    private DriverSettings driverSettings(DataDir dataDir, AgentIdentity identity, Supplier<NodeSpec> node)
-            throws IOException {
+    private DriverSettings driverSettings(
+            DataDir dataDir, AgentIdentity identity, Supplier<NodeSpec> node, AgentThreads threads) throws IOException {
         Tools found = Tools.find();
         if (!found.missing().isEmpty()) {
             throw new IllegalStateException(
@@ -329,7 +328,7 @@ final class AgentAssembly {
                 accounts,
                 sandboxPolicy(drivers, found, identity),
                 isolation(drivers, identity.nodeId(), node),
-                containers(drivers, found, dataDir),
+                ContainersAssembly.of(config, found, dataDir, threads),
                 Optional.of(set(drivers.mpsPipeDirectory()))
                         .filter(pipes -> !pipes.isEmpty())
                         .map(pipes -> new MpsDaemon(Path.of(pipes), proc, programBounds())),
@@ -347,31 +346,8 @@ final class AgentAssembly {
                         tools.privileged() ? "" : System.getProperty("user.name")),
                 set(drivers.isolateJobs()),
                 files.map(TlsFiles::key).stream().toList(),
-                allowed(drivers.mounts()).roots(),
+                ContainersAssembly.allowed(drivers.mounts()).roots(),
                 files.map(own -> new JobCredentials(identity.jobTokenKey(), own.ca())));
-    }
-
-    private static Optional<Containers> containers(AgentConfig.Drivers drivers, Tools tools, DataDir dataDir) {
-        String named = set(drivers.runtime());
-        Optional<Path> runtime = Containers.find(named.isEmpty() ? List.of("runc", "crun") : List.of(named));
-        if (!named.isEmpty() && runtime.isEmpty()) {
-            throw new IllegalStateException(Names.message("drivers.runtime", named, "a program on this node"));
-        }
-        ImageStore store = new ImageStore(
-                new ImageStore.Settings(
-                        dataDir.path().resolve("images"),
-                        allowed(drivers.images()),
-                        tools.privileged(),
-                        IMAGE_BYTES_MAX,
-                        IMAGES_KEPT_MAX),
-                () -> Containers.used(dataDir.tasks()));
-        return runtime.filter(found -> tools.privileged())
-                .map(found ->
-                        new Containers(store, found, dataDir.path().resolve("containers"), allowed(drivers.mounts())));
-    }
-
-    private static AllowedDirectories allowed(@Nullable List<String> directories) {
-        return new AllowedDirectories(set(directories).stream().map(Path::of).toList());
     }
 
     private Isolation isolation(AgentConfig.Drivers drivers, String nodeId, Supplier<NodeSpec> node)

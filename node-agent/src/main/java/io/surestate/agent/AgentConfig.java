@@ -53,6 +53,7 @@ import org.jspecify.annotations.Nullable;
  * @param hooks Health checks, prolog, epilog and repair.
  * @param metrics Listen address for the readings of each device, as {@code host:port}, such as {@code 0.0.0.0:7303}. It
  *     serves plain HTTP without authentication. Default: none.
+ * @param containers How images are pulled and containers are run.
  */
 public record AgentConfig(
         @Nullable String clusterId,
@@ -74,7 +75,8 @@ public record AgentConfig(
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable TlsFiles tls,
         @Nullable Retention retention,
         @Nullable HooksConfig hooks,
-        @Nullable String metrics) {
+        @Nullable String metrics,
+        @Nullable ContainersConfig containers) {
     private static final String MASTER_PORTS_DEFAULT = "20000-29999";
     private static final Duration STOP_GRACE_MAX = Duration.ofMillis(JobLimits.STOP_GRACE_MILLIS_MAX);
 
@@ -327,6 +329,7 @@ public record AgentConfig(
         if (!fakeNodes.isEmpty() && !hooks.equals(HooksConfig.NONE)) {
             throw new IllegalArgumentException("hooks: set (expected: none with fakeNodes, which run no programs)");
         }
+        containers = containers == null ? ContainersConfig.DEFAULT : containers;
         address = orEmpty(address);
         if (!address.matches("[A-Za-z0-9._:-]{0," + ApiLimits.NAME_CHARS_MAX + "}")) {
             throw new IllegalArgumentException(Names.message("address", address, "a host name or an IP address"));
@@ -392,7 +395,8 @@ public record AgentConfig(
                 files,
                 retention,
                 hooks,
-                metrics);
+                metrics,
+                containers);
     }
 
     static <T> T set(@Nullable T value) {

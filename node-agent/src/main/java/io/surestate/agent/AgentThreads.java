@@ -18,10 +18,10 @@ import org.slf4j.LoggerFactory;
  * @param agent the protocol and the tasks; nothing slow may run here, the lease depends on it
  * @param output task output
  * @param files launches tasks and polls checkpoints; may hang with a file system
- * @param images unpacks images
+ * @param images launches tasks with images, which may have to be unpacked
  * @param housekeeping cleans up finished tasks
  * @param devices polls devices; as slow as the vendor's tool
- * @param commands that callers run within tasks; as many threads as those need, which are bounded in number
+ * @param commands that callers run within tasks, and pulls of images; as many threads as those need, which are bounded in number
  */
 record AgentThreads(
         ScheduledExecutorService agent,

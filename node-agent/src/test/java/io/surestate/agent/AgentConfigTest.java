@@ -74,7 +74,8 @@ class AgentConfigTest {
                         null,
                         null,
                         null,
-                        ""));
+                        "",
+                        null));
     }
 
     @ParameterizedTest

@@ -1,12 +1,13 @@
 package io.surestate.agent.checkpoint;
 
+import io.surestate.agent.proc.ContainerProcesses;
 import io.surestate.agent.proc.Kill;
 import io.surestate.agent.proc.ProcessId;
 import io.surestate.agent.proc.ProcessTable;
-import io.surestate.agent.proc.SignalActions;
 import io.surestate.api.v1.CheckpointPolicy;
 import io.surestate.api.v1.DesiredTask;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -96,14 +97,16 @@ public final class CheckpointSignal {
         }
     }
 
-    /** The first process of the container. The OCI runtime, which leads the task, catches every signal, whatever the program does with it. */
+    /** The task's program. The OCI runtime, which leads the task, catches every signal, whatever the program does with it. */
     private static long within(ProcessId runtime, ProcessTable table) {
-        return ProcessHandle.of(runtime.pid()).stream()
-                .flatMap(ProcessHandle::children)
-                .map(ProcessHandle::pid)
-                .filter(child ->
-                        table.signals(child).filter(SignalActions::first).isPresent())
-                .findFirst()
+        List<Long> descendants = ProcessHandle.of(runtime.pid()).stream()
+                .flatMap(ProcessHandle::descendants)
+                .flatMap(process -> table.identify(process.pid()).stream())
+                .sorted(ProcessId.OLDEST_FIRST)
+                .map(ProcessId::pid)
+                .toList();
+        return ContainerProcesses.among(descendants, table)
+                .map(ContainerProcesses::program)
                 .orElse(runtime.pid());
     }
 }

@@ -184,6 +184,7 @@ public final class AgentCore implements AgentLink.Events {
         serving.desired()
                 .ifPresent(
                         desired -> reconciler.reconcile(desired, task -> mayStart(task, nowMillis), reports::forget));
+        reports.resolved(driver.images().resolutions());
         reports.next(reconciler.reports(), now, health.report(), nowMillis)
                 .ifPresent(report -> link.send(
                         serving.stream(),
@@ -194,6 +195,9 @@ public final class AgentCore implements AgentLink.Events {
         Heartbeat.Builder heartbeat = Heartbeat.newBuilder().setSequence(lease.sent(nowMillis));
         telemetry.get().filter(sample -> sample.number() != reportedTelemetry).ifPresent(sample -> {
             heartbeat.setTelemetry(sample.telemetry()).addAllUsage(sample.usage());
+            if (sample.images().getSerializedSize() > 0) {
+                heartbeat.setImages(sample.images());
+            }
             reportedTelemetry = sample.number();
         });
         link.send(

@@ -84,6 +84,7 @@ final class Reconciler {
         Set<String> listed = new HashSet<>();
         desired.getTasksList().forEach(task -> listed.add(task.getAllocation().getId()));
         isListed = listed::contains;
+        driver.images().retain(wanted(desired));
         learnEpochs(desired, known);
         List<Claim> leftovers = leftovers(known, listed);
         Set<Member> running = running(known);
@@ -110,6 +111,13 @@ final class Reconciler {
             acted = true;
         }
         return dropUnlisted(listed, known, forgotten) || acted;
+    }
+
+    private static Set<String> wanted(DesiredState desired) {
+        return desired.getTasksList().stream()
+                .filter(task -> !task.getStop())
+                .map(task -> task.getAllocation().getId())
+                .collect(Collectors.toSet());
     }
 
     private void end(DesiredTask task) {
@@ -172,6 +180,7 @@ final class Reconciler {
 
     private boolean canStart(DesiredTask task, List<Claim> leftovers, Predicate<DesiredTask> mayStart) {
         return task.getAllocation().getState() == AllocationState.ALLOCATION_STATE_BOUND
+                && driver.images().isReady(task)
                 && driver.acceptsStarts()
                 && leftovers.stream().noneMatch(used -> Claims.overlap(used, SharedDevices.accessible(task)))
                 && mayStart.test(task);

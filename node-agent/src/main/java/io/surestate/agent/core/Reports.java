@@ -5,14 +5,17 @@ import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.DeviceHealth;
 import io.surestate.api.v1.DeviceReport;
 import io.surestate.api.v1.HealthReport;
+import io.surestate.api.v1.ImageResolution;
 import io.surestate.api.v1.NodeConditionList;
 import io.surestate.api.v1.StatusReport;
 import io.surestate.api.v1.TaskReport;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Tracks what the leader has acknowledged and builds reports of the differences. Agent thread only.
@@ -34,6 +37,8 @@ final class Reports {
     private NodeConditionList reportedConditions = NodeConditionList.getDefaultInstance();
     private Optional<HealthReport> reportedHooks = Optional.empty();
     private boolean healthInFlight;
+    private final Set<ImageResolution> reportedImages = new HashSet<>();
+    private List<ImageResolution> images = List.of();
 
     /** The last node snapshot that was fully reported. */
     private Optional<NodeSnapshot> settled = Optional.empty();
@@ -57,7 +62,16 @@ final class Reports {
         reportedHealth.putAll(NodeSnapshot.byOrdinal(snapshot.health()));
         reportedConditions = snapshot.conditions();
         sentMillis = Long.MIN_VALUE;
+        reportedImages.clear();
         repeatHealth();
+    }
+
+    /** The tags that this node has resolved; each is reported once. */
+    void resolved(List<ImageResolution> current) {
+        if (!current.equals(images)) {
+            images = current;
+            reportedImages.retainAll(Set.copyOf(current));
+        }
     }
 
     /** Sends the findings of the hooks again, even if they have not changed. */
@@ -92,6 +106,10 @@ final class Reports {
         }
         StatusReport.Builder report = StatusReport.newBuilder().addAllTasks(changed);
         addChanges(report, snapshot);
+        images.stream()
+                .filter(image -> !reportedImages.contains(image))
+                .limit(AgentLimits.IMAGES_PER_MESSAGE_MAX)
+                .forEach(report::addImages);
         hooks.filter(any -> !hooks.equals(reportedHooks)).ifPresent(report::setHealth);
         healthInFlight = report.hasHealth();
         if (report.build().equals(StatusReport.getDefaultInstance())) {
@@ -137,6 +155,7 @@ final class Reports {
             if (report.hasConditions()) {
                 reportedConditions = report.getConditions();
             }
+            reportedImages.addAll(report.getImagesList());
             if (healthInFlight) {
                 reportedHooks = Optional.of(report.getHealth());
             }

@@ -14,8 +14,11 @@ import io.surestate.api.v1.TaskState;
 public record KnownTask(DesiredTask desired, TaskReport report) {
     /** Without arguments, environment, mounts, gang and secrets, which are large or confidential, and needed for the start alone. */
     public static DesiredTask withoutLaunchData(DesiredTask task) {
-        TaskGroup.Builder group =
-                task.getGroup().toBuilder().clearEnv().clearMounts().clearCommand();
+        TaskGroup.Builder group = task.getGroup().toBuilder()
+                .clearEnv()
+                .clearMounts()
+                .clearCommand()
+                .clearInitContainers();
         task.getGroup().getCommandList().stream().findFirst().ifPresent(group::addCommand);
         return task.toBuilder().setGroup(group).clearGang().clearSecrets().build();
     }

@@ -19,6 +19,11 @@ public interface TaskDriver {
         return true;
     }
 
+    /** What a task must wait for before {@link #start}. */
+    default ImageService images() {
+        return ImageService.NONE;
+    }
+
     /** The time between signal and kill that this node gives the task. */
     default long graceMillis(DesiredTask task) {
         return task.getGraceMillis();

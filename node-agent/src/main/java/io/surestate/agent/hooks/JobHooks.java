@@ -1,5 +1,6 @@
 package io.surestate.agent.hooks;
 
+import io.surestate.agent.driver.ImageService;
 import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.driver.TaskDriver;
 import io.surestate.agent.hooks.JobRun.Phase;
@@ -291,6 +292,11 @@ final class JobHooks implements TaskDriver {
         } else if (run.phase != Phase.DONE) {
             scripts.left(run, allocationId);
         }
+    }
+
+    @Override
+    public ImageService images() {
+        return driver.images();
     }
 
     @Override

@@ -1,20 +1,18 @@
 package io.surestate.agent.launch;
 
-import io.surestate.agent.cgroup.DeviceNode;
-import io.surestate.agent.environment.GrantedDevices;
-import io.surestate.agent.host.Accounts;
 import io.surestate.agent.host.Tools;
 import io.surestate.agent.oci.AllowedDirectories;
+import io.surestate.agent.oci.ContainerOptions;
 import io.surestate.agent.oci.ContainerPrograms;
-import io.surestate.agent.oci.ContainerSpec;
 import io.surestate.agent.oci.ImageException;
 import io.surestate.agent.oci.ImageStore;
 import io.surestate.agent.oci.RootFs;
+import io.surestate.agent.registry.ImagePulls;
 import io.surestate.api.ImageName;
+import io.surestate.api.InitContainers;
 import io.surestate.api.Names;
 import io.surestate.api.v1.DesiredTask;
-import io.surestate.api.v1.Mount;
-import io.surestate.api.v1.NetworkMode;
+import io.surestate.api.v1.InitContainer;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.daemon.Program;
 import java.io.IOException;
@@ -22,97 +20,107 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Runs tasks from images: an OCI runtime becomes the task, on a writable layer of the task's own over the image's files. For threads that may be slow.
  *
- * @param images of the node
+ * @param images that lie on the node
+ * @param pulls those of registries
  * @param runtime program that knows {@code run}, {@code exec} and {@code delete} as runc does
  * @param state directory in which it keeps what it runs
  * @param mounts below which tasks may mount
  */
-public record Containers(ImageStore images, Path runtime, Path state, AllowedDirectories mounts) {
+public record Containers(
+        ImageStore images,
+        ImagePulls pulls,
+        Path runtime,
+        Path state,
+        AllowedDirectories mounts,
+        ContainerOptions options) {
     private static final Duration DELETE_LIMIT = Duration.ofMinutes(1);
     private static final Duration HELP_LIMIT = Duration.ofSeconds(10);
     private static final String OVERLAY =
             "mount -t overlay overlay -o \"lowerdir=$1,upperdir=$2,workdir=$3\" \"$4\" && shift 4 && exec \"$@\"";
-
     private static final String REFUSAL = "echo \"surestate: $1: not in the image, or cannot be run\" >&2; exit \"$2\"";
 
-    /**
-     * The user, environment and mounts of a container.
-     *
-     * @param environment all that the program gets, made of what the image comes with
-     * @param directories of the task's own, at the same paths within
-     * @param controlGroup relative to the kernel's hierarchies; empty = the runtime's choice
-     * @param pins empty for anonymous jobs
-     */
-    record Start(
-            Accounts.Numbers account,
-            UnaryOperator<Map<String, String>> environment,
-            List<Path> directories,
-            GrantedDevices devices,
-            String controlGroup,
-            Optional<PinnedSources> pins) {}
-
-    /** Makes the bundle. The command that becomes the task comes back. @throws ImageException if the image or a mount is refused */
-    List<String> prepare(DesiredTask task, TaskDirectory directory, Start start) throws IOException {
+    /** Makes the bundles. The command that becomes the task comes back. @throws ImageException if an image or a mount is refused */
+    List<String> prepare(DesiredTask task, TaskDirectory directory, ContainerBundle.Start start) throws IOException {
         TaskGroup group = task.getGroup();
-        ImageName name = ImageName.parse(group.getImage())
-                .orElseThrow(() -> new ImageException(Names.message("image", group.getImage(), "an image's name")));
-        Optional<PinnedSources> pins = start.pins();
-        RootFs image = pins.isPresent() ? images.resolve(name, pins.get()::checkLayout) : images.resolve(name);
+        ContainerMounts sources = new ContainerMounts(mounts, directory, group, start);
+        ContainerBundle main = ContainerBundle.main(directory);
+        RootFs image = image(group.getImage(), directory, start.pins());
+        String program = main.write(group, image, sources.ofTask(), start, options);
+        List<String> run = run(main, image, directory, start.pins(), canKeepContainers());
+        if (group.getInitContainersCount() == 0) {
+            int refusal = new ContainerPrograms(directory.bundle(), image.directory()).exitCodeOf(program);
+            return refusal == 0 ? run : List.of("sh", "-c", REFUSAL, "sh", program, Integer.toString(refusal));
+        }
+        Map<String, List<String>> inits = new LinkedHashMap<>();
+        for (InitContainer init : group.getInitContainersList()) {
+            TaskGroup alone = InitContainers.asGroup(group, init);
+            ContainerBundle bundle = ContainerBundle.init(directory, inits.size());
+            RootFs own = image(alone.getImage(), directory, start.pins());
+            var unused = bundle.write(alone, own, sources.of(init), start, options);
+            inits.put(init.getName(), run(bundle, own, directory, start.pins(), false));
+        }
+        return List.of("sh", "-c", inOrder(inits, run, directory));
+    }
+
+    private RootFs image(String reference, TaskDirectory directory, Optional<PinnedSources> pins) throws IOException {
+        ImageStore.Use use = digest -> Files.writeString(
+                directory.image(), digest + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        Optional<ImageName> local = ImageName.parse(reference);
+        RootFs image = local.isEmpty()
+                ? pulls.require(directory.id(), reference)
+                : images.resolve(local.get(), pins.isPresent() ? pins.get()::checkLayout : layout -> {}, use);
+        if (local.isEmpty() || image.digest().isEmpty()) {
+            use.record(image.digest());
+        }
+        return image;
+    }
+
+    /** All containers of a task have its id, since they run one after another. */
+    private List<String> run(
+            ContainerBundle bundle, RootFs image, TaskDirectory directory, Optional<PinnedSources> pins, boolean keep)
+            throws IOException {
         boolean pinned = pins.isPresent() && image.digest().isEmpty();
         String lower = (pinned ? pins.get().pin("image", image.directory()) : image.directory()).toString();
         if (lower.matches(".*[,:\\\\].*")) {
             throw new ImageException(Names.message("image", lower, "a path without comma, colon and backslash"));
         }
-        for (Path made : List.of(directory.upper(), directory.overlayWork(), directory.rootfs())) {
-            Files.createDirectories(made);
-        }
-        Files.writeString(directory.image(), image.digest() + "\n", StandardCharsets.US_ASCII);
-        TaskGroup filled = image.process().applyTo(group);
-        Files.writeString(
-                directory.bundle().resolve("config.json"),
-                spec(filled, directory, image, start).text());
-        String program = filled.getCommand(0);
-        int refusal = new ContainerPrograms(directory.bundle(), image.directory()).exitCodeOf(program);
-        if (refusal != 0) {
-            return List.of("sh", "-c", REFUSAL, "sh", program, Integer.toString(refusal));
-        }
-        List<String> command = new ArrayList<>(List.of(
-                "unshare",
-                "--mount",
-                "sh",
-                "-c",
-                OVERLAY,
-                "sh",
-                lower,
-                directory.upper().toString(),
-                directory.overlayWork().toString(),
-                directory.rootfs().toString(),
-                runtime.toString(),
-                "--root",
-                state.toString(),
-                "run",
-                "--bundle",
-                directory.bundle().toString()));
-        if (canKeepContainers()) {
+        List<String> command = new ArrayList<>(List.of("unshare", "--mount", "sh", "-c", OVERLAY, "sh", lower));
+        Stream.of(bundle.upper(), bundle.overlayWork(), bundle.rootfs(), runtime)
+                .forEach(path -> command.add(path.toString()));
+        command.addAll(List.of(
+                "--root", state.toString(), "run", "--bundle", bundle.path().toString()));
+        if (keep) {
             command.add("--keep");
         }
         command.add(directory.id());
         return command;
+    }
+
+    /** A script that runs the init containers and then becomes the main one. The warning of a time limit must not end it. */
+    private static String inOrder(Map<String, List<String>> inits, List<String> main, TaskDirectory directory) {
+        StringBuilder script = new StringBuilder("trap : HUP USR1 USR2\n");
+        inits.forEach((name, command) -> script.append(String.format(
+                "%s || { code=$?; echo %s >%s; exit $code; }\n[ ! -e %s ] && [ ! -e %s ] || exit 143\n",
+                ShellWords.join(command),
+                ShellWords.quote(name),
+                ShellWords.quote(directory.failedInit().toString()),
+                ShellWords.quote(directory.stopMark().toString()),
+                ShellWords.quote(directory.fenceMark().toString()))));
+        return script + "exec " + ShellWords.join(main);
     }
 
     /** Without {@code --keep} (see {@code runc run --help}) the container is deleted at its exit, and with it the OOM count of cgroups v1. */
@@ -120,83 +128,6 @@ public record Containers(ImageStore images, Path runtime, Path state, AllowedDir
         return new Program(runtime.toString(), Program.Bounds.ofSystem(HELP_LIMIT)).run(List.of("run", "--help"))
                         instanceof Program.Output help
                 && help.text().contains("--keep ");
-    }
-
-    private ContainerSpec spec(TaskGroup group, TaskDirectory directory, RootFs image, Start start) throws IOException {
-        List<Mount> all = emptyDirs(group, directory);
-        all.addAll(mounts(group, start.directories(), start.pins()));
-        return new ContainerSpec(
-                group.getCommandList(),
-                start.environment().apply(image.environment()),
-                group.getWorkingDir().isEmpty() ? start.directories().get(0).toString() : group.getWorkingDir(),
-                start.account().uid(),
-                start.account().gid(),
-                all,
-                devices(start.devices()),
-                group.getNetwork() == NetworkMode.NETWORK_MODE_NONE,
-                group.getNetwork() == NetworkMode.NETWORK_MODE_RDMA,
-                start.controlGroup());
-    }
-
-    private static List<Mount> emptyDirs(TaskGroup group, TaskDirectory directory) throws IOException {
-        List<Mount> all = new ArrayList<>();
-        for (String target : group.getEmptyDirsList()) {
-            Path source = Files.createDirectories(directory.emptyDirs().resolve(Integer.toString(all.size())));
-            Files.setPosixFilePermissions(directory.emptyDirs(), PosixFilePermissions.fromString("rwx------"));
-            Files.setPosixFilePermissions(source, PosixFilePermissions.fromString("rwxrwxrwx"));
-            all.add(Mount.newBuilder()
-                    .setSource(source.toString())
-                    .setTarget(target)
-                    .build());
-        }
-        return all;
-    }
-
-    private List<Mount> mounts(TaskGroup group, List<Path> directories, Optional<PinnedSources> pins)
-            throws IOException {
-        List<Mount> all = new ArrayList<>();
-        for (Path directory : directories) {
-            Path source = pins.isPresent() ? pins.get().pinTaskDirectory(directory) : directory;
-            all.add(Mount.newBuilder()
-                    .setSource(source.toString())
-                    .setTarget(directory.toString())
-                    .build());
-        }
-        if (group.getNetwork() != NetworkMode.NETWORK_MODE_NONE) {
-            for (String file : List.of("/etc/resolv.conf", "/etc/hosts")) {
-                if (Files.exists(Path.of(file))) {
-                    all.add(Mount.newBuilder().setSource(file).setReadOnly(true).build());
-                }
-            }
-        }
-        for (Mount mount : group.getMountsList()) {
-            Path real = allowed(mount.getSource());
-            Path source = pins.isPresent() ? pins.get().pin("mounts.source", real) : real;
-            all.add(mount.toBuilder()
-                    .setTarget(mount.getTarget().isEmpty() ? mount.getSource() : mount.getTarget())
-                    .setSource(source.toString())
-                    .build());
-        }
-        return all;
-    }
-
-    private Path allowed(String source) throws IOException {
-        Path path = Path.of(source);
-        if (!Files.exists(path)) {
-            throw new ImageException(Names.message("mounts.source", source, "a directory or file on this node"));
-        }
-        Path real = path.toRealPath();
-        if (mounts.hold(real)) {
-            return real;
-        }
-        throw new ImageException(
-                Names.message("mounts.source", source, "below one of drivers.mounts of this node's agent: " + mounts));
-    }
-
-    private static NavigableMap<String, DeviceNode> devices(GrantedDevices granted) {
-        NavigableMap<String, DeviceNode> nodes = new TreeMap<>();
-        granted.files().forEach(file -> DeviceNode.of(Path.of(file)).ifPresent(node -> nodes.put(file, node)));
-        return nodes;
     }
 
     /** Deletes the container of an ended task. */
@@ -213,8 +144,7 @@ public record Containers(ImageStore images, Path runtime, Path state, AllowedDir
         try {
             for (TaskDirectory directory : TaskDirectory.all(tasksDir)) {
                 if (Files.exists(directory.image())) {
-                    digests.add(Files.readString(directory.image(), StandardCharsets.US_ASCII)
-                            .strip());
+                    digests.addAll(Files.readAllLines(directory.image(), StandardCharsets.US_ASCII));
                 }
             }
         } catch (IOException e) {

@@ -16,11 +16,9 @@ final class LaunchOptions {
         List<LaunchPlan.Field> fields = new ArrayList<>();
         fields.add(new LaunchPlan.Field(
                 "parts", Long.toString(retention.streamBytes() / AgentLimits.OUTPUT_FILE_BYTES_MAX)));
-        if (!group.getImage().isEmpty()) {
-            // The launcher of a container stays root, so it must get no path that the user named.
-            return fields;
-        }
-        if (group.getWorkingDir().isEmpty() && !group.getSubmitDir().isEmpty()) {
+        if (group.getImage().isEmpty()
+                && group.getWorkingDir().isEmpty()
+                && !group.getSubmitDir().isEmpty()) {
             fields.add(new LaunchPlan.Field("submit", group.getSubmitDir()));
         }
         if (group.getLeader() && task.getAllocation().getTask().getIndex() > 0) {

@@ -88,7 +88,12 @@ public record TaskDirectory(Path path) {
         return path.resolve("overlay");
     }
 
-    /** Names the image that the task runs from; not there = none. */
+    /** Names the init container that failed. */
+    public Path failedInit() {
+        return path.resolve("failed-init");
+    }
+
+    /** Has a line with the digest of each image that the task runs from; not there = none. */
     Path image() {
         return path.resolve("image");
     }

@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
  * Executes a command inside a running task, with its control group, directory, environment, account and network, and
@@ -118,15 +117,11 @@ public final class TaskExec {
 
     /** By {@code script} of util-linux, which has what it takes to make one. */
     private static List<String> onTerminal(List<String> inside, Terminal terminal) {
-        String quoted = inside.stream().map(TaskExec::quote).collect(Collectors.joining(" "));
+        String quoted = ShellWords.join(inside);
         String sized = terminal.getRows() > 0 && terminal.getColumns() > 0
                 ? "stty rows " + terminal.getRows() + " cols " + terminal.getColumns() + "; exec " + quoted
                 : "exec " + quoted;
         return List.of("script", "-q", "-e", "-f", "-c", sized, "/dev/null");
-    }
-
-    private static String quote(String text) {
-        return "'" + text.replace("'", "'\\''") + "'";
     }
 
     /** Whether the task has ended or is being ended. */

@@ -145,7 +145,8 @@ public final class TaskStart {
                         mps.applyTo(
                                 environment(task, directory, home, checkpoints, Map.of("USER", user, "LOGNAME", user))),
                         sandbox.isPresent() ? sandbox.get().hostFields(mps) : List.of())
-                : fromImage(task, directory, checkpoints, mps, sandbox);
+                : fromImage(task, directory, checkpoints, mps, sandbox, user)
+                        .with(copierFields(task, directory, account, mps, sandbox));
         Journal.write(
                 directory,
                 new Journal.Start(task.toBuilder().clearGang().build(), settings.incarnation(), settings.bootId()),
@@ -213,7 +214,8 @@ public final class TaskStart {
             TaskDirectory directory,
             Optional<CheckpointDirectory> checkpoints,
             MpsLimits mps,
-            Optional<Sandbox> sandbox)
+            Optional<Sandbox> sandbox,
+            String user)
             throws IOException {
         List<Path> directories = new ArrayList<>(List.of(directory.work()));
         checkpoints.ifPresent(published -> directories.add(published.path()));
@@ -225,10 +227,15 @@ public final class TaskStart {
                 .prepare(
                         task,
                         directory,
-                        new Containers.Start(
+                        new ContainerBundle.Start(
+                                user,
                                 Accounts.Numbers.of(directory.work()),
-                                image -> mps.applyTo(environment(
-                                        task, directory, directory.work().toString(), checkpoints, image)),
+                                (group, image) -> mps.applyTo(environment(
+                                        task.toBuilder().setGroup(group).build(),
+                                        directory,
+                                        directory.work().toString(),
+                                        checkpoints,
+                                        image)),
                                 directories,
                                 settings.isolation().devices(task),
                                 settings.isolation().inner(directory.id()),
@@ -243,6 +250,33 @@ public final class TaskStart {
                 Map.of("PATH", Tools.PATH, ProcessTable.TOKEN, settings.token(task)),
                 command,
                 pins.map(PinnedSources::fields).orElse(List.of()));
+    }
+
+    /** The launcher of a container stays root, so its output files are written by a process like a task without an image. */
+    private List<LaunchPlan.Field> copierFields(
+            DesiredTask task,
+            TaskDirectory directory,
+            Optional<String> account,
+            MpsLimits mps,
+            Optional<Sandbox> sandbox)
+            throws IOException {
+        TaskGroup group = task.getGroup();
+        if (group.getOutput().isEmpty() && group.getError().isEmpty()) {
+            return List.of();
+        }
+        List<LaunchPlan.Field> fields = new ArrayList<>();
+        fields.add(new LaunchPlan.Field("folder", directory.work().toString()));
+        if (!group.getSubmitDir().isEmpty()) {
+            fields.add(new LaunchPlan.Field("submit", group.getSubmitDir()));
+        }
+        if (sandbox.isPresent()) {
+            fields.addAll(sandbox.get().hostFields(mps));
+        } else {
+            account.ifPresent(name -> fields.add(new LaunchPlan.Field("account", name)));
+        }
+        return fields.stream()
+                .map(field -> new LaunchPlan.Field("copier", field.kind() + " " + field.value()))
+                .toList();
     }
 
     /** Precedence, lowest first: node, defaults of the image or account, user, reserved variables. */

@@ -1,6 +1,5 @@
 package io.surestate.agent.oci;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -67,18 +66,14 @@ public record ContainerSpec(
             List.of("/proc/bus", "/proc/fs", "/proc/irq", "/proc/sys", "/proc/sysrq-trigger");
 
     /** The content of {@code config.json} in a bundle whose root file system is {@code rootfs}. */
-    public String text() {
+    public ObjectNode json() {
         ObjectNode spec = JSON.createObjectNode();
         spec.put("ociVersion", "1.0.2");
         spec.putObject("root").put("path", "rootfs").put("readonly", false);
         process(spec.putObject("process"));
         mounts(spec.putArray("mounts"));
         linux(spec.putObject("linux"));
-        try {
-            return JSON.writerWithDefaultPrettyPrinter().writeValueAsString(spec);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException(e);
-        }
+        return spec;
     }
 
     private void process(ObjectNode process) {
@@ -147,26 +142,30 @@ public record ContainerSpec(
         }
         strings(linux.putArray("maskedPaths"), HIDDEN);
         strings(linux.putArray("readonlyPaths"), UNCHANGED);
-        ArrayNode rules = linux.putObject("resources").putArray("devices");
-        rules.addObject().put("allow", false).put("access", "rwm");
-        ArrayNode nodes = linux.putArray("devices");
-        devices.forEach((file, device) -> {
-            String type = device.block() ? "b" : "c";
-            rules.addObject()
-                    .put("allow", true)
-                    .put("type", type)
-                    .put("major", device.major())
-                    .put("minor", device.minor())
-                    .put("access", "rw");
-            nodes.addObject()
-                    .put("path", file)
-                    .put("type", type)
-                    .put("major", device.major())
-                    .put("minor", device.minor())
-                    .put("fileMode", 0666)
-                    .put("uid", 0)
-                    .put("gid", 0);
-        });
+        linux.withArray("/resources/devices").addObject().put("allow", false).put("access", "rwm");
+        devices.forEach((file, device) -> addDevice(linux, file, device));
+    }
+
+    /** Creates a device file in the container, and allows its use. */
+    static void addDevice(ObjectNode linux, String file, DeviceNode device) {
+        String type = device.block() ? "b" : "c";
+        linux.withArray("/resources/devices")
+                .addObject()
+                .put("allow", true)
+                .put("type", type)
+                .put("major", device.major())
+                .put("minor", device.minor())
+                .put("access", "rw");
+        linux.withArray("/devices")
+                .removeIf(present -> present.path("path").asText().equals(file))
+                .addObject()
+                .put("path", file)
+                .put("type", type)
+                .put("major", device.major())
+                .put("minor", device.minor())
+                .put("fileMode", 0666)
+                .put("uid", 0)
+                .put("gid", 0);
     }
 
     private static void strings(ArrayNode array, List<String> texts) {

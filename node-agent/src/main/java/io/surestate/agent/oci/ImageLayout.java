@@ -21,7 +21,7 @@ import java.util.Map;
  * @param layers bottom first
  * @param environment as its configuration says
  */
-record ImageLayout(String digest, List<Layer> layers, Map<String, String> environment, ImageProcess process) {
+public record ImageLayout(String digest, List<Layer> layers, Map<String, String> environment, ImageProcess process) {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String TAG = "org.opencontainers.image.ref.name";
     /** As the format calls what the JDK calls otherwise. */
@@ -31,12 +31,22 @@ record ImageLayout(String digest, List<Layer> layers, Map<String, String> enviro
     private static final int LAYERS_MAX = 256;
     private static final int NESTED_MAX = 4;
 
-    ImageLayout {
+    public ImageLayout {
         layers = List.copyOf(layers);
     }
 
-    /** One layer's blob, and whether it is compressed with gzip. */
-    record Layer(Blob blob, boolean gzip) {}
+    enum Compression {
+        NONE,
+        GZIP,
+        ZSTD
+    }
+
+    record Layer(Blob blob, Compression compression) {}
+
+    /** The image as it is unpacked in this directory and known by this digest. */
+    public RootFs at(Path root, String knownAs) {
+        return new RootFs(root, knownAs, environment, process);
+    }
 
     /** Whether the directory is a layout rather than a root file system. */
     static boolean isThere(Path directory) {
@@ -44,7 +54,7 @@ record ImageLayout(String digest, List<Layer> layers, Map<String, String> enviro
     }
 
     /** Finds the image in its layout. @throws ImageException if it is not there or not whole */
-    static ImageLayout read(ImageName name) throws IOException {
+    public static ImageLayout read(ImageName name) throws IOException {
         Path directory = Path.of(name.path());
         JsonNode index = parse(directory.resolve("index.json"), index(directory));
         String digest = choose(directory, name, index.path("manifests"));
@@ -54,7 +64,7 @@ record ImageLayout(String digest, List<Layer> layers, Map<String, String> enviro
                 throw new ImageException(
                         "image " + directory + ": indexes within indexes (expected: at most " + NESTED_MAX + ")");
             }
-            digest = ofThisMachine(directory, manifest.path("manifests"));
+            digest = ofThisMachine(directory.toString(), manifest.path("manifests"));
             manifest = document(directory, digest);
         }
         List<Layer> layers = layers(directory, manifest);
@@ -82,7 +92,8 @@ record ImageLayout(String digest, List<Layer> layers, Map<String, String> enviro
                 "image " + directory + ": no " + requested + " (expected: one of " + String.join(", ", tags) + ")");
     }
 
-    private static String ofThisMachine(Path directory, JsonNode manifests) throws ImageException {
+    /** The digest of the first manifest of an index that is for this machine's platform. */
+    public static String ofThisMachine(String image, JsonNode manifests) throws ImageException {
         String architecture = ARCHITECTURES.getOrDefault(System.getProperty("os.arch"), System.getProperty("os.arch"));
         for (JsonNode entry : manifests) {
             if (entry.path("platform").path("architecture").asText().equals(architecture)
@@ -90,25 +101,34 @@ record ImageLayout(String digest, List<Layer> layers, Map<String, String> enviro
                 return entry.path("digest").asText();
             }
         }
-        throw new ImageException("image " + directory + ": none for linux/" + architecture);
+        throw new ImageException("image " + image + ": none for linux/" + architecture);
     }
 
     private static List<Layer> layers(Path directory, JsonNode manifest) throws ImageException {
         List<Layer> layers = new ArrayList<>();
         for (JsonNode entry : manifest.path("layers")) {
             String type = entry.path("mediaType").asText();
-            boolean gzip = type.endsWith("+gzip") || type.endsWith(".gzip");
-            if (!gzip && !type.endsWith(".tar")) {
-                throw new ImageException(
-                        "image " + directory + ": a layer of type " + type + " (expected: tar, plain or with gzip)");
-            }
-            layers.add(new Layer(blob(directory, entry.path("digest").asText()), gzip));
+            layers.add(new Layer(blob(directory, entry.path("digest").asText()), compression(directory, type)));
         }
         if (layers.isEmpty() || layers.size() > LAYERS_MAX) {
             throw new ImageException(
                     "image " + directory + ": " + layers.size() + " layers (expected: 1-" + LAYERS_MAX + ")");
         }
         return layers;
+    }
+
+    private static Compression compression(Path directory, String type) throws ImageException {
+        if (type.matches(".*[+.]gzip")) {
+            return Compression.GZIP;
+        }
+        if (type.matches(".*[+.]zstd")) {
+            return Compression.ZSTD;
+        }
+        if (type.endsWith(".tar")) {
+            return Compression.NONE;
+        }
+        throw new ImageException(
+                "image " + directory + ": a layer of type " + type + " (expected: tar, plain or with gzip or zstd)");
     }
 
     private static Map<String, String> environment(JsonNode config) {

@@ -1,53 +1,24 @@
 package io.surestate.agent.oci;
 
-import io.surestate.agent.host.DurableFiles;
 import io.surestate.api.ImageName;
 import io.surestate.api.Names;
-import java.io.BufferedInputStream;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.function.Supplier;
-import java.util.zip.GZIPInputStream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.Optional;
 
-/**
- * The images of a node, unpacked once each: {@code DIRECTORY/DIGEST/rootfs}. Whatever is unpacked was checked against its digest first. Not thread-safe.
- */
+/** The images that lie on this node, as root file systems or OCI layouts. A layout is unpacked into the cache. Thread-safe. */
 public final class ImageStore {
-    private static final Logger LOG = LoggerFactory.getLogger(ImageStore.class);
-    /** Written at each use; its age is the image's. */
-    private static final String LAST_USE = "used";
+    private final AllowedDirectories allowed;
+    private final ImageCache cache;
+    private final ImageUnpacker unpacker;
 
-    private static final String BEING_MADE = ".new";
-
-    private final Settings settings;
-    private final Supplier<Set<String>> used;
-
-    /**
-     * What images there may be.
-     *
-     * @param directory of this store alone
-     * @param allowed below which images lie
-     * @param owners files get the owners that layers say; takes root
-     * @param bytesMax of one image's files
-     * @param keptMax images that are kept unpacked beside those in use
-     */
-    public record Settings(Path directory, AllowedDirectories allowed, boolean owners, long bytesMax, int keptMax) {}
-
-    /** Begins with what is unpacked already; {@code used} gives the digests of images that something runs from. */
-    public ImageStore(Settings settings, Supplier<Set<String>> used) {
-        this.settings = settings;
-        this.used = used;
+    /** @param allowed below which images lie */
+    public ImageStore(AllowedDirectories allowed, ImageCache cache, ImageUnpacker unpacker) {
+        this.allowed = allowed;
+        this.cache = cache;
+        this.unpacker = unpacker;
     }
 
     /**
@@ -56,7 +27,7 @@ public final class ImageStore {
      * @throws ImageException if it may not be used, is not there, or is not what its digests say
      */
     public RootFs resolve(ImageName name) throws IOException {
-        return resolve(name, layout -> {});
+        return resolve(name, layout -> {}, digest -> {});
     }
 
     /** Decides whether an image layout, given by its real path, may be read. */
@@ -64,9 +35,14 @@ public final class ImageStore {
         void check(Path layout) throws IOException;
     }
 
+    /** Records that a task uses an image, so that it is not evicted. */
+    public interface Use {
+        void record(String digest) throws IOException;
+    }
+
     /** As {@link #resolve(ImageName)}, with a check before a layout is read. */
-    public RootFs resolve(ImageName name, LayoutCheck access) throws IOException {
-        Path directory = allowed(name.path());
+    public RootFs resolve(ImageName name, LayoutCheck access, Use use) throws IOException {
+        Path directory = realPath(name.path());
         if (!Files.isDirectory(directory)) {
             throw new ImageException("image: " + directory + " is not there (expected: a directory on this node)");
         }
@@ -79,76 +55,39 @@ public final class ImageStore {
         }
         access.check(directory);
         ImageLayout image = ImageLayout.read(new ImageName(directory.toString(), name.tag(), name.digest()));
-        return new RootFs(unpacked(image), image.digest(), image.environment(), image.process());
+        cache.pin(image.digest());
+        try {
+            RootFs root = image.at(unpacked(image), image.digest());
+            use.record(image.digest());
+            return root;
+        } finally {
+            cache.release(image.digest());
+        }
     }
 
-    private Path allowed(String path) throws IOException {
+    private Path realPath(String path) throws IOException {
         Path real = Files.exists(Path.of(path))
                 ? Path.of(path).toRealPath()
                 : Path.of(path).normalize();
-        if (settings.allowed().hold(real)) {
+        if (allowed.hold(real)) {
             return real;
         }
         throw new ImageException(Names.message(
                 "image",
                 path,
-                settings.allowed().roots().isEmpty()
+                allowed.roots().isEmpty()
                         ? "none, as drivers.images of this node's agent is empty"
-                        : "below one of drivers.images of this node's agent: " + settings.allowed()));
+                        : "below one of drivers.images of this node's agent: " + allowed));
     }
 
     private Path unpacked(ImageLayout image) throws IOException {
-        Path home = settings.directory().resolve(image.digest().replace(':', '-'));
-        if (!Files.isDirectory(home)) {
-            unpack(image, home);
-            Files.write(home.resolve(LAST_USE), new byte[0]);
-            forgetOldest();
-        }
-        Files.write(home.resolve(LAST_USE), new byte[0]);
+        Optional<Path> cached = cache.find(ImageCache.Origin.LAYOUT, image.digest());
+        Path home = cached.isPresent()
+                ? cached.get()
+                : cache.add(
+                        ImageCache.Origin.LAYOUT,
+                        image.digest(),
+                        fresh -> unpacker.unpack(image, fresh.resolve("rootfs"), bytes -> {}));
         return home.resolve("rootfs");
-    }
-
-    private void unpack(ImageLayout image, Path home) throws IOException {
-        Path fresh = home.resolveSibling(home.getFileName() + BEING_MADE);
-        DurableFiles.removeTree(Files.createDirectories(fresh));
-        // Images may be private, and may hold set-user-ID programs.
-        Files.setPosixFilePermissions(settings.directory(), PosixFilePermissions.fromString("rwx------"));
-        Path root = Files.createDirectories(fresh.resolve("rootfs"));
-        LayerUnpacker unpacker = new LayerUnpacker(root, settings.owners(), settings.bytesMax());
-        try {
-            for (ImageLayout.Layer layer : image.layers()) {
-                layer.blob().read(in -> {
-                    BufferedInputStream content = new BufferedInputStream(in);
-                    unpacker.lay(layer.gzip() ? new GZIPInputStream(content) : content);
-                    return home;
-                });
-            }
-            Files.move(fresh, home, StandardCopyOption.ATOMIC_MOVE);
-            LOG.info(
-                    "Image unpacked: digest={} layers={}",
-                    image.digest(),
-                    image.layers().size());
-        } catch (IOException | RuntimeException e) {
-            DurableFiles.removeTree(fresh);
-            throw e;
-        }
-    }
-
-    private void forgetOldest() throws IOException {
-        Set<String> inUse = used.get();
-        List<Path> idle = new ArrayList<>();
-        try (DirectoryStream<Path> homes = Files.newDirectoryStream(settings.directory(), "sha256-*")) {
-            for (Path home : homes) {
-                if (!inUse.contains(home.getFileName().toString().replace('-', ':'))) {
-                    idle.add(home);
-                }
-            }
-        }
-        idle.sort(
-                Comparator.comparingLong(home -> home.resolve(LAST_USE).toFile().lastModified()));
-        for (Path home : idle.subList(0, Math.max(0, idle.size() - settings.keptMax()))) {
-            LOG.info("Unpacked image evicted: {}", home);
-            DurableFiles.removeTree(home);
-        }
     }
 }

@@ -3,6 +3,7 @@ package io.surestate.agent.oci;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -20,14 +21,27 @@ final class LayerChanges {
         this.root = root;
     }
 
-    /** Makes a directory and those that it is in, where they are not there. */
+    /** Makes a directory and those that it is in, where they are not there. They count as the layer's. */
     void directories(Path directory) throws IOException {
-        if (RootedPathResolver.isDirectory(directory)) {
+        if (directory.equals(root) || all.contains(directory)) {
+            if (RootedPathResolver.isDirectory(directory)) {
+                return;
+            }
+        } else if (isNew(directory) && RootedPathResolver.isDirectory(directory)) {
             return;
         }
         directories(directory.resolve("..").normalize());
-        Files.createDirectories(directory);
-        add(directory, true);
+        boolean before = RootedPathResolver.isDirectory(directory);
+        if (!before) {
+            createDirectory(directory);
+        }
+        add(directory, !before);
+    }
+
+    /** For a directory that no entry describes; it must not depend on the agent's umask. */
+    static void createDirectory(Path directory) throws IOException {
+        Files.createDirectory(directory);
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
     /** @param isFresh it is a directory that was not there */

@@ -1,23 +1,25 @@
 package io.surestate.agent.oci;
 
 import io.surestate.agent.host.DurableFiles;
+import io.surestate.daemon.Program;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
-import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 
 /**
  * Applies an image's layers to a directory, in order. Not thread-safe.
  *
- * <p>What a layer says stays within the directory, whatever its names and links are. Device nodes and pipes are left out:
+ * <p>What a layer says stays within the directory, whatever its names and links are. Device nodes are left out:
  * a task gets its own {@code /dev}. Source: OCI Image Format Specification 1.1, image layer filesystem changeset.
  */
 final class LayerUnpacker {
@@ -26,14 +28,20 @@ final class LayerUnpacker {
     private static final long ENTRIES_MAX = 5_000_000;
     private static final int SKIPPED_MAX = 16_384;
 
+    /** Each takes a process, since Java cannot make one. */
+    private static final int PIPES_MAX = 1_000;
+
+    private static final Program.Bounds MKFIFO_BOUNDS = Program.Bounds.ofSystem(Duration.ofMinutes(1));
+
     private final Path root;
     private final boolean owners;
     private final long bytesMax;
-    /** Device nodes and pipes that were left out, for hard links to them. */
+    /** Device nodes that were left out, for hard links to them. */
     private final Set<Path> skipped = new HashSet<>();
 
     private long entries;
     private long bytes;
+    private int pipes;
 
     /**
      * Begins with an empty directory.
@@ -54,21 +62,25 @@ final class LayerUnpacker {
      */
     void lay(InputStream layer) throws IOException {
         LayerChanges made = new LayerChanges(root);
-        TarArchiveInputStream tar = new TarArchiveInputStream(layer);
-        for (TarArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
+        LayerEntries tar = new LayerEntries(layer);
+        for (Optional<TarArchiveEntry> next = tar.next(); next.isPresent(); next = tar.next()) {
+            TarArchiveEntry entry = next.get();
             count(entry);
             List<String> parts = RootedPathResolver.parts(entry.getName());
             if (parts.contains("..")) {
                 throw new ImageException("layer: entry " + entry.getName() + " (expected: a name without ..)");
             }
             if (!parts.isEmpty()) {
-                apply(tar, entry, String.join("/", parts), made);
+                apply(tar.content(), entry, String.join("/", parts), made);
+            } else if (entry.isDirectory()) {
+                FileAttributes.apply(entry, root, owners);
             }
         }
     }
 
     private void count(TarArchiveEntry entry) throws ImageException {
-        bytes += Math.max(0, entry.getSize());
+        // A sparse file is written out in full.
+        bytes += Math.min(Long.MAX_VALUE - bytes, Math.max(0, Math.max(entry.getSize(), entry.getRealSize())));
         if (++entries > ENTRIES_MAX || bytes > bytesMax) {
             throw new ImageException("layers: " + entries + " files, " + bytes + " bytes (expected: at most "
                     + ENTRIES_MAX + " files, " + bytesMax + " bytes)");
@@ -78,19 +90,29 @@ final class LayerUnpacker {
     private void apply(InputStream content, TarArchiveEntry entry, String name, LayerChanges made) throws IOException {
         Path target = RootedPathResolver.of(root, name);
         Path parent = target.resolve("..").normalize();
-        made.directories(parent);
         String last = target.getFileName().toString();
-        if (last.equals(OPAQUE)) {
-            clear(parent, made);
-        } else if (last.startsWith(WHITEOUT)) {
-            remove(hidden(parent, last.substring(WHITEOUT.length())));
+        boolean whiteout = last.startsWith(WHITEOUT) && !last.equals(OPAQUE);
+        Path hidden = whiteout ? hidden(parent, last.substring(WHITEOUT.length())) : target;
+        if (whiteout && !RootedPathResolver.isDirectory(parent)) {
+            return;
+        }
+        made.directories(parent);
+        // Only its own entry changes the time of a directory.
+        FileTime parentTime = Files.getLastModifiedTime(parent);
+        if (whiteout) {
+            hideLower(hidden, made);
+        } else if (last.equals(OPAQUE)) {
+            hideLowerIn(parent, made);
         } else {
             boolean before = RootedPathResolver.isDirectory(target);
             if (make(content, entry, target)) {
                 made.add(target, entry.isDirectory() && !before);
-                own(entry, target);
+                if (!entry.isLink()) {
+                    FileAttributes.apply(entry, target, owners);
+                }
             }
         }
+        Files.setLastModifiedTime(parent, parentTime);
     }
 
     private static Path hidden(Path parent, String name) throws ImageException {
@@ -109,7 +131,7 @@ final class LayerUnpacker {
             }
             return true;
         }
-        if (entry.isCharacterDevice() || entry.isBlockDevice() || entry.isFIFO()) {
+        if (entry.isCharacterDevice() || entry.isBlockDevice()) {
             skip(target);
             return false;
         }
@@ -119,6 +141,11 @@ final class LayerUnpacker {
         remove(target);
         if (entry.isSymbolicLink()) {
             Files.createSymbolicLink(target, Path.of(entry.getLinkName()));
+        } else if (entry.isFIFO()) {
+            if (++pipes > PIPES_MAX) {
+                throw new ImageException("layers: " + pipes + " named pipes (expected: at most " + PIPES_MAX + ")");
+            }
+            new Program("mkfifo", MKFIFO_BOUNDS).execute(List.of(target.toString()));
         } else {
             try (var out = Files.newOutputStream(target, StandardOpenOption.CREATE_NEW)) {
                 content.transferTo(out);
@@ -153,30 +180,24 @@ final class LayerUnpacker {
         }
     }
 
-    private void own(TarArchiveEntry entry, Path target) throws IOException {
-        if (entry.isLink()) {
-            return;
-        }
-        if (owners) {
-            Files.setAttribute(target, "unix:uid", (int) entry.getLongUserId(), LinkOption.NOFOLLOW_LINKS);
-            Files.setAttribute(target, "unix:gid", (int) entry.getLongGroupId(), LinkOption.NOFOLLOW_LINKS);
-        }
-        if (!entry.isSymbolicLink()) {
-            Files.setAttribute(target, "unix:mode", entry.getMode() & 07777);
-            Files.setLastModifiedTime(target, entry.getLastModifiedTime());
+    /** A whiteout hides what lower layers have, wherever it stands among the entries of its own layer. */
+    private static void hideLower(Path path, LayerChanges made) throws IOException {
+        if (!made.has(path)) {
+            remove(path);
+        } else if (RootedPathResolver.isDirectory(path)) {
+            FileTime time = Files.getLastModifiedTime(path);
+            hideLowerIn(path, made);
+            Files.setLastModifiedTime(path, time);
         }
     }
 
-    /** What lower layers have in a directory is not seen any more. */
-    private static void clear(Path directory, LayerChanges made) throws IOException {
+    private static void hideLowerIn(Path directory, LayerChanges made) throws IOException {
         if (made.isNew(directory)) {
             return;
         }
         try (DirectoryStream<Path> children = Files.newDirectoryStream(directory)) {
             for (Path child : children) {
-                if (!made.has(child)) {
-                    remove(child);
-                }
+                hideLower(child, made);
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.surestate.agent.proc;
 
+import java.util.Comparator;
 import java.util.Optional;
 
 /**
@@ -8,6 +9,9 @@ import java.util.Optional;
  * @param startTicks start time as in {@code /proc/PID/stat}
  */
 public record ProcessId(long pid, long startTicks) {
+    public static final Comparator<ProcessId> OLDEST_FIRST =
+            Comparator.comparingLong(ProcessId::startTicks).thenComparingLong(ProcessId::pid);
+
     /** Reads {@code PID START}. */
     public static Optional<ProcessId> parse(String text) {
         String[] parts = text.strip().split(" ", -1);

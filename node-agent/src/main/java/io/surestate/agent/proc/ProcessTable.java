@@ -1,12 +1,14 @@
 package io.surestate.agent.proc;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -92,6 +94,16 @@ public final class ProcessTable {
 
     public Optional<SignalActions> signals(long pid) {
         return SignalActions.read(proc, pid);
+    }
+
+    /** Whether the first word of a process's command line is this one. */
+    public boolean runs(long pid, String program) {
+        byte[] word = (program + "\0").getBytes(StandardCharsets.UTF_8);
+        try (InputStream line = Files.newInputStream(proc.resolve(pid + "/cmdline"))) {
+            return Arrays.equals(line.readNBytes(word.length), word);
+        } catch (IOException gone) {
+            return false;
+        }
     }
 
     /** The process that has this number now. */

@@ -7,6 +7,8 @@ import io.surestate.agent.oci.ContainerPrograms;
 import io.surestate.agent.output.OutputParts;
 import io.surestate.api.Signals;
 import io.surestate.api.v1.TaskGroup;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -28,11 +30,24 @@ record FailureReason(TaskGroup group, TaskDirectory directory, LaunchRecord laun
         if (!launch.error().isEmpty()) {
             return "cannot be started: " + launch.error();
         }
+        Optional<String> init = failedInit();
+        if (init.isPresent()) {
+            return "init container " + init.get() + ": "
+                    + (exit.signal() == 0 ? "exit code " + exit.code() : "killed by signal " + exit.signal());
+        }
         if (exit.signal() != 0) {
             return "killed by signal " + exit.signal()
                     + Signals.name(exit.signal()).map(name -> " (" + name + ")").orElse("");
         }
         return "exit code " + exit.code() + detail(exit.code());
+    }
+
+    private Optional<String> failedInit() {
+        try {
+            return Optional.of(Files.readString(directory.failedInit()).strip());
+        } catch (IOException none) {
+            return Optional.empty();
+        }
     }
 
     private String detail(int code) {

@@ -4,11 +4,13 @@ import io.surestate.agent.cgroup.ControlGroup;
 import io.surestate.agent.checkpoint.CheckpointDirectory;
 import io.surestate.agent.checkpoint.CheckpointPreflight;
 import io.surestate.agent.checkpoint.CheckpointWatch;
+import io.surestate.agent.driver.ImageService;
 import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.driver.TaskDriver;
 import io.surestate.agent.host.Scripts;
 import io.surestate.agent.host.TaskDeniedException;
 import io.surestate.agent.launch.BatchScripts;
+import io.surestate.agent.launch.Containers;
 import io.surestate.agent.launch.DriverSettings;
 import io.surestate.agent.launch.Spawner;
 import io.surestate.agent.launch.TaskDirectory;
@@ -152,6 +154,11 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
                 queuedBytes.addAndGet(-bytes);
             }
         });
+    }
+
+    @Override
+    public ImageService images() {
+        return settings.containers().<ImageService>map(Containers::pulls).orElse(ImageService.NONE);
     }
 
     @Override

@@ -52,7 +52,7 @@ final class ProcessTask {
     private final Origin origin;
     private final OomWatch oom;
     private final TimeLimitWarning warning;
-    private final TreeKiller killer = new TreeKiller();
+    private final TreeKiller killer;
     private final Optional<CheckpointSignal> signal;
     private final Optional<File> claim;
 
@@ -104,6 +104,7 @@ final class ProcessTask {
         this.group = group;
         this.checkpoints = checkpoints;
         this.origin = origin;
+        this.killer = new TreeKiller(!desired.getGroup().getImage().isEmpty());
         this.warning = new TimeLimitWarning(directory, desired);
         this.oom = new OomWatch(group, desired.getAllocation().getClaim().getMemoryBytes());
         this.claim = origin.claim().map(Path::toFile);

@@ -1,11 +1,12 @@
 package io.surestate.agent.supervision;
 
+import io.surestate.agent.proc.ContainerProcesses;
 import io.surestate.agent.proc.ProcessId;
 import io.surestate.agent.proc.ProcessTable;
 import io.surestate.agent.proc.SignalActions;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -16,23 +17,28 @@ import java.util.Set;
  *
  * <p>The launcher and the OCI runtime are spared while they may still record the exit and copy output.
  *
- * <p>A container's PID 1 ignores signals without a handler. It is killed once the other processes without a handler
- * have exited, since its exit ends the whole container.
+ * <p>The exit of a container's program ends the whole container. If it has no handler, it gets no stop signal, and is
+ * killed once the processes with a handler have exited. Its init gets none either, since it would forward a second one.
  */
 final class TreeKiller {
     private static final long WITNESS_MILLIS_MAX = 2_000;
     private static final int EMPTY_SCANS = 2;
     private static final int STOP = 15;
-    private static final Comparator<ProcessId> OLDEST_FIRST =
-            Comparator.comparingLong(ProcessId::startTicks).thenComparingLong(ProcessId::pid);
 
     private final Set<ProcessId> signalled = new HashSet<>();
     /** Those of them without a signal handler. */
     private final Set<ProcessId> withoutHandler = new HashSet<>();
 
+    private final boolean contained;
+
     private long killMillis = Long.MAX_VALUE;
     private long witnessesAloneMillis = -1;
     private int emptyScans;
+
+    /** @param contained the task has an image */
+    TreeKiller(boolean contained) {
+        this.contained = contained;
+    }
 
     /** Kill from {@code nowMillis} plus {@code graceMillis} on, or earlier if that was said before. */
     void begin(long nowMillis, long graceMillis) {
@@ -72,14 +78,19 @@ final class TreeKiller {
         boolean handled =
                 members.stream().anyMatch(member -> signalled.contains(member) && !withoutHandler.contains(member));
         // Parents first: a shell whose child ends before the shell has the signal would skip its handler.
-        for (ProcessId member : members.stream().sorted(OLDEST_FIRST).toList()) {
+        List<ProcessId> ordered =
+                members.stream().sorted(ProcessId.OLDEST_FIRST).toList();
+        Optional<ContainerProcesses> container = contained
+                ? ContainerProcesses.among(ordered.stream().map(ProcessId::pid).toList(), table)
+                : Optional.empty();
+        for (ProcessId member : ordered) {
             boolean spared = witnesses.contains(member) && !outlasts(nowMillis);
             // The scan may be stale and the PID reused.
             if (!spared && table.isLive(member)) {
                 if (witnesses.contains(member) || kills(nowMillis)) {
                     kill(member);
                 } else if (!handled) {
-                    signal(member, table);
+                    signal(member, container, table);
                 }
             }
         }
@@ -87,14 +98,20 @@ final class TreeKiller {
         return false;
     }
 
-    private void signal(ProcessId member, ProcessTable table) {
-        if (signalled.add(member)) {
-            // Asked before: a handler may change it.
-            if (table.signals(member.pid())
-                    .filter(actions -> actions.takes(STOP))
-                    .isPresent()) {
-                withoutHandler.add(member);
-            }
+    private void signal(ProcessId member, Optional<ContainerProcesses> container, ProcessTable table) {
+        if (!signalled.add(member)) {
+            return;
+        }
+        boolean init = container.flatMap(ContainerProcesses::init).equals(Optional.of(member.pid()));
+        boolean program = container.map(ContainerProcesses::program).equals(Optional.of(member.pid()));
+        // Asked before: a handler may change it.
+        boolean dies = table.signals(member.pid())
+                .filter(actions -> actions.takes(STOP))
+                .isPresent();
+        if (init || dies) {
+            withoutHandler.add(member);
+        }
+        if (!init && !(program && dies)) {
             ProcessHandle.of(member.pid()).ifPresent(ProcessHandle::destroy);
         }
     }

@@ -76,7 +76,7 @@ sub plan {
     open my $file, '<', 'task.journal' or fail("task.journal: $!");
     local $/ = "\0";
     my %plan = map { $_ => [] } qw(oom door filter folder cores account network variable word ids sandbox private share hide expose pin
-        secrets submit stdout stderr truncate parts);
+        secrets submit stdout stderr truncate parts copier);
     while (my $field = <$file>) {
         # What follows the last of them is for the agent.
         push @{ $plan{$1} }, $2 if $field =~ /\A(\w+) (.*)\0\z/s;
@@ -258,10 +258,19 @@ sub fork_for {
     return ($child // fork // exit(1), $namespaces, $error);
 }
 
+# The plan of a container describes its runtime, which is root. The writers of its output files have one of their own.
+sub copier_plan {
+    my ($plan) = @_;
+    my %own = ((map { $_ => [] } keys %$plan), map { $_ => $plan->{$_} } qw(oom variable truncate));
+    /\A(\w+) (.*)\z/s and push @{ $own{$1} }, $2 for @{ $plan->{copier} };
+    return \%own;
+}
+
 # Starts the writer of an output file. It is a process of the task, so the path is opened with no other rights, view and limits.
 sub start_copier {
     my ($plan, $output, $errors) = @_;
     my ($file) = @{ $plan->{ $output->{name} } } or return;
+    $plan = copier_plan($plan) if @{ $plan->{copier} };
     pipe my $input, $output->{copy} or exit(1);
     my ($copier, $namespaces, $error) = fork_for($plan);
     return $copier if $copier;

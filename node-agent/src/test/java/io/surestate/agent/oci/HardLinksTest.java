@@ -32,7 +32,7 @@ class HardLinksTest {
     }
 
     @ParameterizedTest
-    @ValueSource(bytes = {TarConstants.LF_FIFO, TarConstants.LF_CHR, TarConstants.LF_BLK})
+    @ValueSource(bytes = {TarConstants.LF_CHR, TarConstants.LF_BLK})
     void specialFilesAndTheirHardLinksAreSkippedAndHideLowerFiles(byte type) throws IOException {
         unpack(
                 new Layouts.Layer().file("a", "old").file("b", "old"),

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ImageStoreTest {
     private static final long BYTES_MAX = 1 << 20;
+    private static final int CACHE_BYTES = 1 << 20;
 
     private final Set<String> used = new HashSet<>();
 
@@ -34,8 +35,9 @@ class ImageStoreTest {
 
     private ImageStore store() {
         return new ImageStore(
-                new ImageStore.Settings(store, new AllowedDirectories(List.of(images)), false, BYTES_MAX, 1),
-                () -> used);
+                new AllowedDirectories(List.of(images)),
+                new ImageCache(store, CACHE_BYTES, () -> used),
+                new ImageUnpacker(false, BYTES_MAX));
     }
 
     private Layouts layout(String name) throws IOException {
@@ -187,11 +189,12 @@ class ImageStoreTest {
 
     @Test
     void ofImagesThatNobodyUsesOnlyTheNewestAreKept() throws IOException {
-        String busy = layout("busy").with(new Layouts.Layer().file("a", "1")).tagged("v1");
+        String third = "x".repeat(CACHE_BYTES / 3);
+        String busy = layout("busy").with(new Layouts.Layer().file("a", third)).tagged("v1");
         used.add(busy);
         resolve("busy:v1");
         for (String name : List.of("one", "two")) {
-            layout(name).with(new Layouts.Layer().file("a", name)).tagged("v1");
+            layout(name).with(new Layouts.Layer().file(name, third)).tagged("v1");
             resolve(name + ":v1");
         }
         try (Stream<Path> left = Files.list(store)) {

@@ -1,14 +1,20 @@
 package io.surestate.agent.oci;
 
+import static java.util.Map.entry;
+
+import com.github.luben.zstd.Zstd;
+import io.surestate.api.Checksums;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.zip.GZIPOutputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
@@ -17,8 +23,13 @@ import org.apache.commons.compress.archivers.tar.TarConstants;
 
 /** Writes OCI image layouts. */
 public final class Layouts {
+    static final FileTime TIME = FileTime.from(Instant.parse("2020-02-02T02:02:02Z"));
+
+    private static final String TYPE = "application/vnd.oci.image.";
+
     private final Path directory;
     private final List<String> layers = new ArrayList<>();
+    private final List<String> diffIds = new ArrayList<>();
 
     public Layouts(Path directory) {
         this.directory = directory;
@@ -27,7 +38,19 @@ public final class Layouts {
     /** A layer in the making. */
     public static final class Layer {
         private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        private final TarArchiveOutputStream tar = new TarArchiveOutputStream(bytes);
+        private final TarArchiveOutputStream tar = new TarArchiveOutputStream(bytes, "UTF-8");
+
+        public Layer() {
+            tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_POSIX);
+            tar.setBigNumberMode(TarArchiveOutputStream.BIGNUMBER_POSIX);
+        }
+
+        /** An entry with attributes of the caller's choice. */
+        Layer entry(String name, String content, int mode, Consumer<TarArchiveEntry> change) throws IOException {
+            TarArchiveEntry entry = new TarArchiveEntry(name, true);
+            change.accept(entry);
+            return put(entry, content, mode);
+        }
 
         public Layer file(String name, String content) throws IOException {
             return put(new TarArchiveEntry(name, true), content, 0644);
@@ -66,6 +89,7 @@ public final class Layouts {
         private Layer put(TarArchiveEntry entry, String content, int mode) throws IOException {
             byte[] text = content.getBytes(StandardCharsets.UTF_8);
             entry.setMode(mode);
+            entry.setModTime(TIME);
             entry.setSize(text.length);
             tar.putArchiveEntry(entry);
             tar.write(text);
@@ -74,7 +98,7 @@ public final class Layouts {
         }
 
         byte[] zipped() throws IOException {
-            tar.finish();
+            tar.close();
             ByteArrayOutputStream packed = new ByteArrayOutputStream();
             try (GZIPOutputStream gzip = new GZIPOutputStream(packed)) {
                 gzip.write(bytes.toByteArray());
@@ -85,25 +109,64 @@ public final class Layouts {
 
     /** Adds a layer, compressed with gzip. */
     public Layouts with(Layer layer) throws IOException {
-        layers.add(blob(layer.zipped()));
+        return with(layer, "+gzip", layer.zipped());
+    }
+
+    /** Adds a layer, compressed with zstd. */
+    public Layouts withZstd(Layer layer) throws IOException {
+        layer.tar.close();
+        return with(layer, "+zstd", Zstd.compress(layer.bytes.toByteArray()));
+    }
+
+    private Layouts with(Layer layer, String compression, byte[] packed) throws IOException {
+        layers.add(descriptor("layer.v1.tar" + compression, blob(packed), ""));
+        diffIds.add('"' + digest(layer.bytes.toByteArray()) + '"');
         return this;
+    }
+
+    private String descriptor(String type, String digest, String more) throws IOException {
+        return "{\"mediaType\":\"%s\",\"digest\":\"%s\",\"size\":%d%s}"
+                .formatted(TYPE + type, digest, Files.size(file(digest)), more);
     }
 
     /** Writes the rest; gives the manifest's digest. */
     public String tagged(String tag, String... environment) throws IOException {
+        return tag(tag, "manifest.v1+json", manifest(environment));
+    }
+
+    /** As {@link #tagged}, with an index in which the image of another platform comes first. */
+    public String taggedWithIndex(String tag) throws IOException {
+        String platform = ",\"platform\":{\"os\":\"linux\",\"architecture\":\"%s\"}";
+        String other =
+                new Layouts(directory).with(new Layer().file("other", "")).manifest();
+        String index = "{\"schemaVersion\":2,\"mediaType\":\"%sindex.v1+json\",\"manifests\":[%s,%s]}"
+                .formatted(
+                        TYPE,
+                        descriptor("manifest.v1+json", other, platform.formatted("s390x")),
+                        descriptor("manifest.v1+json", manifest(), platform.formatted(architecture())));
+        return tag(tag, "index.v1+json", blob(text(index)));
+    }
+
+    private static String architecture() {
+        return System.getProperty("os.arch").replace("aarch64", "arm64");
+    }
+
+    private String manifest(String... environment) throws IOException {
         String env = List.of(environment).stream().map(text -> '"' + text + '"').collect(Collectors.joining(","));
-        String config = blob(text("{\"config\":{\"Env\":[" + env + "]}}"));
-        String all = layers.stream()
-                .map(digest ->
-                        "{\"mediaType\":\"application/vnd.oci.image.layer.v1.tar+gzip\",\"digest\":\"" + digest + "\"}")
-                .collect(Collectors.joining(","));
-        String manifest = blob(text("{\"config\":{\"digest\":\"" + config + "\"},\"layers\":[" + all + "]}"));
+        String config = blob(text(("{\"os\":\"linux\",\"architecture\":\"%s\",\"config\":{\"Env\":[%s]},"
+                        + "\"rootfs\":{\"type\":\"layers\",\"diff_ids\":[%s]}}")
+                .formatted(architecture(), env, String.join(",", diffIds))));
+        return blob(text("{\"schemaVersion\":2,\"mediaType\":\"%smanifest.v1+json\",\"config\":%s,\"layers\":[%s]}"
+                .formatted(TYPE, descriptor("config.v1+json", config, ""), String.join(",", layers))));
+    }
+
+    private String tag(String tag, String type, String digest) throws IOException {
+        String name = ",\"annotations\":{\"org.opencontainers.image.ref.name\":\"" + tag + "\"}";
         Files.writeString(directory.resolve("oci-layout"), "{\"imageLayoutVersion\":\"1.0.0\"}");
         Files.writeString(
                 directory.resolve("index.json"),
-                "{\"manifests\":[{\"digest\":\"" + manifest
-                        + "\",\"annotations\":{\"org.opencontainers.image.ref.name\":\"" + tag + "\"}}]}");
-        return manifest;
+                "{\"schemaVersion\":2,\"manifests\":[" + descriptor(type, digest, name) + "]}");
+        return digest;
     }
 
     private static byte[] text(String text) {
@@ -115,14 +178,12 @@ public final class Layouts {
     }
 
     String blob(byte[] content) throws IOException {
-        String hex;
-        try {
-            hex = HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(content));
-        } catch (java.security.NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
         Files.createDirectories(directory.resolve("blobs/sha256"));
-        Files.write(directory.resolve("blobs/sha256").resolve(hex), content);
-        return "sha256:" + hex;
+        Files.write(file(digest(content)), content);
+        return digest(content);
+    }
+
+    private static String digest(byte[] content) {
+        return "sha256:" + HexFormat.of().formatHex(Checksums.sha256().digest(content));
     }
 }

@@ -15,7 +15,7 @@ import io.surestate.agent.launch.DriverSettings;
 import io.surestate.agent.launch.Isolation;
 import io.surestate.agent.launch.TaskExec;
 import io.surestate.agent.oci.AllowedDirectories;
-import io.surestate.agent.oci.ImageStore;
+import io.surestate.agent.oci.ContainerOptions;
 import io.surestate.agent.oci.Layouts;
 import io.surestate.agent.proc.ProcessScans;
 import io.surestate.agent.proc.ProcessTable;
@@ -38,7 +38,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -85,19 +84,13 @@ class ContainersTest {
         assumeTrue(Tools.find().privileged(), "only root can run containers");
         Optional<Path> runtime = Containers.find(List.of(RUNTIME));
         assumeTrue(runtime.isPresent(), "no such OCI runtime here: " + RUNTIME);
+        assumeTrue(ContainerOptions.findInit().isPresent(), "no init program here, such as catatonit");
         groups = KernelGroups.orSkip(nodeId);
         Files.createDirectories(root.resolve("data"));
-        containers = new Containers(
-                new ImageStore(
-                        new ImageStore.Settings(
-                                root.resolve("images"),
-                                new AllowedDirectories(List.of(Path.of("/"))),
-                                true,
-                                1 << 30,
-                                1),
-                        Set::of),
+        containers = TestContainers.in(
+                root,
                 runtime.get(),
-                root.resolve("containers"),
+                new AllowedDirectories(List.of(Path.of("/"))),
                 new AllowedDirectories(List.of(root.resolve("data"))));
         driver = driver("one");
     }
@@ -218,7 +211,7 @@ class ContainersTest {
     @Test
     void aTaskSeesItselfItsCoresItsDevicesAndItsOwnFiles() throws IOException {
         String script =
-                "echo $$; grep Cpus_allowed_list /proc/self/status; pwd; echo $CUDA_VISIBLE_DEVICES; ls /dev/kmsg;"
+                "echo $PPID; grep Cpus_allowed_list /proc/self/status; pwd; echo $CUDA_VISIBLE_DEVICES; ls /dev/kmsg;"
                         + " ls /dev/vga_arbiter 2>/dev/null; echo changed >/etc/surestate-test; cat /etc/surestate-test; cat data; >kept";
         Files.writeString(root.resolve("data/file"), "mounted\n");
         TaskReport report = ended(image(

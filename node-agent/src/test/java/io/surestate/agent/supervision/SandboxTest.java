@@ -18,7 +18,6 @@ import io.surestate.agent.launch.SandboxPolicy;
 import io.surestate.agent.launch.TaskArchive;
 import io.surestate.agent.launch.TaskExec;
 import io.surestate.agent.oci.AllowedDirectories;
-import io.surestate.agent.oci.ImageStore;
 import io.surestate.agent.proc.ProcessTable;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.ExecStart;
@@ -34,7 +33,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -74,8 +72,6 @@ class SandboxTest {
     /** The test's directory is shared with all jobs, so that a private /tmp alone hides nothing in it. */
     private DriverSettings settings(String nodeId, String incarnation) {
         AllowedDirectories all = new AllowedDirectories(List.of(Path.of("/")));
-        ImageStore images =
-                new ImageStore(new ImageStore.Settings(data.resolve("images"), all, true, 1 << 30, 1), Set::of);
         settings = RealProcesses.settings(
                 data,
                 nodeId,
@@ -88,8 +84,7 @@ class SandboxTest {
                         List.of(root),
                         Optional.empty()),
                 new Isolation(groups, NodeSpec::getDefaultInstance, 100),
-                Containers.find(List.of("runc"))
-                        .map(runtime -> new Containers(images, runtime, data.resolve("containers"), all)),
+                Containers.find(List.of("runc")).map(runtime -> TestContainers.in(data, runtime, all, all)),
                 Optional.empty());
         return settings;
     }

@@ -1,0 +1,101 @@
+package io.surestate.agent;
+
+import static io.surestate.agent.AgentConfig.set;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.surestate.agent.host.Tools;
+import io.surestate.agent.launch.Containers;
+import io.surestate.agent.oci.AllowedDirectories;
+import io.surestate.agent.oci.CdiDevices;
+import io.surestate.agent.oci.ContainerOptions;
+import io.surestate.agent.oci.ImageCache;
+import io.surestate.agent.oci.ImageStore;
+import io.surestate.agent.oci.ImageUnpacker;
+import io.surestate.agent.oci.SeccompProfile;
+import io.surestate.agent.registry.ImagePulls;
+import io.surestate.agent.registry.RegistryImages;
+import io.surestate.api.Names;
+import io.surestate.manifest.Quantity;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Wires the image cache, the pulls and the container runtime of a node. */
+final class ContainersAssembly {
+    private static final long MAINTENANCE_MILLIS = 1_000;
+
+    private ContainersAssembly() {}
+
+    /** Empty if the node cannot run containers. */
+    static Optional<Containers> of(AgentConfig config, Tools tools, DataDir dataDir, AgentThreads threads)
+            throws IOException {
+        AgentConfig.Drivers drivers = set(config.drivers());
+        ContainersConfig containers = set(config.containers());
+        String named = set(drivers.runtime());
+        Optional<Path> runtime = Containers.find(named.isEmpty() ? List.of("runc", "crun") : List.of(named));
+        if (!named.isEmpty() && runtime.isEmpty()) {
+            throw new IllegalStateException(Names.message("drivers.runtime", named, "a program on this node"));
+        }
+        if (runtime.isEmpty() || !tools.privileged()) {
+            return Optional.empty();
+        }
+        // The library would otherwise be copied to /tmp, where many sites allow no programs.
+        System.setProperty("ZstdTempFolder", dataDir.path().resolve("lib").toString());
+        ImageCache cache = new ImageCache(
+                dataDir.path().resolve("images"),
+                Quantity.bytes("cacheSize", set(containers.cacheSize())),
+                () -> Containers.used(dataDir.tasks()));
+        cache.sweep();
+        ImageUnpacker unpacker = new ImageUnpacker(true, Quantity.bytes("imageSize", set(containers.imageSize())));
+        ImagePulls pulls = new ImagePulls(new RegistryImages(containers.policy(), cache, unpacker), threads.commands());
+        threads.repeatPoll("images", pulls::maintain, MAINTENANCE_MILLIS);
+        return Optional.of(new Containers(
+                new ImageStore(allowed(drivers.images()), cache, unpacker),
+                pulls,
+                runtime.get(),
+                dataDir.path().resolve("containers"),
+                allowed(drivers.mounts()),
+                new ContainerOptions(
+                        init(set(containers.init())),
+                        seccomp(set(containers.seccomp())),
+                        new CdiDevices(allowed(containers.cdiDirectories()).roots()))));
+    }
+
+    static AllowedDirectories allowed(@Nullable List<String> directories) {
+        return new AllowedDirectories(set(directories).stream().map(Path::of).toList());
+    }
+
+    private static Optional<Path> init(String named) {
+        if (named.isEmpty()) {
+            return ContainerOptions.findInit();
+        }
+        return named.equals(ContainersConfig.NO_INIT)
+                ? Optional.empty()
+                : Optional.of(Tools.path(named)
+                        .orElseThrow(() -> new IllegalStateException(
+                                Names.message("containers.init", named, "a program on this node"))));
+    }
+
+    private static Optional<ObjectNode> seccomp(String file) {
+        if (file.isEmpty() || file.equals(ContainersConfig.UNCONFINED)) {
+            return file.isEmpty() ? Optional.of(SeccompProfile.standard()) : Optional.empty();
+        }
+        try {
+            // A runtime ignores the conditions of Docker's format, and would allow what they forbid.
+            if (new ObjectMapper().readTree(new File(file)) instanceof ObjectNode profile
+                    && profile.has("defaultAction")
+                    && profile.findValue("includes") == null) {
+                return Optional.of(profile);
+            }
+        } catch (IOException unreadable) {
+            throw new IllegalStateException(
+                    Names.message("containers.seccomp", file, "a readable JSON file"), unreadable);
+        }
+        throw new IllegalStateException(Names.message(
+                "containers.seccomp", file, "an OCI seccomp object with defaultAction, without Docker's includes"));
+    }
+}

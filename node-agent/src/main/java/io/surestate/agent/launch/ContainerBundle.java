@@ -1,0 +1,108 @@
+package io.surestate.agent.launch;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.surestate.agent.cgroup.DeviceNode;
+import io.surestate.agent.environment.GrantedDevices;
+import io.surestate.agent.host.Accounts;
+import io.surestate.agent.oci.AccountFiles;
+import io.surestate.agent.oci.ContainerOptions;
+import io.surestate.agent.oci.ContainerSpec;
+import io.surestate.agent.oci.RootFs;
+import io.surestate.api.v1.Mount;
+import io.surestate.api.v1.NetworkMode;
+import io.surestate.api.v1.TaskGroup;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+
+/**
+ * The directories and the runtime configuration of one container of a task.
+ *
+ * @param upper gets what the container changes of the image's files
+ */
+record ContainerBundle(Path path, Path upper, Path overlayWork) {
+    /**
+     * What all containers of a task have in common.
+     *
+     * @param environment all that a container gets, made of its group and of what its image comes with
+     * @param directories of the task's own, at the same paths within; the working directory first
+     * @param controlGroup relative to the kernel's hierarchies; empty = the runtime's choice
+     * @param pins empty for anonymous jobs
+     */
+    record Start(
+            String user,
+            Accounts.Numbers account,
+            BiFunction<TaskGroup, Map<String, String>, Map<String, String>> environment,
+            List<Path> directories,
+            GrantedDevices devices,
+            String controlGroup,
+            Optional<PinnedSources> pins) {}
+
+    static ContainerBundle main(TaskDirectory directory) {
+        return new ContainerBundle(directory.bundle(), directory.upper(), directory.overlayWork());
+    }
+
+    static ContainerBundle init(TaskDirectory directory, int position) {
+        Path path = directory.bundle().resolve("init-" + position);
+        return new ContainerBundle(path, path.resolve("upper"), path.resolve("overlay"));
+    }
+
+    Path rootfs() {
+        return path.resolve("rootfs");
+    }
+
+    /** Returns the program that the container runs. */
+    String write(TaskGroup requested, RootFs image, List<Mount> mounts, Start start, ContainerOptions options)
+            throws IOException {
+        for (Path made : List.of(upper, overlayWork, rootfs())) {
+            Files.createDirectories(made);
+        }
+        // It is the container's root directory.
+        Files.setPosixFilePermissions(upper, PosixFilePermissions.fromString("rwxr-xr-x"));
+        TaskGroup group = withImageEnv(image.process().applyTo(requested), image);
+        String home = start.directories().get(0).toString();
+        List<Mount> all =
+                new ArrayList<>(AccountFiles.write(image.directory(), path, start.user(), start.account(), home));
+        all.addAll(mounts);
+        ObjectNode spec = new ContainerSpec(
+                        group.getCommandList(),
+                        start.environment().apply(group, image.environment()),
+                        group.getWorkingDir().isEmpty() ? home : group.getWorkingDir(),
+                        start.account().uid(),
+                        start.account().gid(),
+                        all,
+                        devices(start.devices()),
+                        group.getNetwork() == NetworkMode.NETWORK_MODE_NONE,
+                        group.getNetwork() == NetworkMode.NETWORK_MODE_RDMA,
+                        start.controlGroup())
+                .json();
+        options.applyTo(spec, start.devices());
+        Files.writeString(path.resolve("config.json"), spec.toPrettyString());
+        return group.getCommand(0);
+    }
+
+    private static TaskGroup withImageEnv(TaskGroup group, RootFs image) {
+        return group.getPreferImageEnv()
+                ? group.toBuilder()
+                        .clearEnv()
+                        .addAllEnv(group.getEnvList().stream()
+                                .filter(variable -> !image.environment().containsKey(variable.getName()))
+                                .toList())
+                        .build()
+                : group;
+    }
+
+    private static NavigableMap<String, DeviceNode> devices(GrantedDevices granted) {
+        NavigableMap<String, DeviceNode> nodes = new TreeMap<>();
+        granted.files().forEach(file -> DeviceNode.of(Path.of(file)).ifPresent(node -> nodes.put(file, node)));
+        return nodes;
+    }
+}

@@ -1,0 +1,17 @@
+package io.surestate.agent.launch;
+
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Quotes words for a POSIX shell. */
+final class ShellWords {
+    private ShellWords() {}
+
+    static String quote(String word) {
+        return "'" + word.replace("'", "'\\''") + "'";
+    }
+
+    static String join(List<String> words) {
+        return words.stream().map(ShellWords::quote).collect(Collectors.joining(" "));
+    }
+}

@@ -1,0 +1,88 @@
+package io.surestate.agent.registry;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+/** Serves the image of a layout by HTTP on loopback, under any name and tag, and misbehaves as it is set to. */
+final class FaultyRegistry implements AutoCloseable {
+    enum Fault {
+        NONE,
+        RATE_LIMIT,
+        SILENT,
+        STALLED_LAYER,
+        WRONG_LAYER,
+        WRONG_MANIFEST
+    }
+
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private final HttpServer server;
+    private final Path layout;
+    private final String manifest;
+    volatile Fault fault = Fault.NONE;
+
+    FaultyRegistry(Path layout, String manifest) throws IOException {
+        this.layout = layout;
+        this.manifest = manifest;
+        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.setExecutor(threads);
+        server.createContext("/v2/", exchange -> {
+            try (exchange) {
+                serve(exchange);
+            } catch (InterruptedException closing) {
+                Thread.currentThread().interrupt();
+            }
+        });
+        server.start();
+    }
+
+    String host() {
+        return "127.0.0.1:" + server.getAddress().getPort();
+    }
+
+    private void serve(HttpExchange exchange) throws IOException, InterruptedException {
+        String path = exchange.getRequestURI().getPath();
+        if (fault == Fault.SILENT) {
+            closed.await();
+        } else if (path.equals("/v2/")) {
+            exchange.sendResponseHeaders(200, -1);
+        } else if (fault == Fault.RATE_LIMIT) {
+            exchange.getResponseHeaders().add("Retry-After", "0");
+            exchange.sendResponseHeaders(429, -1);
+        } else {
+            send(exchange, path.contains("/manifests/"), path);
+        }
+    }
+
+    private void send(HttpExchange exchange, boolean isManifest, String path) throws IOException, InterruptedException {
+        String digest = isManifest ? manifest : path;
+        byte[] content = Files.readAllBytes(layout.resolve("blobs/sha256/" + digest.replaceFirst(".*:", "")));
+        boolean layer = content[0] != '{';
+        if (fault == (isManifest ? Fault.WRONG_MANIFEST : Fault.WRONG_LAYER) && (isManifest || layer)) {
+            content[content.length - 3] ^= 1;
+        }
+        exchange.getResponseHeaders().add("Content-Type", "application/vnd.oci.image.manifest.v1+json");
+        exchange.sendResponseHeaders(200, content.length);
+        boolean stalls = layer && fault == Fault.STALLED_LAYER;
+        exchange.getResponseBody().write(content, 0, stalls ? content.length / 2 : content.length);
+        exchange.getResponseBody().flush();
+        if (stalls) {
+            closed.await();
+        }
+    }
+
+    @Override
+    public void close() {
+        closed.countDown();
+        server.stop(0);
+        threads.shutdownNow();
+    }
+}
