@@ -67,6 +67,9 @@ final class JobOptions {
     @Mixin
     private final ProcessOptions process = new ProcessOptions();
 
+    @Mixin
+    private final ImageOptions container = new ImageOptions();
+
     /** A job of one task with the default CPU; {@link Submission} adds the default memory. */
     static Job.Builder newJob(String name, List<String> command) {
         Job.Builder job = Job.newBuilder().setName(name);
@@ -86,6 +89,10 @@ final class JobOptions {
         return process.format();
     }
 
+    boolean hasImage() {
+        return container.hasImage();
+    }
+
     boolean hasMemory() {
         return resources.hasMemory();
     }
@@ -95,6 +102,7 @@ final class JobOptions {
             count.ifPresent(group::setCount);
             minCount.ifPresent(group::setMinCount);
             resources.applySize(group);
+            container.applyTo(group, submitter);
             process.applyEnvironment(group, submitter);
         }
         applyAfterTranslation(job, submitter);
@@ -112,6 +120,7 @@ final class JobOptions {
         }
         count.ifPresent(tasks -> options.put("ntasks", tasks.toString()));
         resources.addTo(options);
+        container.addTo(options);
         scheduling.addTo(options);
         return options;
     }

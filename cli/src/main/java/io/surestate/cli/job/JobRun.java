@@ -3,6 +3,7 @@ package io.surestate.cli.job;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.RequestHeader;
 import io.surestate.cli.CliContext;
+import io.surestate.cli.CliException;
 import io.surestate.cli.ExitCode;
 import io.surestate.cli.connect.ClusterCommand;
 import io.surestate.cli.connect.Connection;
@@ -23,6 +24,7 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  ssctl job run --follow -- echo hello",
             "  ssctl job run --name train --count 4 --cpu 2 --memory 8Gi --gpus 1 -- python3 train.py",
+            "  ssctl job run --image nvcr.io/nvidia/pytorch:25.01-py3 --gpus 1 --mount /data:ro -- python3 /data/train.py",
             "  ssctl job run --array 0-99%%5 --time 2h --chdir . --output out/%%a.log -- ./sweep",
             "  ssctl job run --gpus 1 --gpu-share 250m -- python3 notebook.py",
             "  ssctl job run --count 64 --min-count 32 --spares 1 --gpus 8 -- ./train",
@@ -53,7 +55,9 @@ public final class JobRun extends ClusterCommand {
     @Mixin
     private final RequestIdOption mutation = new RequestIdOption();
 
-    @Parameters(arity = "1..*", paramLabel = "COMMAND", description = "Program and arguments, after --.")
+    @Parameters(
+            paramLabel = "COMMAND",
+            description = "Program and arguments, after --. Default, with --image: the image's entrypoint.")
     private List<String> command = List.of();
 
     public JobRun(CliContext context, Connection connection) {
@@ -63,8 +67,18 @@ public final class JobRun extends ClusterCommand {
     @Override
     protected int execute(Session session) {
         Submitter submitter = Submitter.of(context, "ssctl");
-        Job.Builder request = JobOptions.newJob(GeneratedName.of(command.get(0), context.random()), command);
+        if (command.isEmpty() && !options.hasImage()) {
+            throw CliException.usage("COMMAND: missing (expected: a program and its arguments after --, or --image)");
+        }
+        Job.Builder request = JobOptions.newJob(
+                GeneratedName.of(command.isEmpty() ? "container" : command.get(0), context.random()), command);
         options.applyTo(request, submitter);
+        if (command.isEmpty()) {
+            request.getSpecBuilder()
+                    .getGroupsBuilder(0)
+                    .setImageEntrypoint(true)
+                    .setImageWorkingDir(true);
+        }
         RequestHeader header = session.header(mutation.requestId()).toBuilder()
                 .setValidateOnly(dryRun)
                 .build();

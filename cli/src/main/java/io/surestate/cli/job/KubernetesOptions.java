@@ -19,7 +19,8 @@ final class KubernetesOptions {
     @Option(
             names = "--image-dir",
             paramLabel = "DIR",
-            description = "For Kubernetes Jobs: directory on the nodes with copies of their images.")
+            description =
+                    "For Kubernetes Jobs: directory on the nodes with copies of their images. Default: the nodes pull them.")
     private String imageDir = "";
 
     @Option(

@@ -96,6 +96,18 @@ public final class OutputFollower {
         follower.follow(TaskSelector.all(job + "/main/0").parsed(), follower.jobs.get(job));
     }
 
+    /** As {@link #followFirstTask}, for a job whose tasks each write their own output. */
+    public static void followAllTasks(CliContext context, Session session, String job) {
+        OutputFollower follower = new OutputFollower(context, session);
+        follower.follow(TaskSelector.all(job), follower.jobs.get(job));
+    }
+
+    public static void requireFollowable(int tasks, String advice) {
+        if (tasks > FOLLOWED_MAX) {
+            throw CliException.usage(tasks + " tasks (expected: at most " + FOLLOWED_MAX + "; " + advice + ")");
+        }
+    }
+
     private void follow(TaskSelector choice, GetJobResponse first) {
         // By task, the first attempt that is still to be shown.
         Map<String, Integer> next = new HashMap<>();
@@ -176,10 +188,7 @@ public final class OutputFollower {
 
     private static List<Task> chosen(TaskSelector choice, GetJobResponse reply) {
         List<Task> tasks = choice.of(reply);
-        if (tasks.size() > FOLLOWED_MAX) {
-            throw CliException.usage(tasks.size() + " tasks (expected: at most " + FOLLOWED_MAX
-                    + "; choose by JOB/GROUP/INDEX, --group or --index)");
-        }
+        requireFollowable(tasks.size(), "choose by JOB/GROUP/INDEX, --group or --index");
         return tasks;
     }
 }

@@ -7,6 +7,7 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.SubmitJobRequest;
 import io.surestate.api.v1.Task;
+import io.surestate.api.v1.TaskState;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.ExitCode;
 import io.surestate.cli.connect.Session;
@@ -40,6 +41,14 @@ final class SlurmSubmission {
         return Job.newBuilder()
                 .setName(GeneratedName.ofMany(job.name(), context.random()))
                 .setSpec(job.spec(arguments, Map.of()));
+    }
+
+    Job.Builder translateContainerTasks(
+            Script script, SlurmOptions options, List<String> command, Submitter submitter) {
+        SbatchJob job = new SbatchJob(script, options, submitter, cluster);
+        return Job.newBuilder()
+                .setName(GeneratedName.ofMany(job.name(), context.random()))
+                .setSpec(job.containerTasks(command));
     }
 
     Job send(Job.Builder job, SlurmOptions options) {
@@ -76,7 +85,11 @@ final class SlurmSubmission {
         if (succeeds(job)) {
             return ExitCode.DONE;
         }
-        Task first = new JobRecord(job, "", cluster).firstTask();
+        Task first = cluster.find(job.getUid()).stream()
+                .flatMap(reply -> reply.getTasksList().stream())
+                .filter(task -> task.getState() == TaskState.TASK_STATE_FAILED)
+                .findFirst()
+                .orElseGet(() -> new JobRecord(job, "", cluster).firstTask());
         return first.getSignal() != 0
                 ? SIGNAL_BASE + first.getSignal()
                 : Math.max(ExitCode.REFUSED, first.getExitCode());

@@ -3,6 +3,8 @@ package io.surestate.cli.slurm;
 import io.surestate.api.JobNumbers;
 import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.TaskGroup;
+import io.surestate.api.v1.TaskState;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.CliException;
 import io.surestate.cli.ExitCode;
@@ -12,6 +14,7 @@ import io.surestate.cli.job.JobExec;
 import io.surestate.cli.job.OutputFollower;
 import io.surestate.cli.job.PendingReason;
 import io.surestate.cli.slurm.batch.ClusterQueries;
+import io.surestate.cli.slurm.batch.ContainerJob;
 import io.surestate.cli.slurm.batch.SbatchJob;
 import io.surestate.cli.slurm.batch.SbatchOptions;
 import io.surestate.cli.slurm.batch.Script;
@@ -66,6 +69,9 @@ final class Srun extends SlurmCommand {
         SbatchOptions.completeForSrun(options, submitter);
         Optional<JobAllocation> allocation = JobAllocation.find(context.environment())
                 .filter(own -> options.get("jobid").map(own::hasId).orElse(true));
+        if (allocation.isPresent() || options.has("jobid")) {
+            ContainerJob.refuseInStep(options);
+        }
         if (allocation.isPresent()) {
             return new Step(context, connection, allocation.get(), options).run();
         }
@@ -81,7 +87,9 @@ final class Srun extends SlurmCommand {
                     "srun: called in a job whose tasks already run (expected: a job of sbatch; otherwise remove srun)");
         }
         try (Session session = connection.open()) {
-            return runAsJob(session, options, submitter);
+            return ContainerJob.isRequested(options)
+                    ? runInContainers(session, options, submitter)
+                    : runAsJob(session, options, submitter);
         }
     }
 
@@ -129,6 +137,33 @@ final class Srun extends SlurmCommand {
         });
     }
 
+    private int runInContainers(Session session, SlurmOptions options, Submitter submitter) {
+        SlurmSubmission submission = new SlurmSubmission(context, session);
+        Job.Builder request = submission.translateContainerTasks(
+                Script.of(options.operands().get(0), "#!/bin/sh\n"),
+                options,
+                options.has("pty") ? List.of("sleep", "infinity") : options.operands(),
+                submitter);
+        TaskGroup.Builder group = request.getSpecBuilder().getGroupsBuilder(0);
+        if (!options.has("output")) {
+            group.clearOutput();
+            OutputFollower.requireFollowable(group.getCount(), "more need --output");
+        }
+        Job job = submission.send(request, options);
+        if (options.has("test-only")) {
+            return ExitCode.DONE;
+        }
+        return ExitGuard.run(context, () -> submission.cancel(job, "srun ended"), () -> {
+            if (options.has("pty")) {
+                return enterOnceRunning(session, job, options, submission);
+            }
+            if (!options.has("output")) {
+                OutputFollower.followAllTasks(context, session, job.getUid());
+            }
+            return submission.awaitTasks(job);
+        });
+    }
+
     private int enterOnceRunning(Session session, Job job, SlurmOptions options, SlurmSubmission submission) {
         ClusterQueries cluster = new ClusterQueries(session, context.environment());
         PendingReason reason = new PendingReason(context);
@@ -137,7 +172,8 @@ final class Srun extends SlurmCommand {
             context.pause().sleep(POLL_INTERVAL);
             reply = cluster.find(job.getUid()).orElseThrow();
             reason.observe(reply);
-        } while (SlurmState.of(reply.getJob()) == SlurmState.PENDING);
+        } while (SlurmState.of(reply.getJob()) == SlurmState.PENDING
+                || reply.getTasksList().stream().anyMatch(task -> task.getState() == TaskState.TASK_STATE_ALLOCATED));
         int code = enter(job.getUid() + "/main/0", "", options);
         submission.cancel(job, "srun ended");
         return code;

@@ -120,7 +120,6 @@ class KubernetesSubmitTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
     lifecycle: {preStop: x} | --no-image                  | 1 | containers[0].lifecycle: no counterpart
-    args: []                | --validate-only             | 1 | --image-dir DIR
     args: []                | --no-image --image-dir /i   | 2 | one of them
     args: []                | --no-image --volume a=b     | 2 | absolute path
     args: []                | --no-image --name same      | 2 | a different one for each job

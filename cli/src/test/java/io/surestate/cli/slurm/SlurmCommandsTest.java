@@ -104,7 +104,7 @@ class SlurmCommandsTest {
         "squeue -t asleep,PENDING",
         "scontrol update,hold or release",
         "srun -n2,COMMAND",
-        "srun --container-image=ubuntu true,--container-image",
+        "srun --container-image=ubuntu.sqsh true,no file system image",
         "srun --task-prolog=setup true,--task-prolog",
         "srun --jobid=31 -n4 true,--ntasks",
         "sbatch --exclusive=usr,user",
@@ -115,7 +115,7 @@ class SlurmCommandsTest {
         "srun --test-only --kill-on-bad-exit=no true,0 or 1",
         "srun --test-only --open-mode=add true,append",
         "srun --test-only --propagate=STAK true,STACK",
-        "srun --container-save=x true,ssctl job run --image",
+        "srun --container-save=x true,use --container-image",
         "sinfo -t idel,idle",
         "sbatch nowhere.sh,no such file"
     })
@@ -125,11 +125,11 @@ class SlurmCommandsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"--container-imag3=x", "--task-prologue=x", "--cont"})
+    @CsvSource({"--container-sav3=x", "--task-prologue=x", "--cont"})
     void suggestsNoOptionThatItWouldRefuse(String typo) {
         assertThat(run("srun " + typo + " true").err())
                 .contains("USAGE")
-                .doesNotContain("--container-image", "--task-prolog?");
+                .doesNotContain("--container-save", "--task-prolog?");
     }
 
     @ParameterizedTest

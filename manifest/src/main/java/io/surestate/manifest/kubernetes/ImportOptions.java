@@ -6,7 +6,7 @@ import java.util.function.UnaryOperator;
 /**
  * Stands in for what a Kubernetes cluster would provide.
  *
- * @param imageDir holds an OCI layout for each repository; empty = none
+ * @param imageDir holds an OCI layout for each repository; empty = the nodes pull the images
  * @param noImage run commands on the node, without their image
  * @param volumes paths on the nodes, by the name of a volume or of its claim, config map or secret
  * @param generateName completes a name's prefix

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/** Translates a pod with one container into the group {@code main}. */
+/** Translates a pod with one container, and any init containers, into the group {@code main}. */
 record PodTranslator(
         ImportOptions options, ImportReport report, Map<String, YamlField> configMaps, Consumer<RegistryImage> images) {
     private static final Map<String, DeviceKind> DEVICES = Map.of(
@@ -31,27 +31,47 @@ record PodTranslator(
             throw new ManifestException(pod.get("containers").describe("empty (expected: one container)"));
         }
         containers.stream().skip(1).forEach(other -> report.refuse(other, "one container"));
-        pod.ignore("initContainers")
-                .forEach(init -> report.refuse(
-                        init, "its steps in the container's command, or in a job that this one depends on"));
         YamlField container = containers.get(0);
-        TaskGroup.Builder group = TaskGroup.newBuilder()
+        TaskGroup.Builder group = container(pod, container, jobName)
                 .setName("main")
                 .setCount(1)
-                .setWorkingDir(container.get("workingDir").text())
-                .setResources(resources(container.get("resources")))
                 .addAllNodeSelector(new NodeSelection(report).of(pod));
-        image(container, group);
-        new PodEnvironment(report, configMaps, jobName).translate(container, group);
-        new PodVolumes(options, report).translate(pod, container, group);
+        if (options.noImage()) {
+            pod.ignore("initContainers")
+                    .forEach(init -> report.refuse(init, "its steps in the container's command, with --no-image"));
+        } else {
+            for (YamlField init : pod.get("initContainers").items()) {
+                init.ignore("restartPolicy").forEach(sidecar -> report.refuse(sidecar, "none: there are no sidecars"));
+                new PodInitContainer(init, container(pod, init, jobName).build()).addTo(group, container);
+            }
+        }
+        if (options.noImage() || !options.imageDir().isEmpty()) {
+            report.ignore(pod, "imagePullSecrets");
+        } else {
+            pod.get("imagePullSecrets")
+                    .items()
+                    .forEach(secret ->
+                            group.addImagePullSecrets(secret.get("name").text()));
+        }
         pod.ignore("restartPolicy hostNetwork dnsPolicy enableServiceLinks automountServiceAccountToken");
         report.ignore(
                 pod,
-                "tolerations imagePullSecrets serviceAccount serviceAccountName securityContext priority priorityClassName preemptionPolicy "
+                "tolerations serviceAccount serviceAccountName securityContext priority priorityClassName preemptionPolicy "
                         + "schedulerName runtimeClassName terminationGracePeriodSeconds topologySpreadConstraints hostname hostIPC hostPID dnsConfig");
+        return group.build();
+    }
+
+    /** A group that has only this container. */
+    private TaskGroup.Builder container(YamlField pod, YamlField container, String jobName) {
+        TaskGroup.Builder group = TaskGroup.newBuilder()
+                .setWorkingDir(container.get("workingDir").text())
+                .setResources(resources(container.get("resources")));
+        image(container, group);
+        new PodEnvironment(report, configMaps, jobName).translate(container, group);
+        new PodVolumes(options, report).translate(pod, container, group);
         container.ignore("name imagePullPolicy terminationMessagePath terminationMessagePolicy");
         report.ignore(container, "ports securityContext livenessProbe readinessProbe startupProbe stdin tty");
-        return group.build();
+        return group;
     }
 
     private void image(YamlField container, TaskGroup.Builder group) {
@@ -67,13 +87,13 @@ record PodTranslator(
                 .setImageWorkingDir(group.getWorkingDir().isEmpty());
         if (image.text().startsWith("/")) {
             group.setImage(image.text());
-        } else if (options.imageDir().isEmpty()) {
-            report.refuse(
-                    image.invalid(
-                            "--image-dir DIR with a copy of it, as nodes pull no images; or --no-image to run the command directly on the node"));
+            return;
+        }
+        RegistryImage named =
+                RegistryImage.parse(image.text()).orElseThrow(() -> image.invalid("an image such as python:3.12"));
+        if (options.imageDir().isEmpty()) {
+            group.setImage(image.text());
         } else {
-            RegistryImage named =
-                    RegistryImage.parse(image.text()).orElseThrow(() -> image.invalid("an image such as python:3.12"));
             images.accept(named);
             group.setImage(named.localName(options.imageDir()));
         }

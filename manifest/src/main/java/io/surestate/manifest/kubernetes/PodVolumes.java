@@ -111,7 +111,7 @@ record PodVolumes(ImportOptions options, ImportReport report) {
                 .text();
     }
 
-    private static String path(String text) {
+    static String path(String text) {
         return text.replaceAll("/+", "/").replaceFirst("(?<=.)/$", "");
     }
 }

@@ -3,6 +3,7 @@ package io.surestate.manifest.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.surestate.api.v1.InitContainer;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.TaskGroup;
@@ -107,18 +108,37 @@ class KubernetesImportTest {
         assertThatThrownBy(
                         () -> read(
                                 "successPolicy: {rules: [{succeededCount: 1}]}",
-                                "initContainers: [{name: i}], volumes: [{name: v, persistentVolumeClaim: {claimName: models}}]",
+                                "initContainers: [{name: i, image: x, restartPolicy: Always}], volumes: [{name: v, persistentVolumeClaim: {claimName: models}}]",
                                 "comand: [x], volumeMounts: [{name: v, mountPath: /m}], resources: {limits: {example.com/tpu: 1}}, envFrom: [{configMapRef: {name: absent}}], "
                                         + "env: [{name: A, valueFrom: {secretKeyRef: {name: s}}}, {name: B, valueFrom: {fieldRef: {fieldPath: status.podIP}}}]"))
                 .hasMessageContainingAll(
                         "f:4: spec.successPolicy: no counterpart",
-                        "initContainers",
+                        "initContainers[0].restartPolicy",
                         "--volume models=PATH",
                         "containers[0].comand",
                         "example.com/tpu",
                         "configMapRef.name",
                         "env[0].valueFrom.secretKeyRef",
                         "fieldPath");
+    }
+
+    @Test
+    void initContainersShareEmptyDirsAndRaiseTheRequest() {
+        TaskGroup group = read(
+                        "",
+                        "volumes: [{name: code, emptyDir: {}}, {name: own, emptyDir: {}}], initContainers: [{name: clone, image: git, "
+                                + "args: [clone], resources: {limits: {memory: 2Gi}}, "
+                                + "volumeMounts: [{name: code, mountPath: /src}, {name: own, mountPath: /own}]}]",
+                        "command: [x], resources: {limits: {memory: 1Gi}}, volumeMounts: [{name: code, mountPath: /app}]")
+                .getGroups(0);
+        InitContainer clone = group.getInitContainers(0);
+        assertThat(clone.getImage()).isEqualTo("/images/docker.io/library/git:latest");
+        assertThat(clone.getImageEntrypoint()).isTrue();
+        assertThat(clone.getMountsList())
+                .extracting(mount -> mount.getSource() + " at " + mount.getTarget())
+                .containsExactly("/app at /src", "/.volumes/own at /own");
+        assertThat(group.getEmptyDirsList()).containsExactly("/app", "/.volumes/own");
+        assertThat(group.getResources().getMemoryBytes()).isEqualTo(2L << 30);
     }
 
     @Test
@@ -145,7 +165,10 @@ class KubernetesImportTest {
     @Test
     void leavesOutAnImageOnlyOnRequest() {
         options = new ImportOptions("", false, Map.of(), options.generateName());
-        assertThatThrownBy(() -> read("", "", "command: [x]")).hasMessageContainingAll("--image-dir", "--no-image");
+        TaskGroup pulled =
+                read("", "imagePullSecrets: [{name: hub}]", "command: [x]").getGroups(0);
+        assertThat(pulled.getImage()).isEqualTo("python:3");
+        assertThat(pulled.getImagePullSecretsList()).containsExactly("hub");
         options = new ImportOptions("", true, Map.of(), options.generateName());
         assertThat(read("", "", "command: [x]").getGroups(0).getImage()).isEmpty();
         assertThatThrownBy(() -> read("", "", "args: [x]")).hasMessageContaining("entrypoint");

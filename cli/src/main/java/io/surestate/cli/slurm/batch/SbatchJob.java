@@ -81,6 +81,22 @@ public final class SbatchJob {
      * @param variables to set besides the exported ones
      */
     public JobSpec spec(List<String> arguments, Map<String, String> variables) {
+        JobSpec.Builder spec = onNodes(arguments, variables);
+        if (ContainerJob.isRequested(options)) {
+            new ContainerJob(options, submitter).applyToScript(spec.getGroupsBuilder(0), script, arguments);
+        }
+        return spec.build();
+    }
+
+    /** The job of an srun with {@code --container-image}, whose tasks run the command instead of the script. */
+    public JobSpec containerTasks(List<String> command) {
+        JobSpec.Builder spec = onNodes(List.of(), Map.of());
+        int tasks = NodeShare.of(options, List.copyOf(cluster.nodes().values())).tasks();
+        new ContainerJob(options, submitter).applyToTasks(spec.getGroupsBuilder(0), tasks, command);
+        return spec.build();
+    }
+
+    private JobSpec.Builder onNodes(List<String> arguments, Map<String, String> variables) {
         Map<String, NodeUsage> nodes = cluster.nodes();
         NodeShare share = NodeShare.of(options, List.copyOf(nodes.values()));
         JobSpec.Builder spec = scheduling();
@@ -109,7 +125,7 @@ public final class SbatchJob {
                         limits))
                 .addCommand(script.text())
                 .addAllCommand(arguments);
-        return spec.addGroups(group).build();
+        return spec.addGroups(group);
     }
 
     private JobSpec.Builder scheduling() {

@@ -17,7 +17,7 @@ public final class SbatchOptions {
     constraint|C= nodelist|w= exclude|x= time|t= begin|b= deadline= dependency|d= hold|H nice? priority=
     job-name|J= comment= chdir|workdir|D= output|o= error|e= open-mode= export= signal= test-only quiet|Q verbose|v
     input|i= propagate? nodefile|F= tres-per-task= stop-grace=
-    """;
+    """ + ContainerJob.OPTIONS;
     public static final OptionSyntax SBATCH = new OptionSyntax(
             SHARED + UnsupportedOptions.IGNORED_BY_SBATCH
                     + "array|a= requeue no-requeue wrap= parsable wait|W wait-all-nodes= ignore-pbs",

@@ -21,17 +21,15 @@ final class UnsupportedOptions {
     static final String IGNORED_BY_SRUN = IGNORED + "cpu-bind|cpu_bind= accel-bind= slurmd-debug= ";
 
     private static final String REFUSED = """
-    container= container-id= container-image= container-mounts= container-workdir= container-name= container-env=
-    container-writable container-remap-root container-mount-home no-container-mount-home uid= gid= bb= bbf=
-    container-save= container-readonly container-entrypoint no-container-entrypoint container-entrypoint-log
-    no-container-remap-root gpus-per-socket= tres-bind= x11?
+    container= container-id= container-name= container-env= container-remap-root uid= gid= bb= bbf=
+    container-save= container-readonly container-entrypoint-log gpus-per-socket= tres-bind= x11?
     """;
     static final String REFUSED_BY_SBATCH = REFUSED + "export-file= ";
     static final String REFUSED_BY_SRUN = REFUSED + "immediate|I? task-prolog= task-epilog= bcast? ";
 
     /** By a part of the refused option's name. */
     private static final Map<String, String> ADVICE = Map.of(
-            "container", "run a container with ssctl job run --image",
+            "container", "use --container-image, --container-mounts and --container-workdir",
             "gpus-per-socket", "use --gpus-per-node",
             "tres-bind", "use --gpus-per-task",
             "export-file", "use --export",
@@ -47,6 +45,7 @@ final class UnsupportedOptions {
         options.names().stream()
                 .filter(new OptionSyntax(refused)::declares)
                 .forEach(name -> options.refuse(name, advice(name)));
+        ContainerJob.check(options);
         if (Stream.of("ntasks", "ntasks-per-node", "ntasks-per-gpu").noneMatch(options::has)) {
             TASKS_BY_SOCKET.forEach(name -> options.refuse(name, "only with --ntasks or --ntasks-per-node"));
         }

@@ -321,7 +321,6 @@ class SbatchJobTest implements SbatchJob.ClusterFacts {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "--container-image=nvcr.io/pytorch",
                 "--container=/bundle",
                 "--container-mounts=/a:/b",
                 "--uid=0",

@@ -216,13 +216,13 @@ class JobAdmissionTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "relative",
+                "./relative",
                 "/a/../b",
                 "/a:",
                 "/a:b:c",
                 "/a@sha256:12",
                 "/a@md5:0",
-                "docker.io/library/debian",
+                "docker.io/library/Debian",
                 "/a\0"
             })
     void refusesImagesOfNoKnownForm(String image) {
@@ -230,8 +230,8 @@ class JobAdmissionTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/images/debian", "/images/app:v1.2", "/"})
-    void takesImagesOnTheNode(String image) {
+    @ValueSource(strings = {"/images/debian", "/images/app:v1.2", "/", "nvcr.io/nvidia/pytorch:25.01-py3"})
+    void takesImagesOnTheNodeAndInRegistries(String image) {
         assertThat(JobAdmission.admit(group(group -> group.setImage(image)), "default", "anonymous")
                         .getSpec()
                         .getGroups(0)
