@@ -30,7 +30,12 @@ import picocli.CommandLine.Spec;
 /** The command line of the fault campaign. It runs itself again inside a sandbox, and then checks the history. */
 @Command(
         name = "faults",
-        description = "Inject faults into a cluster under load, check its history and measure the outages.")
+        description = "Inject faults into a cluster under load, check its history and measure the outages.",
+        footer = {
+            "",
+            "It needs root, loop devices, ip, nft, mkfs.ext4, perl and cc. The exit code is 1 if a property is violated.",
+            "docs/operate/availability.md names the kinds. Options of bench/run, such as --jvm-flags, come before faults."
+        })
 final class Faults implements Callable<Integer> {
     private static final int SIMULATED_NODES_MAX = 20_000;
 
