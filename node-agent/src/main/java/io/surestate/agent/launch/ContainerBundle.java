@@ -1,5 +1,6 @@
 package io.surestate.agent.launch;
 
+import java.util.LinkedHashMap;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.surestate.agent.cgroup.DeviceNode;
 import io.surestate.agent.environment.GrantedDevices;
@@ -44,7 +45,8 @@ record ContainerBundle(Path path, Path upper, Path overlayWork) {
             List<Path> directories,
             GrantedDevices devices,
             String controlGroup,
-            Optional<PinnedSources> pins) {}
+            Optional<PinnedSources> pins,
+            ContainerSecrets secrets) {}
 
     static ContainerBundle main(TaskDirectory directory) {
         return new ContainerBundle(directory.bundle(), directory.upper(), directory.overlayWork());
@@ -72,9 +74,12 @@ record ContainerBundle(Path path, Path upper, Path overlayWork) {
         List<Mount> all =
                 new ArrayList<>(AccountFiles.write(image.directory(), path, start.user(), start.account(), home));
         all.addAll(mounts);
+        Map<String, String> variables = new LinkedHashMap<>(start.environment().apply(group, image.environment()));
+        String name = String.valueOf(path.getFileName());
+        start.secrets().addTo(group, name, variables, all);
         ObjectNode spec = new ContainerSpec(
                         group.getCommandList(),
-                        start.environment().apply(group, image.environment()),
+                        variables,
                         group.getWorkingDir().isEmpty() ? home : group.getWorkingDir(),
                         start.account().uid(),
                         start.account().gid(),
@@ -85,7 +90,7 @@ record ContainerBundle(Path path, Path upper, Path overlayWork) {
                         start.controlGroup())
                 .json();
         options.applyTo(spec, start.devices());
-        Files.writeString(path.resolve("config.json"), spec.toPrettyString());
+        start.secrets().writeConfiguration(group, name, path.resolve("config.json"), spec.toPrettyString());
         return group.getCommand(0);
     }
 

@@ -76,7 +76,7 @@ final class ContainerMounts {
         return mount.getTarget().isEmpty() ? mount.getSource() : mount.getTarget();
     }
 
-    private static Mount mount(Path source, String target, boolean readOnly) {
+    static Mount mount(Path source, String target, boolean readOnly) {
         return Mount.newBuilder()
                 .setSource(source.toString())
                 .setTarget(target)

@@ -222,6 +222,7 @@ public final class TaskStart {
         directories.addAll(mps.mounts());
         Optional<PinnedSources> pins =
                 sandbox.isPresent() ? Optional.of(sandbox.get().containerSources()) : Optional.empty();
+        Accounts.Numbers account = Accounts.Numbers.of(directory.work());
         List<String> command = settings.containers()
                 .orElseThrow()
                 .prepare(
@@ -229,7 +230,7 @@ public final class TaskStart {
                         directory,
                         new ContainerBundle.Start(
                                 user,
-                                Accounts.Numbers.of(directory.work()),
+                                account,
                                 (group, image) -> mps.applyTo(environment(
                                         task.toBuilder().setGroup(group).build(),
                                         directory,
@@ -239,7 +240,8 @@ public final class TaskStart {
                                 directories,
                                 settings.isolation().devices(task),
                                 settings.isolation().inner(directory.id()),
-                                pins));
+                                pins,
+                                new ContainerSecrets(settings.secrets(), task, account)));
         return new LaunchPlan(
                 List.of(),
                 "",

@@ -124,7 +124,7 @@ public final class ImagePulls implements ImageService {
 
     @Override
     public synchronized boolean isReady(DesiredTask task) {
-        if (task.getGroup().getImage().isEmpty()) {
+        if (task.getGroup().getImage().isEmpty() || !task.getStartError().isEmpty()) {
             return true;
         }
         Map<String, Need> own = needs.computeIfAbsent(task.getAllocation().getId(), id -> needsOf(task.getGroup()));

@@ -1,5 +1,6 @@
 package io.surestate.agent.registry;
 
+import io.surestate.agent.secret.TaskSecrets;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -22,14 +23,18 @@ import java.util.TreeMap;
  *
  * @param auths by registry, with or without a part of a repository, {@code USER:PASSWORD} in Base64
  */
-public record PullCredentials(SortedMap<String, String> auths) {
-    public static final PullCredentials NONE = new PullCredentials(new TreeMap<>());
+record PullCredentials(SortedMap<String, String> auths) {
+    private static final PullCredentials NONE = new PullCredentials(new TreeMap<>());
 
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String DOCKER_CONFIG = ".dockerconfigjson";
 
     static PullCredentials of(DesiredTask task, ImageReference image) throws ImageException {
-        return NONE;
+        PullCredentials all = NONE;
+        for (String secret : task.getGroup().getImagePullSecretsList()) {
+            all = all.with(secret, TaskSecrets.values(task, secret), image.registry());
+        }
+        return all;
     }
 
     /**
@@ -37,7 +42,7 @@ public record PullCredentials(SortedMap<String, String> auths) {
      *
      * @param registry for which a plain user name and password hold
      */
-    PullCredentials with(String secret, Map<String, ByteString> values, String registry) throws ImageException {
+    private PullCredentials with(String secret, Map<String, ByteString> values, String registry) throws ImageException {
         SortedMap<String, String> all = new TreeMap<>(auths);
         ByteString user = values.get("username");
         ByteString password = values.get("password");

@@ -1,5 +1,6 @@
 package io.surestate.agent.registry;
 
+import com.google.protobuf.ByteString;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -116,7 +117,24 @@ class ImagePullsTest {
     }
 
     private static DesiredTask.Builder withPassword(DesiredTask.Builder task, String password) {
+        return withSecret(task, Map.of("username", LocalRegistry.USER, "password", password));
+    }
+
+    private static DesiredTask.Builder withSecret(DesiredTask.Builder task, Map<String, String> values) {
+        task.getGroupBuilder().clearImagePullSecrets().addImagePullSecrets("login");
+        SecretValues.Builder secret = task.clearSecrets().addSecretsBuilder().setName("login");
+        values.forEach((key, value) -> secret.addValuesBuilder().setKey(key).setValue(ByteString.copyFromUtf8(value)));
         return task;
+    }
+
+    @Test
+    void takesThePasswordOfADockerConfigurationAndRunsNoHelper() throws IOException {
+        push(layout().with(file("f", "")), "docker:1");
+        String image = registry.host() + "/docker:1";
+        String config = "{\"credsStore\":\"absent\",\"auths\":{\"https://%s/v1/\":{\"username\":\"%s\",\"password\":\"%s\"}}}"
+                .formatted(registry.host(), LocalRegistry.USER, LocalRegistry.PASSWORD);
+        assertThat(pulled(withSecret(task(1, image), Map.of(".dockerconfigjson", config))).directory()).isDirectory();
+        refused(withSecret(task(2, image), Map.of("value", "hunter2")), "secret login has no credentials");
     }
 
     /** Plays the servers, which decide on the first digest that is reported. */

@@ -1,5 +1,9 @@
 package io.surestate.agent.supervision;
 
+import com.google.protobuf.ByteString;
+import io.surestate.api.v1.SecretRef;
+import java.nio.file.LinkOption;
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -207,6 +211,25 @@ class ContainerRuntimeTest {
                                 init("second", "echo second >>/mnt/log").addMounts(shared)));
         assertThat(output("stdout").lines()).as(output("stderr")).containsExactly("it's first", "second", "main");
         assertThat(report.getExitCode()).isEqualTo(2);
+    }
+
+    @Test
+    void secretsReachOnlyTheirContainerAndNoDisk() throws IOException {
+        SecretRef.Builder secret = SecretRef.newBuilder().setName("s");
+        run("echo $TOKEN$INIT | rev; rev $SURESTATE_SECRETS_DIR/f; echo; rev /etc/token", task -> {
+            task.addSecretsBuilder().setName("s").addValuesBuilder().setKey("value").setValue(ByteString.copyFromUtf8("hunter2"));
+            task.getGroupBuilder()
+                    .setUser("nobody")
+                    .addSecrets(secret.clone().setEnv("TOKEN"))
+                    .addSecrets(secret.clone().setPath("f"))
+                    .addSecrets(secret.clone().setPath("/etc/token"))
+                    .addInitContainers(init("i", "echo $TOKEN$INIT | rev").addSecrets(secret.clone().setEnv("INIT")));
+        });
+        assertThat(output("stdout").split("\\s+")).as(output("stderr")).containsExactly("2retnuh", "2retnuh", "2retnuh", "2retnuh");
+        try (Stream<Path> files = Files.walk(root)) {
+            assertThat(files.filter(file -> Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)))
+                    .noneMatch(file -> Assertions.contentOf(file.toFile()).contains("hunter2"));
+        }
     }
 
     @Test
