@@ -14,6 +14,7 @@ import io.surestate.agent.oci.ImageUnpacker;
 import io.surestate.agent.oci.Layouts;
 import io.surestate.agent.oci.RootFs;
 import io.surestate.api.v1.DesiredTask;
+import io.surestate.api.v1.SecretValues;
 import io.surestate.daemon.Program;
 import java.io.IOException;
 import java.nio.file.Files;
