@@ -199,7 +199,8 @@ final class AgentAssembly {
         AgentCore core = new AgentCore(
                 identity,
                 new AgentCore.Parts(
-                        new GrpcAgentLink(client, threads.agent(), clock),
+                        AttestationAssembly.around(
+                                new GrpcAgentLink(client, threads.agent(), clock), config, tls, dataDir, threads),
                         hooks.driver(),
                         watchdog,
                         new TaskStreams(

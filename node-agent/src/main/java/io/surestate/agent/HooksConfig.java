@@ -21,13 +21,15 @@ import org.jspecify.annotations.Nullable;
  * @param prolog Runs before the first task of each job on this node.
  * @param epilog Runs after the last task of each job on this node.
  * @param repair Runs once a node that a hook has cordoned is empty.
+ * @param attestation Gets attestation evidence, in place of the kernel's configfs-tsm.
  */
 public record HooksConfig(
         @Nullable List<Check> checks,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable JobHook prolog,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable JobHook epilog,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Repair repair) {
-    static final HooksConfig NONE = new HooksConfig(null, null, null, null);
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Repair repair,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Attestation attestation) {
+    static final HooksConfig NONE = new HooksConfig(null, null, null, null, null);
 
     /**
      * One health check.
@@ -95,6 +97,17 @@ public record HooksConfig(
         }
     }
 
+    /**
+     * The source of attestation evidence.
+     *
+     * @param program Absolute path of the program, which has 30s for a run. Required for this hook.
+     */
+    public record Attestation(@Nullable String program) {
+        public Attestation {
+            absolute("hooks.attestation.program", program);
+        }
+    }
+
     public HooksConfig {
         checks = checks == null ? List.of() : List.copyOf(checks);
         Ranges.problem("hooks.checks", checks.size(), 0, NodeLimits.CHECKS_PER_NODE_MAX)
@@ -119,6 +132,7 @@ public record HooksConfig(
         Optional.ofNullable(prolog).ifPresent(hook -> executable("prolog", hook.program()));
         Optional.ofNullable(epilog).ifPresent(hook -> executable("epilog", hook.program()));
         Optional.ofNullable(repair).ifPresent(hook -> executable("repair", hook.program()));
+        Optional.ofNullable(attestation).ifPresent(hook -> executable("attestation", hook.program()));
     }
 
     private static void executable(String hook, @Nullable String program) {

@@ -23,6 +23,7 @@ import io.surestate.server.replication.divergence.DivergenceMonitor;
 import io.surestate.server.replication.log.ReplicatedLog;
 import io.surestate.server.subsystem.ServerContext;
 import io.surestate.server.subsystem.Subsystem;
+import io.surestate.server.subsystem.attestation.AttestationSubsystem;
 import io.surestate.server.subsystem.backup.BackupSubsystem;
 import io.surestate.server.subsystem.cluster.ClusterSubsystem;
 import io.surestate.server.subsystem.cluster.DivergenceSubsystem;
@@ -86,6 +87,7 @@ public final class ServerAssembly implements AutoCloseable {
         subsystems = List.of(
                 new JobSubsystem(server, core.scheduling(), nodes),
                 nodes,
+                new AttestationSubsystem(server, core.agents()),
                 new LedgerSubsystem(server),
                 new UsageSubsystem(server, core.agents().telemetry()),
                 new QueueSubsystem(server, core.scheduling()),

@@ -25,6 +25,7 @@ import io.surestate.statemachine.ledger.ConfirmHoldHandler;
 import io.surestate.statemachine.ledger.HoldPlanHandler;
 import io.surestate.statemachine.ledger.ReleaseAllocationsHandler;
 import io.surestate.statemachine.ledger.ReleaseHoldHandler;
+import io.surestate.statemachine.node.AttestNodeHandler;
 import io.surestate.statemachine.node.ClearNodeHandler;
 import io.surestate.statemachine.node.CordonHandler;
 import io.surestate.statemachine.node.FenceNodeHandler;
@@ -78,6 +79,7 @@ final class StandardHandlers implements CommandHandlers {
     private final RemoveNodeHandler removeNode = new RemoveNodeHandler();
     private final LabelNodeHandler labelNode = new LabelNodeHandler();
     private final RemediateNodeHandler remediateNode = new RemediateNodeHandler();
+    private final AttestNodeHandler attestNode = new AttestNodeHandler();
     private final FreezeHandler freeze = new FreezeHandler();
     private final SealRequestHandler sealRequest = new SealRequestHandler();
     private final AcknowledgeRequestsHandler acknowledgeRequests = new AcknowledgeRequestsHandler();
@@ -110,6 +112,7 @@ final class StandardHandlers implements CommandHandlers {
             case REMOVE_NODE -> removeNode.decide(txn, envelope.getRemoveNode());
             case LABEL_NODE -> labelNode.decide(txn, envelope.getLabelNode());
             case REMEDIATE_NODE -> remediateNode.decide(txn, envelope.getRemediateNode());
+            case ATTEST_NODE -> attestNode.decide(txn, envelope.getAttestNode());
             case FREEZE_CLUSTER -> freeze.freeze(txn, envelope.getFreezeCluster());
             case UNFREEZE_CLUSTER -> freeze.unfreeze(txn);
             case SET_ACCELERATOR -> setAccelerator.decide(txn, envelope.getSetAccelerator());

@@ -73,6 +73,9 @@ final class SchedulingOptions {
     @Option(names = "--hold", description = "Keep the job pending until ssctl job release.")
     private Optional<Boolean> hold = Optional.empty();
 
+    @Option(names = "--trusted", description = "Run only on nodes with a valid attestation verdict.")
+    private Optional<Boolean> trusted = Optional.empty();
+
     @Option(names = "--priority", paramLabel = "N", description = "Higher is placed first; -1000 to 1000. Default: 0.")
     private Optional<Integer> priority = Optional.empty();
 
@@ -99,6 +102,7 @@ final class SchedulingOptions {
         deadline.ifPresent(text -> spec.setDeadlineMillis(Times.futureMillis("--deadline", text, submitter.now())));
         array.ifPresent(text -> spec.setArray(Values.array("--array", text)));
         hold.ifPresent(spec::setHeld);
+        trusted.ifPresent(spec::setTrusted);
         priority.ifPresent(spec::setPriority);
         Dependencies dependencies = dependencies();
         if (dependency.isPresent() || !dependencies.equals(Dependencies.getDefaultInstance())) {

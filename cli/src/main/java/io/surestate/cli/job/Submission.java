@@ -9,6 +9,7 @@ import io.surestate.api.v1.RequestHeader;
 import io.surestate.api.v1.SchedulingGrpc;
 import io.surestate.api.v1.SubmitJobRequest;
 import io.surestate.cli.CliContext;
+import io.surestate.cli.CliException;
 import io.surestate.cli.ExitCode;
 import io.surestate.cli.connect.Session;
 import io.surestate.cli.output.Ages;
@@ -33,9 +34,15 @@ record Submission(Job job, boolean defaultMemory) {
     private static final List<Long> MEMORY_DEFAULTS = List.of(1L << 30, 256L << 20, 64L << 20);
 
     private static final int EXPLAINED_MAX = 10;
+    private static final int ATTESTATION_LEVEL = 8;
 
     /** Returns the job as the server admitted it. */
     Job send(Session session, RequestHeader header, boolean allowFuture, Submitter submitter) {
+        if (job.getSpec().getTrusted() && session.status().getMeta().getFeatureLevel() < ATTESTATION_LEVEL) {
+            // A server of 0.2.0 would ignore the field, and run the job anywhere.
+            throw CliException.refused(
+                    "UNSUPPORTED: trusted: true (expected: a cluster at feature level " + ATTESTATION_LEVEL + ")");
+        }
         SubmitJobRequest.Builder request =
                 SubmitJobRequest.newBuilder().setHeader(header).setJob(job).setAllowFuture(allowFuture);
         for (int choice = 0; ; choice++) {

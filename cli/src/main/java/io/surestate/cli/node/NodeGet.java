@@ -1,6 +1,8 @@
 package io.surestate.cli.node;
 
 import io.surestate.api.HookFailures;
+import io.surestate.api.Tees;
+import io.surestate.api.v1.AttestationVerdict;
 import io.surestate.api.v1.Cordon;
 import io.surestate.api.v1.DrainWait;
 import io.surestate.api.v1.ErrorCode;
@@ -138,6 +140,9 @@ public final class NodeGet extends ClusterCommand {
                                 + condition.getReason()));
         cordon(table, node.getStatus(), ages);
         health(table, node.getStatus().getHealth(), ages);
+        if (node.getStatus().hasAttestation()) {
+            attestation(table, node.getStatus().getAttestation(), ages);
+        }
         waits.forEach(wait -> table.row("Still here:", DrainProgress.summary(wait)));
         refused.ifPresent(agent -> table.row("Refused:", RefusedAgents.summary(agent)));
         table.pair("Fenced:", ages.since(node.getStatus().getFencedMillis()));
@@ -178,6 +183,22 @@ public final class NodeGet extends ClusterCommand {
                         + ages.since(health.getRepairStartedMillis()) + " ago"
                         + (health.getRepairError().isEmpty() ? "" : " and failed: " + health.getRepairError())
                         + (health.getRepairId() != 0 ? "; in progress" : givenUp ? "; no attempt is left" : ""));
+    }
+
+    private static void attestation(Table table, AttestationVerdict verdict, Ages ages) {
+        String end = ages.until(verdict.getExpiresMillis());
+        String summary = switch (verdict.getState()) {
+            case ATTESTATION_STATE_ATTESTED ->
+                "ATTESTED " + ages.since(verdict.getSinceMillis()) + " ago as " + Tees.name(verdict.getTee())
+                        + " by policy " + verdict.getPolicy() + "; "
+                        + (end.equals("over") ? "expired" : "expires " + end);
+            case ATTESTATION_STATE_SUSPENDED ->
+                "SUSPENDED: " + verdict.getReason() + "; " + (end.equals("over") ? "expired" : "expires " + end);
+            default -> "REFUSED " + ages.since(verdict.getSinceMillis()) + " ago: " + verdict.getReason();
+        };
+        table.row("Attestation:", summary)
+                .pair("Measurement:", verdict.getMeasurement())
+                .pair("TCB:", verdict.getTcb());
     }
 
     private static void cordon(Table table, NodeStatus status, Ages ages) {

@@ -150,6 +150,7 @@ final class UsageTracker {
             return;
         }
         if (before.schedulable() != after.schedulable()
+                || before.attested() != after.attested()
                 || !before.node()
                         .getStatus()
                         .getQuarantinedList()

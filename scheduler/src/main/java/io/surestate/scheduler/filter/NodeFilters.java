@@ -17,6 +17,7 @@ public final class NodeFilters {
     public static List<TaskFilter> of(TaskGroup group) {
         List<TaskFilter> filters = new ArrayList<>();
         NodeSelectorFilter.of(group).ifPresent(filters::add);
+        TrustedFilter.of(group).ifPresent(filters::add);
         ExclusiveFilter.of(group).ifPresent(filters::add);
         return filters;
     }

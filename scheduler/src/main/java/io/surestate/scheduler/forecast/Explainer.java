@@ -23,6 +23,7 @@ import io.surestate.scheduler.cluster.QueueSnapshot;
 import io.surestate.scheduler.filter.BackfillFilter;
 import io.surestate.scheduler.filter.NodeFilters;
 import io.surestate.scheduler.filter.ReservationFilter;
+import io.surestate.scheduler.filter.TrustedFilter;
 import io.surestate.scheduler.pool.NodeFilter;
 import io.surestate.scheduler.tenant.TenantTree;
 import io.surestate.scheduler.tenant.TenantUsage;
@@ -282,6 +283,9 @@ public final class Explainer {
         }
         if (explanation.getBindingConstraint().equals(ReservationFilter.NAME)) {
             return Stream.of("a time limit that fits between the reservation's windows, or its deletion");
+        }
+        if (explanation.getBindingConstraint().equals(TrustedFilter.NAME)) {
+            return Stream.of("more nodes with a valid attestation verdict; ssctl node get shows why a node has none");
         }
         ClusterState state = snapshot.state();
         if (!effects.fits(job, PlacementViews.empty(state), NodeScope.ALL)) {

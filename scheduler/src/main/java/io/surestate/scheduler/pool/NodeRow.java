@@ -16,6 +16,7 @@ public final class NodeRow {
     private final String name;
     private final NodeSpec spec;
     private final long epoch;
+    private final boolean attested;
     private final int penalty;
     private final Set<Rule> pressure;
     private final Cores cores;
@@ -32,6 +33,7 @@ public final class NodeRow {
         name = from.name;
         spec = from.spec;
         epoch = from.epoch;
+        attested = from.attested;
         penalty = from.penalty;
         pressure = from.pressure;
         memoryCapacityBytes = from.memoryCapacityBytes;
@@ -57,6 +59,10 @@ public final class NodeRow {
     /** The node's labels and hardware. */
     public NodeSpec spec() {
         return spec;
+    }
+
+    public boolean isAttested() {
+        return attested;
     }
 
     public long epoch() {

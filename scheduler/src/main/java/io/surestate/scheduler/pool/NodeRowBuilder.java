@@ -29,6 +29,7 @@ public final class NodeRowBuilder {
     NodeSpec spec = NodeSpec.getDefaultInstance();
     long epoch;
     int penalty;
+    boolean attested;
     Set<Rule> pressure = Set.of();
     long flatCapacityMilli;
     long flatFreeMilli;
@@ -43,6 +44,12 @@ public final class NodeRowBuilder {
     /** What node selectors are matched against. */
     public NodeRowBuilder describedBy(NodeSpec value) {
         spec = value;
+        return this;
+    }
+
+    /** Whether the node has an attestation verdict. */
+    public NodeRowBuilder attested(boolean value) {
+        attested = value;
         return this;
     }
 

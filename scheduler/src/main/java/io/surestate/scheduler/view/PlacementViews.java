@@ -98,7 +98,7 @@ public final class PlacementViews {
         int quarters = quartersHeld(entry);
         return new NodeOffer(
                 node.getName(),
-                List.of(node.getSpec(), node.getStatus().getQuarantinedList(), quarters, staying),
+                List.of(node.getSpec(), node.getStatus().getQuarantinedList(), entry.attested(), quarters, staying),
                 node.getSpec().getDomainsList(),
                 () -> row(entry, entry.usableBeside(staying)).penalty(quarters).build());
     }
@@ -116,7 +116,7 @@ public final class PlacementViews {
         Node node = entry.node();
         return new NodeOffer(
                 node.getName(),
-                List.of(node.getSpec(), node.getStatus().getQuarantinedList()),
+                List.of(node.getSpec(), node.getStatus().getQuarantinedList(), entry.attested()),
                 node.getSpec().getDomainsList(),
                 () -> row(entry, entry.usableBeside(List.of())).build());
     }
@@ -208,7 +208,7 @@ public final class PlacementViews {
         NodeSpec spec = entry.node().getSpec();
         return new NodeOffer(
                 entry.node().getName(),
-                spec,
+                List.of(spec, entry.attested()),
                 spec.getDomainsList(),
                 () -> row(entry, entry.capacity()).build());
     }
@@ -217,6 +217,7 @@ public final class PlacementViews {
         Node node = entry.node();
         return NodeRows.of(node.getName(), node.getSpec(), free)
                 .devicesUsable(entry.usableDevices().totalMilli())
+                .attested(entry.attested())
                 .epoch(node.getStatus().getEpoch());
     }
 }

@@ -65,6 +65,18 @@ class NodeFiltersTest {
     }
 
     @Test
+    void aTrustedJobWaitsForAVerdict() {
+        run("waits", 1, group -> group.setTrusted(true));
+
+        JobExplanation why = explain("waits");
+
+        assertThat(excluding(why)).containsExactly("trusted: a valid attestation verdict: 3");
+        assertThat(why.getReason()).contains("no suitable node has a valid attestation verdict");
+        assertThat(why.getBindingConstraint()).isEqualTo("trusted");
+        assertThat(why.getWaitsForList()).singleElement().asString().contains("attestation verdict");
+    }
+
+    @Test
     void aReservationIsBlamedIfTheJobFitsWithoutIt() {
         cluster.reserve(AdvanceReservation.newBuilder()
                 .setName("firmware")

@@ -1,15 +1,19 @@
 package io.surestate.server.api;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.surestate.api.ReportData;
 import io.surestate.api.Roles;
 import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.Role;
+import java.security.cert.X509Certificate;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 
 /** Carries the caller's identity in the gRPC context. */
@@ -25,6 +29,7 @@ public final class Callers {
             Metadata.Key.of("surestate-identity-bin", Metadata.BINARY_BYTE_MARSHALLER);
 
     private static final Context.Key<Identity> CURRENT = Context.key("surestate-identity");
+    private static final Context.Key<X509Certificate> CERTIFICATE = Context.key("surestate-certificate");
 
     private Callers() {}
 
@@ -35,6 +40,17 @@ public final class Callers {
 
     public static Context with(Context context, Identity caller) {
         return context.withValue(CURRENT, caller);
+    }
+
+    /** Also with the certificate that authenticated the caller's connection. */
+    public static Context with(Context context, Identity caller, Optional<X509Certificate> certificate) {
+        return context.withValues(CURRENT, caller, CERTIFICATE, certificate.orElse(null));
+    }
+
+    /** Of the key in that certificate; empty = there is none. */
+    public static ByteString keySha256() {
+        X509Certificate certificate = CERTIFICATE.get();
+        return certificate == null ? ByteString.EMPTY : ReportData.keySha256(certificate.getPublicKey());
     }
 
     /** Binds a continuation to the current call. Calls share futures, so it may run on another caller's thread. */

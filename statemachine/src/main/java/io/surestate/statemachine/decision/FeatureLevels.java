@@ -70,6 +70,8 @@ public final class FeatureLevels {
 
     /** Tenants have secrets, and jobs can refer to them. */
     public static final int SECRETS = 8;
+    /** Attestation policies and verdicts are stored, and trusted jobs need a verdict. */
+    public static final int ATTESTATION = 8;
 
     /** Highest level whose entries this build applies; of new clusters. */
     public static final int NEWEST = 8;

@@ -9,12 +9,14 @@ import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.TaskRef;
 import io.surestate.api.v1.TaskState;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.decision.StoredText;
 import io.surestate.statemachine.state.Amounts;
 import io.surestate.statemachine.state.ConsumableTable;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.NodeEntry;
+import io.surestate.statemachine.state.Verdicts;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -127,7 +129,7 @@ final class SpareFailover {
                 .filter(allocation ->
                         GroupSize.slice(group, allocation.getTask().getIndex())
                                 == GroupSize.slice(group, task.getIndex()))
-                .filter(allocation -> usable(txn, allocation))
+                .filter(allocation -> usable(txn, entry, allocation))
                 // Never pick a spare on the node being evacuated.
                 .filter(allocation -> !isStopping(task) || !allocation.getNode().equals(task.getNode()))
                 .findFirst();
@@ -141,9 +143,11 @@ final class SpareFailover {
         edit.commit();
     }
 
-    private static boolean usable(StateTransaction txn, Allocation allocation) {
+    private static boolean usable(StateTransaction txn, JobEntry entry, Allocation allocation) {
         NodeEntry node = txn.state().node(allocation.getNode()).orElseThrow();
         return node.schedulable()
+                && (!txn.hasLevel(FeatureLevels.ATTESTATION)
+                        || Verdicts.permits(node, entry.job().getSpec(), txn.timeMillis()))
                 && allocation.getClaim().getDevicesList().stream()
                         .map(DeviceShare::getOrdinal)
                         .noneMatch(node::quarantined);

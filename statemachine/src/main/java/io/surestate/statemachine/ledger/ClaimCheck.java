@@ -2,6 +2,7 @@ package io.surestate.statemachine.ledger;
 
 import io.surestate.api.LabelSelector;
 import io.surestate.api.v1.Claim;
+import io.surestate.api.v1.ConflictKind;
 import io.surestate.api.v1.CoreShare;
 import io.surestate.api.v1.DeviceRequest;
 import io.surestate.api.v1.DeviceShare;
@@ -20,6 +21,7 @@ import io.surestate.statemachine.state.Amounts;
 import io.surestate.statemachine.state.ConsumableTable;
 import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.Shares;
+import io.surestate.statemachine.state.Verdicts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -31,14 +33,18 @@ final class ClaimCheck {
     private final Conflicts conflicts;
     private final Accelerators accelerators;
     private final boolean grantsAllDevices;
+    private final boolean checksAttestation;
+    private final long timeMillis;
 
     ClaimCheck(Conflicts conflicts, StateTransaction txn) {
         this.conflicts = conflicts;
         this.accelerators = txn.state().accelerators();
         this.grantsAllDevices = txn.hasLevel(FeatureLevels.ALL_DEVICES);
+        this.checksAttestation = txn.hasLevel(FeatureLevels.ATTESTATION);
+        this.timeMillis = txn.timeMillis();
     }
 
-    /** Also checks the group's node selector and exclusive use. */
+    /** Also checks the group's node selector, exclusive use and need for attestation. */
     boolean check(Placement placement, TaskGroup group, NodeEntry node) {
         boolean selected = LabelSelector.of(group.getNodeSelectorList())
                 .matches(placement.getNode(), node.node().getSpec());
@@ -54,7 +60,22 @@ final class ClaimCheck {
         return (selected
                         || conflicts.rejectClaim(
                                 placement, "node", placement.getNode(), "one that matches the group's nodeSelector"))
+                && attested(placement, group, node)
                 && check(placement, request, node, grantsAllDevices && group.getAllDevices());
+    }
+
+    /** A conflict of the node, not of the claim: a verdict may yet come. */
+    private boolean attested(Placement placement, TaskGroup group, NodeEntry node) {
+        if (!checksAttestation || !group.getTrusted() || Verdicts.isValid(node, timeMillis)) {
+            return true;
+        }
+        conflicts.add(
+                ConflictKind.CONFLICT_KIND_NODE,
+                placement.getNode(),
+                "attestation",
+                "no valid verdict",
+                "one, as the job is trusted");
+        return false;
     }
 
     /** Adds conflicts; returns true if there are none. */

@@ -4,6 +4,7 @@ import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.DeviceShare;
 import io.surestate.api.v1.JobPhase;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.decision.StoredText;
 import io.surestate.statemachine.job.JobAllocations;
@@ -12,6 +13,7 @@ import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.ConsumableTable;
 import io.surestate.statemachine.state.Ids;
 import io.surestate.statemachine.state.NodeEntry;
+import io.surestate.statemachine.state.Verdicts;
 import java.util.Collection;
 import java.util.List;
 import java.util.NavigableMap;
@@ -83,7 +85,7 @@ final class Nominations {
         List<Allocation> gang = gangOf(txn.state(), member);
         for (Allocation nomination : gang) {
             NodeEntry node = txn.state().node(nomination.getNode()).orElseThrow();
-            if (isUnobtainable(node, nomination)) {
+            if (isUnobtainable(node, nomination) || lacksVerdict(txn, node, nomination)) {
                 withdraw(txn, member, "node " + node.node().getName() + StoredText.NODE_UNUSABLE.in(txn));
                 return;
             }
@@ -116,6 +118,14 @@ final class Nominations {
                 .map(DeviceShare::getOrdinal)
                 .anyMatch(node::quarantined);
         return !node.schedulable() || unhealthy;
+    }
+
+    private static boolean lacksVerdict(StateTransaction txn, NodeEntry node, Allocation nomination) {
+        return txn.hasLevel(FeatureLevels.ATTESTATION)
+                && txn.state()
+                        .job(nomination.getTask().getJobUid())
+                        .filter(entry -> !Verdicts.permits(node, entry.job().getSpec(), txn.timeMillis()))
+                        .isPresent();
     }
 
     /** Whether the whole gang can be bound, counting its allocations on the same node together. */

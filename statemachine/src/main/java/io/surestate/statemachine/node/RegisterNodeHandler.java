@@ -15,6 +15,7 @@ import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.health.HealthEdit;
 import io.surestate.statemachine.job.TaskReports;
 import io.surestate.statemachine.state.NodeEntry;
+import io.surestate.statemachine.state.Verdicts;
 import java.util.List;
 import java.util.Optional;
 
@@ -158,6 +159,11 @@ public final class RegisterNodeHandler {
             }
             if (last.hasCordon()) {
                 status.setCordon(last.getCordon());
+            }
+            if (Verdicts.isInForce(last.getAttestation())) {
+                // Whoever registered has yet to show that it is the agent that was attested.
+                status.setAttestation(
+                        Verdicts.suspended(last.getAttestation(), "the node registered again", txn.timeMillis()));
             }
             if (last.hasStartFailures() && last.getBootId().equals(hello.getBootId())) {
                 status.setStartFailures(last.getStartFailures());

@@ -7,13 +7,14 @@ import java.util.Optional;
 /** The list of resource kinds. It is part of the state machine, since every server must apply every kind, however it is configured. */
 public final class ResourceKinds {
     public static final TokenKind TOKEN = new TokenKind();
+    public static final AttestationKind ATTESTATION = new AttestationKind();
     public static final TenantKind TENANT = new TenantKind();
     public static final ReservationKind RESERVATION = new ReservationKind();
     public static final SettingsKind SETTINGS = new SettingsKind();
     public static final SecretKind SECRET = new SecretKind();
 
     /** By name. */
-    public static final List<ResourceKind<?>> ALL = List.of(RESERVATION, SECRET, SETTINGS, TENANT, TOKEN);
+    public static final List<ResourceKind<?>> ALL = List.of(ATTESTATION, RESERVATION, SECRET, SETTINGS, TENANT, TOKEN);
 
     private ResourceKinds() {}
 

@@ -4,6 +4,7 @@ import io.surestate.api.Names;
 import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
+import io.surestate.api.v1.AttestationState;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.NodeStatusOrBuilder;
@@ -157,6 +158,11 @@ public final class NodeEntry {
         return node.getStatus().getConditionsCount() > 0
                 && node.getStatus().getConditionsList().stream()
                         .anyMatch(condition -> condition.getName().equals(Names.DISK_CONDITION));
+    }
+
+    /** Whether its present registration has an attestation verdict. The leader withdraws one that expires. */
+    public boolean attested() {
+        return node.getStatus().getAttestation().getState() == AttestationState.ATTESTATION_STATE_ATTESTED;
     }
 
     /** Whether its agent answers. */

@@ -2,6 +2,7 @@ package io.surestate.testkit.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.surestate.api.v1.Tee;
 import io.surestate.cli.CliException;
 import io.surestate.cli.job.BatchScriptFuzzTarget;
 import io.surestate.manifest.Quantity;
@@ -16,6 +17,7 @@ import io.surestate.manifest.hardware.NvlinkCounters;
 import io.surestate.manifest.kubernetes.ImportOptions;
 import io.surestate.manifest.kubernetes.KubernetesImport;
 import io.surestate.server.replication.raft.SegmentFuzzTarget;
+import io.surestate.testkit.attestation.EvidenceFuzzTarget;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
@@ -54,6 +56,10 @@ public final class ParserFuzzTarget {
         });
         text("batch-script", BatchScriptFuzzTarget::read);
         PARSERS.put("log-segment", SegmentFuzzTarget::read);
+        PARSERS.put("evidence", EvidenceFuzzTarget::replace);
+        PARSERS.put("evidence-sev-snp", edits -> EvidenceFuzzTarget.edit(Tee.TEE_SEV_SNP, edits));
+        PARSERS.put("evidence-tdx", edits -> EvidenceFuzzTarget.edit(Tee.TEE_TDX, edits));
+        PARSERS.put("evidence-sgx", edits -> EvidenceFuzzTarget.edit(Tee.TEE_SGX, edits));
     }
 
     private ParserFuzzTarget() {}

@@ -71,7 +71,7 @@ class ParserFuzzTest {
                         System.getProperty("java.class.path"),
                         "com.code_intelligence.jazzer.Jazzer",
                         "--target_class=" + ParserFuzzTarget.class.getName(),
-                        "--instrumentation_includes=io.surestate.manifest.**:io.surestate.cli.**:io.surestate.server.raft.**",
+                        "--instrumentation_includes=io.surestate.manifest.**:io.surestate.cli.**:io.surestate.server.raft.**:io.surestate.server.attestation.**",
                         "--custom_hook_includes=io.surestate.manifest.**:io.surestate.cli.**",
                         "--reproducer_path=" + findings,
                         "-artifact_prefix=" + findings + "/",

@@ -84,7 +84,10 @@ public final class AccessControl implements ServerInterceptor {
                             }
                             guarded.start(
                                     outbound -> Contexts.interceptCall(
-                                            Callers.with(context, caller), outbound, headers, next),
+                                            Callers.with(context, caller, credentials.certificate()),
+                                            outbound,
+                                            headers,
+                                            next),
                                     () -> {
                                         streams.remove(guarded);
                                         release.run();

@@ -16,7 +16,9 @@ import io.surestate.server.api.LeaderCalls;
 import io.surestate.server.error.Refused;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
+import io.surestate.statemachine.state.NodeEntry;
 import java.security.MessageDigest;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,7 +28,10 @@ import java.util.function.Supplier;
 public final class JobTokenKeys {
     private final Supplier<ClusterState> state;
     private final LeaderCalls leader;
-    private final Map<String, ByteString> byNode = new ConcurrentHashMap<>();
+    private final Map<String, Key> byNode = new ConcurrentHashMap<>();
+
+    /** @param tlsKeySha256 of the connection that it came over, in hexadecimal */
+    private record Key(ByteString secret, String tlsKeySha256) {}
 
     public JobTokenKeys(Supplier<ClusterState> state, LeaderCalls leader) {
         this.state = state;
@@ -37,7 +42,11 @@ public final class JobTokenKeys {
     public Hello take(Hello hello) {
         if (Callers.current().getRole() == Role.ROLE_AGENT
                 && hello.getJobTokenKey().size() == JobTokens.KEY_BYTES) {
-            byNode.put(hello.getNodeName(), hello.getJobTokenKey());
+            byNode.put(
+                    hello.getNodeName(),
+                    new Key(
+                            hello.getJobTokenKey(),
+                            HexFormat.of().formatHex(Callers.keySha256().toByteArray())));
         }
         return hello.toBuilder().clearJobTokenKey().build();
     }
@@ -54,16 +63,21 @@ public final class JobTokenKeys {
         if (job.isEmpty()) {
             throw invalid();
         }
-        ByteString key = byNode.get(parts[1]);
+        Key key = byNode.get(parts[1]);
         if (key == null) {
             throw Refused.of(
                     ErrorCode.ERROR_CODE_UNAVAILABLE, "job token: its agent is not connected (expected: try again)");
         }
         if (!MessageDigest.isEqual(
-                JobTokens.issue(key.toByteArray(), parts[1], parts[2]).getBytes(UTF_8), token.getBytes(UTF_8))) {
+                JobTokens.issue(key.secret().toByteArray(), parts[1], parts[2]).getBytes(UTF_8),
+                token.getBytes(UTF_8))) {
             throw invalid();
         }
         Job owner = job.get().job();
+        if (owner.getSpec().getTrusted() && !isAttested(parts[1], key)) {
+            throw Refused.of(
+                    ErrorCode.ERROR_CODE_UNAVAILABLE, "job token: its agent is not attested (expected: try again)");
+        }
         return Identity.newBuilder()
                 .setPrincipal(owner.getPrincipal())
                 .setRole(Role.ROLE_USER)
@@ -71,6 +85,16 @@ public final class JobTokenKeys {
                 .setMethod(AuthMethod.AUTH_METHOD_JOB)
                 .setCredentialId(owner.getUid())
                 .build();
+    }
+
+    /** A token opens every task of its job, and so their secrets. Another certificate for the node's name must not be enough to sign one. */
+    private boolean isAttested(String node, Key key) {
+        return state.get()
+                .node(node)
+                .filter(NodeEntry::attested)
+                .filter(entry ->
+                        entry.node().getStatus().getAttestation().getKeySha256().equals(key.tlsKeySha256()))
+                .isPresent();
     }
 
     private boolean runsOn(String node, String jobUid) {

@@ -144,6 +144,7 @@ public final class GroupCommit {
             case INIT_CLUSTER,
                     REPORT_TASKS,
                     SUSPECT_NODE,
+                    ATTEST_NODE,
                     CLEAR_NODE,
                     LOSE_NODE,
                     RECONCILE_JOBS,

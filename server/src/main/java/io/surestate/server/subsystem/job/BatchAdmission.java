@@ -149,6 +149,9 @@ final class BatchAdmission {
 
     /** 0 = any. */
     private static int levelFor(JobSpec spec) {
+        if (spec.getTrusted()) {
+            return FeatureLevels.ATTESTATION;
+        }
         if (spec.getStopGraceMillis() != 0) {
             return FeatureLevels.STOP_GRACE;
         }

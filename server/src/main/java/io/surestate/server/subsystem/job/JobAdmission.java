@@ -71,6 +71,9 @@ public final class JobAdmission {
         if (request.hasCheckpoint()) {
             spec.setCheckpoint(checkpoint(request.getCheckpoint()));
         }
+        if (request.getTrusted() || request.getGroupsList().stream().anyMatch(TaskGroup::getTrusted)) {
+            spec.setTrusted(true).getGroupsBuilderList().forEach(group -> group.setTrusted(true));
+        }
         return spec.build();
     }
 

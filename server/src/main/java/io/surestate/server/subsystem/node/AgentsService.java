@@ -1,5 +1,6 @@
 package io.surestate.server.subsystem.node;
 
+import com.google.protobuf.ByteString;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.surestate.api.v1.AgentMessage;
@@ -12,6 +13,7 @@ import io.surestate.api.v1.SendOutputResponse;
 import io.surestate.api.v1.ServerMessage;
 import io.surestate.server.access.auth.JobTokenKeys;
 import io.surestate.server.api.Authorizer;
+import io.surestate.server.api.Callers;
 import io.surestate.server.api.LeaderCalls;
 import io.surestate.server.error.Refused;
 import io.surestate.server.subsystem.node.relay.ExecRelay;
@@ -66,6 +68,7 @@ public final class AgentsService extends AgentsGrpc.AgentsImplBase {
             case HELLO -> hello(link, message.getHello());
             case HEARTBEAT -> hub.onLoop(() -> hub.heartbeat(link, message.getHeartbeat()));
             case REPORT -> hub.onLoop(() -> hub.report(link, message.getReport()));
+            case EVIDENCE -> hub.onLoop(() -> hub.evidence(link, message.getEvidence()));
             case BODY_NOT_SET -> {
                 // A newer agent's message; nothing to do for this server.
             }
@@ -93,6 +96,7 @@ public final class AgentsService extends AgentsGrpc.AgentsImplBase {
     /** Serialises what several threads send; grpc observers are not thread-safe. */
     private static final class WireLink implements AgentLink {
         private final ServerCallStreamObserver<ServerMessage> out;
+        private final ByteString keySha256 = Callers.keySha256();
         private boolean ended;
         private volatile boolean closed;
 
@@ -108,6 +112,11 @@ public final class AgentsService extends AgentsGrpc.AgentsImplBase {
             if (!ended && !out.isCancelled()) {
                 out.onNext(message);
             }
+        }
+
+        @Override
+        public ByteString keySha256() {
+            return keySha256;
         }
 
         @Override

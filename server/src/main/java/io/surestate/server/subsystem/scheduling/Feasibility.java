@@ -127,6 +127,8 @@ public final class Feasibility {
         JobSpec.Builder needs = JobSpec.newBuilder().setType(spec.getType()).setTopology(spec.getTopology());
         for (TaskGroup group : spec.getGroupsList()) {
             needs.addGroups(NodeFilters.fieldsOf(group)
+                    // Verdicts come and go, as with each new leader, so a trusted job waits for them.
+                    .clearTrusted()
                     .setName(group.getName())
                     .setCount(GroupSize.min(group))
                     .setResources(group.getResources())

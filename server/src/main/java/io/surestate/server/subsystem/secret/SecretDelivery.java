@@ -10,6 +10,7 @@ import io.surestate.manifest.Quantity;
 import io.surestate.server.subsystem.node.session.StartData;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.Verdicts;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,7 +27,13 @@ final class SecretDelivery implements StartData {
 
     /** Why this node must not have this job's secrets; the task fails with that reason. */
     static Optional<String> withheld(ClusterState state, Job job, String node) {
-        return Optional.empty();
+        return Verdicts.permits(
+                        state.node(node).orElseThrow(),
+                        job.getSpec(),
+                        state.meta().getTimeMillis())
+                ? Optional.empty()
+                : Optional.of("node " + node
+                        + ": no valid attestation verdict (expected: one, for the secrets of a trusted job)");
     }
 
     @Override

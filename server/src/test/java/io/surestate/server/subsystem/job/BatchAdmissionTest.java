@@ -48,6 +48,16 @@ class BatchAdmissionTest {
     }
 
     @Test
+    void aTrustedJobNeedsItsFeatureLevel() {
+        Job trusted = job(spec -> spec.setTrusted(true));
+
+        assertThat(BatchAdmission.refusal(new BatchCluster(FeatureLevels.ATTESTATION - 1).view(), trusted))
+                .isPresent();
+        assertThat(BatchAdmission.refusal(new BatchCluster(FeatureLevels.ATTESTATION).view(), trusted))
+                .isEmpty();
+    }
+
+    @Test
     void namesTheFieldOfABadValue() {
         assertThatThrownBy(() -> job(spec -> spec.setTimeLimitMillis(-1))).hasMessageContaining("timeLimit");
         assertThatThrownBy(() -> job(spec -> spec.setDeadlineMillis(Long.MAX_VALUE)))

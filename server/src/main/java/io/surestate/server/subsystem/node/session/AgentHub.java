@@ -1,6 +1,7 @@
 package io.surestate.server.subsystem.node.session;
 
 import io.surestate.api.limits.NodeLimits;
+import io.surestate.api.v1.AttestationEvidence;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Heartbeat;
 import io.surestate.api.v1.Hello;
@@ -36,6 +37,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -74,6 +76,7 @@ public final class AgentHub implements Controller {
     private final TelemetryCache telemetry;
     private final RefusedAgents refusedAgents;
 
+    private volatile BiConsumer<AttestingAgent, AttestationEvidence> evidenceListener = (agent, evidence) -> {};
     private long beganNanos;
     private boolean leading;
     /** The interval that the open sessions were given. */
@@ -388,6 +391,20 @@ public final class AgentHub implements Controller {
                         report.getSequence(), committed.outcome().getReported().getStaleAllocationsList());
             }
         });
+    }
+
+    /** A node's present session, if its agent offers evidence. */
+    public Optional<AttestingAgent> attesting(String node) {
+        return Optional.ofNullable(sessions.get(node)).flatMap(AgentSession::attesting);
+    }
+
+    /** Set before the first agent connects. */
+    public void onEvidence(BiConsumer<AttestingAgent, AttestationEvidence> listener) {
+        evidenceListener = listener;
+    }
+
+    public void evidence(AgentLink link, AttestationEvidence evidence) {
+        of(link).flatMap(AgentSession::attesting).ifPresent(agent -> evidenceListener.accept(agent, evidence));
     }
 
     /** The stream closed; failure detection goes by heartbeats alone. */

@@ -1,5 +1,6 @@
 package io.surestate.server.subsystem.node.session;
 
+import com.google.protobuf.ByteString;
 import io.surestate.api.v1.ServerMessage;
 import io.surestate.server.error.Refused;
 
@@ -10,6 +11,11 @@ public interface AgentLink {
     /** False while earlier messages are still in this server's buffers. */
     default boolean ready() {
         return true;
+    }
+
+    /** Of the TLS key that authenticated the connection; empty = none did. */
+    default ByteString keySha256() {
+        return ByteString.EMPTY;
     }
 
     /** Ends the stream and tells the agent why. */

@@ -7,6 +7,7 @@ import io.surestate.api.v1.ReportAck;
 import io.surestate.api.v1.ServerMessage;
 import io.surestate.api.v1.Welcome;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,6 +52,10 @@ final class AgentSession {
 
     long epoch() {
         return epoch;
+    }
+
+    Optional<AttestingAgent> attesting() {
+        return hello.getAttests() ? Optional.of(new AttestingAgent(node(), epoch, link.keySha256())) : Optional.empty();
     }
 
     boolean leaseWithheld() {

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Nodes whose tasks, allocations or repairs changed, each with the revision of its last change. Filled by the apply thread. The leader loop takes a
+ * Nodes whose tasks, allocations, repairs or verdicts changed, each with the revision of its last change. Filled by the apply thread. The leader loop takes a
  * node only together with a view that holds the change, in whatever order the two threads run.
  */
 public final class ChangedNodes implements ApplyListeners {
@@ -30,7 +30,8 @@ public final class ChangedNodes implements ApplyListeners {
         } else if (change instanceof Change.AllocationRemoved removed) {
             revisions.put(removed.allocation().getNode(), revision);
         } else if (change instanceof Change.NodePut put
-                && put.node().getStatus().getHealth().getRepairId() != 0) {
+                && (put.node().getStatus().getHealth().getRepairId() != 0
+                        || put.node().getStatus().hasAttestation())) {
             revisions.put(put.node().getName(), revision);
         }
     }

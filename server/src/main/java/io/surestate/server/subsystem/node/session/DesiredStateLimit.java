@@ -59,7 +59,7 @@ final class DesiredStateLimit {
     }
 
     /** Without a state in its allocation: agents of every version start only what is BOUND. */
-    private static DesiredTask brief(DesiredTask task) {
+    static DesiredTask brief(DesiredTask task) {
         Allocation allocation = task.getAllocation();
         DesiredTask.Builder brief = task.toBuilder()
                 .clearGroup()

@@ -24,6 +24,8 @@ import io.surestate.statemachine.job.ImageDigests;
 import io.surestate.statemachine.job.TaskReports;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
+import io.surestate.statemachine.state.NodeEntry;
+import io.surestate.statemachine.state.Verdicts;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -72,8 +74,10 @@ final class DesiredTasks {
     /** Gang membership is large, so only tasks that have yet to start get it. */
     private static DesiredTask ranked(DesiredTask task, GangRanks rankCache, Map<String, Gang> gangs) {
         TaskRef ref = task.getAllocation().getTask();
-        Optional<JobEntry> job =
-                rankCache.state().job(ref.getJobUid()).filter(entry -> !task.getStarted() && !task.getStop());
+        Optional<JobEntry> job = rankCache
+                .state()
+                .job(ref.getJobUid())
+                .filter(entry -> task.hasGroup() && !task.getStarted() && !task.getStop());
         OptionalInt position =
                 job.map(entry -> entry.position(ref.getGroup(), ref.getIndex())).orElse(OptionalInt.empty());
         if (job.isEmpty() || position.isEmpty()) {
@@ -121,11 +125,16 @@ final class DesiredTasks {
     }
 
     private static DesiredTask forStart(ClusterState state, Job job, DesiredTask task, StartData startData) {
+        NodeEntry entry = state.node(task.getAllocation().getNode()).orElseThrow();
+        if (!Verdicts.permits(entry, job.getSpec(), state.meta().getTimeMillis())) {
+            // It waits, without its command or secrets, until the node is attested again or the task is moved away.
+            return DesiredStateLimit.brief(task);
+        }
         Optional<String> field = AgentFeatures.usedBy(job.getSpec(), task.getGroup());
         if (field.isEmpty()) {
             return task;
         }
-        Node node = state.node(task.getAllocation().getNode()).orElseThrow().node();
+        Node node = entry.node();
         return AgentFeatures.areSupportedBy(node.getStatus().getAgentVersion())
                 ? task.toBuilder()
                         .addAllImages(ImageDigests.of(state, job, task.getGroup()))
