@@ -5,9 +5,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Optional;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
+import org.apache.commons.compress.archivers.tar.TarConstants;
 
 /** The entries of a layer's archive. Its reader holds headers in memory, so their size is limited here. Not thread-safe. */
 final class LayerEntries {
@@ -17,6 +19,9 @@ final class LayerEntries {
 
     /** Negative while content is read. */
     private long headerBytes = -1;
+
+    /** After the last entry's content. Layers of {@code umoci insert} end without it, and other runtimes accept them. */
+    private long padding;
 
     LayerEntries(InputStream layer) {
         tar = new TarArchiveInputStream(
@@ -30,6 +35,10 @@ final class LayerEntries {
                     @Override
                     public int read(byte[] buffer, int offset, int length) throws IOException {
                         int read = super.read(buffer, offset, length);
+                        if (read < 0 && headerBytes >= 0 && headerBytes < padding) {
+                            read = (int) Math.min(length, padding - headerBytes);
+                            Arrays.fill(buffer, offset, offset + read, (byte) 0);
+                        }
                         count(read);
                         return read;
                     }
@@ -51,6 +60,7 @@ final class LayerEntries {
         if (last != null && last.getSize() > 0) {
             tar.transferTo(OutputStream.nullOutputStream());
         }
+        padding = last == null ? 0 : Math.floorMod(-last.getSize(), TarConstants.DEFAULT_RCDSIZE);
         headerBytes = 0;
         try {
             return Optional.ofNullable(tar.getNextEntry());

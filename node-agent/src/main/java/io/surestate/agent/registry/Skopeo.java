@@ -116,6 +116,7 @@ record Skopeo(RegistryPolicy policy) {
     private static String explain(String message) {
         String text = message.replace("\\\"", "\"").replace("\\n", " ").replaceAll("\\p{Cntrl}", " ");
         text = text.replaceFirst("^(Error parsing image name|initializing source) \\S+ ", "");
+        text = text.replaceFirst("^reading manifest \\S+ in \\S+ ", "");
         String tail =
                 text.substring(Math.max(0, text.length() - MESSAGE_CHARS_MAX)).strip();
         String lower = text.toLowerCase(Locale.ROOT);
@@ -123,7 +124,7 @@ record Skopeo(RegistryPolicy policy) {
             return "access denied: " + tail
                     + " (expected: an existing image, and valid credentials in imagePullSecrets)";
         }
-        if (lower.matches(".*(too ?many ?requests).*")) {
+        if (lower.matches(".*(too ?many ?requests|status\\D{0,8}429).*")) {
             return "rate limit reached: " + tail + " (expected: credentials, a mirror, or a later retry)";
         }
         return lower.contains("x509:") ? tail + " (expected: a certificate that containers.certDir trusts)" : tail;

@@ -7,9 +7,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.surestate.agent.host.Tools;
 import io.surestate.api.ImageName;
 import io.surestate.daemon.Program;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
 import org.apache.commons.compress.archivers.tar.TarConstants;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -177,6 +180,19 @@ class LayerRulesTest {
                 .withZstd(layer().file("f", "packed"))
                 .tagged("v1");
         assertThat(unpackLayout().resolve("f")).hasContent("packed");
+    }
+
+    @Test
+    void aLayerMayEndAfterItsLastFileButNotWithinIt() throws IOException {
+        byte[] tar = new GZIPInputStream(new ByteArrayInputStream(
+                        new Layouts.Layer().file("f", "content").zipped()))
+                .readAllBytes();
+        int end = new String(tar, StandardCharsets.ISO_8859_1).indexOf("content") + "content".length();
+        LayerUnpacker unpacker = new LayerUnpacker(directory, false, 1 << 20);
+        unpacker.lay(new ByteArrayInputStream(tar, 0, end));
+        assertThat(directory.resolve("f")).hasContent("content");
+        assertThatThrownBy(() -> unpacker.lay(new ByteArrayInputStream(tar, 0, end - 1)))
+                .hasMessageContaining("Truncated");
     }
 
     @Test

@@ -1,7 +1,8 @@
 package io.surestate.agent.registry;
 
 import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -10,8 +11,9 @@ import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import javax.net.ssl.SSLContext;
 
-/** Serves the image of a layout by HTTP on loopback, under any name and tag, and misbehaves as it is set to. */
+/** Serves the image of a layout on loopback, under any name and tag, and misbehaves as it is set to. */
 final class FaultyRegistry implements AutoCloseable {
     enum Fault {
         NONE,
@@ -24,15 +26,16 @@ final class FaultyRegistry implements AutoCloseable {
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final CountDownLatch closed = new CountDownLatch(1);
-    private final HttpServer server;
+    private final HttpsServer server;
     private final Path layout;
     private final String manifest;
     volatile Fault fault = Fault.NONE;
 
-    FaultyRegistry(Path layout, String manifest) throws IOException {
+    FaultyRegistry(Path layout, String manifest, SSLContext tls) throws IOException {
         this.layout = layout;
         this.manifest = manifest;
-        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.setHttpsConfigurator(new HttpsConfigurator(tls));
         server.setExecutor(threads);
         server.createContext("/v2/", exchange -> {
             try (exchange) {

@@ -1,11 +1,11 @@
 package io.surestate.agent.registry;
 
-import com.google.protobuf.ByteString;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.google.protobuf.ByteString;
 import io.surestate.agent.driver.Tasks;
 import io.surestate.agent.host.Tools;
 import io.surestate.agent.oci.ImageCache;
@@ -19,6 +19,7 @@ import io.surestate.daemon.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -28,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -45,6 +47,7 @@ class ImagePullsTest {
     static Path shared;
 
     private static LocalRegistry registry;
+    private static SSLContext tls;
 
     private final ExecutorService workers = Executors.newCachedThreadPool();
 
@@ -55,11 +58,12 @@ class ImagePullsTest {
     private int layouts;
 
     @BeforeAll
-    static void start() throws IOException {
+    static void start() throws IOException, GeneralSecurityException {
         for (String tool : List.of("skopeo", "docker-registry", "openssl")) {
             assumeTrue(Tools.path(tool).isPresent(), "needs " + tool);
         }
         registry = new LocalRegistry(shared.resolve("registry"));
+        tls = registry.tls();
     }
 
     @AfterAll
@@ -132,9 +136,12 @@ class ImagePullsTest {
     void takesThePasswordOfADockerConfigurationAndRunsNoHelper() throws IOException {
         push(layout().with(file("f", "")), "docker:1");
         String image = registry.host() + "/docker:1";
-        String config = "{\"credsStore\":\"absent\",\"auths\":{\"https://%s/v1/\":{\"username\":\"%s\",\"password\":\"%s\"}}}"
-                .formatted(registry.host(), LocalRegistry.USER, LocalRegistry.PASSWORD);
-        assertThat(pulled(withSecret(task(1, image), Map.of(".dockerconfigjson", config))).directory()).isDirectory();
+        String config =
+                "{\"credsStore\":\"absent\",\"auths\":{\"https://%s/v1/\":{\"username\":\"%s\",\"password\":\"%s\"}}}"
+                        .formatted(registry.host(), LocalRegistry.USER, LocalRegistry.PASSWORD);
+        assertThat(pulled(withSecret(task(1, image), Map.of(".dockerconfigjson", config)))
+                        .directory())
+                .isDirectory();
         refused(withSecret(task(2, image), Map.of("value", "hunter2")), "secret login has no credentials");
     }
 
@@ -238,8 +245,8 @@ class ImagePullsTest {
     @Test
     void triesMirrorsInOrder() throws IOException {
         String digest = layout().with(file("from", "mirror")).tagged("image");
-        try (FaultyRegistry broken = new FaultyRegistry(directory.resolve("layout-1"), digest);
-                FaultyRegistry good = new FaultyRegistry(directory.resolve("layout-1"), digest)) {
+        try (FaultyRegistry broken = new FaultyRegistry(directory.resolve("layout-1"), digest, tls);
+                FaultyRegistry good = new FaultyRegistry(directory.resolve("layout-1"), digest, tls)) {
             broken.fault = FaultyRegistry.Fault.WRONG_LAYER;
             List<String> hosts = List.of(broken.host(), good.host());
             configure(List.of("*"), Map.of(registry.host(), hosts), hosts, Duration.ofMinutes(2), 1 << 30);
@@ -261,7 +268,7 @@ class ImagePullsTest {
     void aFaultGivesAReasonAndLeavesNothing(FaultyRegistry.Fault fault, int stallSeconds, String reason)
             throws IOException {
         String digest = layout().with(noise(100_000)).tagged("image");
-        try (FaultyRegistry faulty = new FaultyRegistry(directory.resolve("layout-1"), digest)) {
+        try (FaultyRegistry faulty = new FaultyRegistry(directory.resolve("layout-1"), digest, tls)) {
             faulty.fault = fault;
             configure(List.of("*"), Map.of(), List.of(faulty.host()), Duration.ofSeconds(stallSeconds), 1 << 30);
             refused(task(1, faulty.host() + "/x@" + digest), reason);
@@ -272,7 +279,7 @@ class ImagePullsTest {
     @Test
     void showsProgressAndCancelsAPullThatNobodyWaitsFor() throws IOException {
         String digest = layout().with(noise(2_000_000)).tagged("image");
-        try (FaultyRegistry faulty = new FaultyRegistry(directory.resolve("layout-1"), digest)) {
+        try (FaultyRegistry faulty = new FaultyRegistry(directory.resolve("layout-1"), digest, tls)) {
             faulty.fault = FaultyRegistry.Fault.STALLED_LAYER;
             configure(List.of("*"), Map.of(), List.of(faulty.host()), Duration.ofHours(1), 1 << 30);
             assertThat(pulls.isReady(task(1, faulty.host() + "/x@" + digest).build()))

@@ -8,11 +8,15 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
 
 /** Debian's docker-registry on loopback, with TLS and a password. */
 final class LocalRegistry implements AutoCloseable {
@@ -53,6 +57,18 @@ final class LocalRegistry implements AutoCloseable {
 
     Path certDir() {
         return directory.resolve("certs");
+    }
+
+    /** For another server with the same certificate. */
+    SSLContext tls() throws IOException, GeneralSecurityException {
+        Path store = directory.resolve("key.p12");
+        run("openssl pkcs12 -export -passout pass:" + PASSWORD + " -in "
+                + certDir().resolve("ca.crt") + " -inkey " + directory.resolve("key") + " -out " + store);
+        KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+        keys.init(KeyStore.getInstance(store.toFile(), PASSWORD.toCharArray()), PASSWORD.toCharArray());
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(keys.getKeyManagers(), null, null);
+        return context;
     }
 
     /** Copies the only image of a layout, with all of its platforms. */
