@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * @param cacheSize Total size of the cached images; those in use can exceed it. Default: {@code 200Gi}.
  * @param imageSize Size of one image's files. Default: {@code 256Gi}.
  * @param stallTimeout How long a registry may send nothing, 1s to 1h. Default: {@code 2m}.
- * @param init Absolute path of a statically linked init program, or {@code none}. Default: {@code catatonit},
- *     {@code tini-static} or {@code docker-init}, if one is installed.
+ * @param init Absolute path of a statically linked init program, or {@code none}. Default: the first that is
+ *     installed of {@code catatonit}, {@code tini-static} and {@code docker-init}.
  * @param seccomp Absolute path of a JSON file with the {@code linux.seccomp} object of an OCI runtime configuration, or
  *     {@code unconfined}. Default: the built-in profile.
  * @param cdiDirectories Directories with Container Device Interface specs. Default: {@code [/etc/cdi, /var/run/cdi]}.
