@@ -3,6 +3,7 @@ package io.surestate.server.subsystem.attestation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.surestate.api.v1.JobEventKind;
 import com.google.protobuf.ByteString;
 import io.surestate.api.ReportData;
 import io.surestate.api.limits.AttestationLimits;
@@ -430,6 +431,38 @@ class AttestationTest {
         assertThat(cluster.server.state().sparesOf(job.getUid())).isEmpty();
         assertThat(agent.challenges).hasSize(1);
         cluster.assertConsistent();
+    }
+
+    @Test
+    void aSpareOnASuspendedNodeIsNotUsed() {
+        attested("a");
+        attested("b");
+        submit(spec -> spec.getGroupsBuilder(0).setSpares(1));
+        pass(1);
+        String running = placed();
+        connect(running.equals("a") ? "b" : "a", "key").answers = false;
+        connect(running, "key").measurement = "bb";
+        pass(1);
+        assertThat(placed()).isEqualTo("PENDING");
+        assertThat(cluster.view().history().events(cluster.job("job").getUid(), 0, 100))
+                .noneMatch(event -> event.getKind() == JobEventKind.JOB_EVENT_KIND_SWAPPED);
+    }
+
+    @Test
+    void aNominationDoesNotOutliveItsVerdict() {
+        attested("a");
+        cluster.submit("victim", spec -> {});
+        pass(1);
+        cluster.stopsTasks(false);
+        cluster.cancel("victim");
+        Plan.Builder plan = plan(submit(spec -> spec.setScheduler("other")), "a").toBuilder();
+        plan.getGangsBuilder(0).setNominate(true);
+        cluster.run(Envelope.newBuilder().setCommitPlan(CommitPlan.newBuilder().setPlan(plan)));
+        assertThat(placed()).isEqualTo("NOMINATED");
+
+        policy("bb");
+        cluster.stopsTasks(true);
+        assertThat(placed()).isEqualTo("PENDING");
     }
 
     @Test
