@@ -49,7 +49,6 @@ final class ContainersAssembly {
                 dataDir.path().resolve("images"),
                 Quantity.bytes("cacheSize", set(containers.cacheSize())),
                 () -> Containers.used(dataDir.tasks()));
-        cache.sweep();
         ImageUnpacker unpacker = new ImageUnpacker(true, Quantity.bytes("imageSize", set(containers.imageSize())));
         ImagePulls pulls = new ImagePulls(new RegistryImages(containers.policy(), cache, unpacker), threads.commands());
         threads.repeatPoll("images", pulls::maintain, MAINTENANCE_MILLIS);

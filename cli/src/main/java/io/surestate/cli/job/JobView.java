@@ -42,6 +42,11 @@ final class JobView {
                 .pair("Waits for:", reply.getPendingReason())
                 .pair("Next attempt:", ages.until(status.getNotBeforeMillis()))
                 .row("Attempt:", attempt(job))
+                .pair(
+                        "Images:",
+                        status.getImagesList().stream()
+                                .map(image -> image.getReference() + "@" + image.getDigest())
+                                .collect(Collectors.joining(", ")))
                 .pair("Size:", size(reply))
                 .pair("Spares:", spares(reply))
                 .pair("Checkpoint:", checkpoint(status))

@@ -40,6 +40,7 @@ public final class ImageCache {
     private final Path directory;
     private final long bytesMax;
     private final Supplier<Set<String>> used;
+    private final String instance = UUID.randomUUID().toString();
     private final Map<String, Integer> pins = new HashMap<>();
 
     /** Where an image came from; the same digest is cached separately for each. */
@@ -146,10 +147,12 @@ public final class ImageCache {
         }
     }
 
-    /** Removes what an earlier agent left incomplete. To be called before anything is added. */
+    /** Removes what an earlier agent left incomplete. */
     public void sweep() throws IOException {
         for (Path left : entries("*" + INCOMPLETE)) {
-            DurableFiles.removeTree(left);
+            if (!String.valueOf(left.getFileName()).startsWith(instance)) {
+                DurableFiles.removeTree(left);
+            }
         }
     }
 
@@ -212,6 +215,6 @@ public final class ImageCache {
     }
 
     private Path incomplete() {
-        return directory.resolve(UUID.randomUUID() + INCOMPLETE);
+        return directory.resolve(instance + "." + UUID.randomUUID() + INCOMPLETE);
     }
 }

@@ -197,7 +197,7 @@ public final class ImagePulls implements ImageService {
         return waitedFor;
     }
 
-    /** Measures the downloads, ends those that have stalled, and keeps the cache within its limit. */
+    /** Measures the downloads, ends those that have stalled, and keeps the cache clean and within its limit. */
     public void maintain() {
         inProgress().values().stream()
                 .flatMap(List::stream)
@@ -205,6 +205,7 @@ public final class ImagePulls implements ImageService {
                 .forEach(pull -> pull.measure(images.policy().stallTimeout()));
         try {
             cached = images.cached();
+            images.cache().sweep();
             images.cache().evict(0);
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);

@@ -323,6 +323,13 @@ class ImagePullsTest {
     }
 
     @Test
+    void removesThePullThatAnEarlierAgentLeft() throws IOException {
+        Files.createDirectories(directory.resolve("cache/earlier.new/layout"));
+        pulls.maintain();
+        assertThat(inCache()).isEmpty();
+    }
+
+    @Test
     void evictsOnlyImagesThatNoTaskNeeds() throws IOException {
         configure(List.of("*"), Map.of(), List.of(), Duration.ofMinutes(2), 1 << 20);
         push(layout().with(noise(400_000)), "evicted:1");

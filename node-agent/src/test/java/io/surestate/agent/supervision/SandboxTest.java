@@ -340,6 +340,24 @@ class SandboxTest {
     }
 
     @Test
+    void outputFilesOfAContainerHaveTheAccountsRightsAndView() throws IOException {
+        assumeTrue(settings.containers().isPresent(), "runc is not installed");
+        groups = Optional.of(KernelGroups.orSkip(real.nodeId()));
+        real.restart("two");
+        directory("image", "rwxr-xr-x");
+        Path project = directory("project", "rwxrwxrwx");
+        DesiredTask.Builder task = container("id -un", project);
+        task.getGroupBuilder().setSubmitDir(project.toString()).setOutput("log");
+        assertThat(run(task)).containsExactly("nobody");
+        assertThat(project.resolve("log")).hasContent("nobody");
+        assertThat(Files.getOwner(project.resolve("log")).getName()).isEqualTo("nobody");
+
+        DesiredTask.Builder hidden = container("true", project);
+        hidden.getGroupBuilder().setOutput(data.resolve("lib/launcher.pl").toString());
+        assertThat(start(hidden).getReason()).contains("output file", "Permission denied");
+    }
+
+    @Test
     void submitDirectoryAndOutputFilesHaveTheTasksRightsAndView() throws IOException {
         Path project = Files.setAttribute(Files.createDirectory(root.resolve("project")), "unix:mode", 0777);
         DesiredTask.Builder task = task("alice", "pwd");
