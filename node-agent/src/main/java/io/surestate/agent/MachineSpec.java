@@ -5,6 +5,7 @@ import static io.surestate.agent.AgentConfig.set;
 import io.surestate.agent.discovery.CpuList;
 import io.surestate.agent.discovery.NodeDiscovery;
 import io.surestate.agent.discovery.OshiMachine;
+import io.surestate.agent.segment.NodeAddresses;
 import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.manifest.Quantity;
@@ -34,6 +35,7 @@ final class MachineSpec {
         return new NodeDiscovery(sysfs, proc, offer)
                 .discover(OshiMachine.refresh(sysfs, proc, hostname)).toBuilder()
                         .setAddress(set(config.address()))
+                        .addAllAddresses(NodeAddresses.find())
                         .setMasterPorts(set(config.masterPorts()))
                         .build();
     }

@@ -17,6 +17,9 @@ public final class AgentFeatures {
 
     /** The first such field that a group of a job uses. */
     public static Optional<String> usedBy(JobSpec job, TaskGroup group) {
+        if (job.getNetwork().getIsolate()) {
+            return Optional.of("network.isolate");
+        }
         if (group.getSecretsCount() > 0 || group.getImagePullSecretsCount() > 0) {
             return Optional.of("secrets");
         }

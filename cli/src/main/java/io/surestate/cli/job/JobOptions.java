@@ -55,6 +55,18 @@ final class JobOptions {
                     "Device access between tasks on one node: none, peer (for transfers only) or all (as under torchrun). Default: peer.")
     private String deviceSharing = "";
 
+    @Option(
+            names = "--isolate",
+            description = "Let the tasks reach only each other and what --allow names, and nothing else reach them.")
+    private boolean isolate;
+
+    @Option(
+            names = "--allow",
+            paramLabel = "HOST[:PORT]",
+            description =
+                    "A host, address or subnet that isolated tasks may reach, such as s3.example.org:443 or 10.2.0.0/16; may be repeated.")
+    private List<String> allow = List.of();
+
     @Mixin
     private final ResourceOptions resources = new ResourceOptions();
 
@@ -135,6 +147,10 @@ final class JobOptions {
             job.setName(name);
         }
         scheduling.applyTo(job.getSpecBuilder(), submitter);
+        if (isolate) {
+            job.getSpecBuilder().getNetworkBuilder().setIsolate(true);
+        }
+        allow.forEach(entry -> job.getSpecBuilder().getNetworkBuilder().addAllow(entry));
         for (TaskGroup.Builder group : job.getSpecBuilder().getGroupsBuilderList()) {
             spares.ifPresent(group::setSpares);
             if (!deviceSharing.isEmpty()) {

@@ -5,7 +5,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import io.surestate.api.v1.JobManifest;
 import io.surestate.api.v1.ManifestField;
+import io.surestate.api.v1.NetworkMode;
+import io.surestate.api.v1.NetworkPolicy;
 import java.util.Set;
 
 /** Derives OpenAPI 3.0 schemas of the dialect from descriptors, and collects those that are referenced. Not thread-safe. */
@@ -27,6 +30,11 @@ public final class JsonSchemas {
                     properties.set(key, of(entry.field()));
                 }
             });
+            if (type.equals(JobManifest.getDescriptor())) {
+                // The key takes both, but released clients have it as the group's mode.
+                properties.set("network", of(NetworkMode.getDescriptor()));
+                properties.set("networkPolicy", of(NetworkPolicy.getDescriptor()));
+            }
         }
         return reference(name);
     }

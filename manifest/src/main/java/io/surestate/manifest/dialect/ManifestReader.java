@@ -142,7 +142,7 @@ public final class ManifestReader {
             Message.Builder holder = descend(into, known);
             OneofDescriptor alternatives = known.field().getRealContainingOneof();
             String separate = into instanceof ResourceManifest.Builder ? "; a line --- between two objects" : "";
-            if (!seen.add(known.key())) {
+            if (!seen.add(into instanceof JobManifest.Builder && key.equals("networkPolicy") ? key : known.key())) {
                 throw tokens.at(here + ": given twice (expected: once" + separate + ")");
             }
             if (alternatives != null && holder.hasOneof(alternatives)) {
@@ -151,7 +151,18 @@ public final class ManifestReader {
                         + separate + ")");
             }
             tokens.advance();
-            readEntry(tokens, here, holder, known);
+            if (into instanceof JobManifest.Builder job
+                    && key.equals("network")
+                    && tokens.token().isScalarValue()) {
+                // A word is the group's mode, and keys are the job's policy.
+                readEntry(
+                        tokens,
+                        here,
+                        job.getMainBuilder(),
+                        MessageSchema.of(TaskGroup.getDescriptor()).find(key).orElseThrow());
+            } else {
+                readEntry(tokens, here, holder, known);
+            }
         }
         if (into instanceof TaskGroup.Builder group && !seen.contains("count")) {
             group.setCount(1);

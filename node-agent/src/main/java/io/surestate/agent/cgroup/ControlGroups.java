@@ -21,8 +21,10 @@ public final class ControlGroups implements AutoCloseable {
     private final boolean unified;
     private final NodeCgroup nodeCgroup;
     private final String cgroupPath;
+    private final Optional<Path> v2Mount;
 
-    private ControlGroups(boolean unified, NodeCgroup nodeCgroup, String cgroupPath) {
+    private ControlGroups(boolean unified, NodeCgroup nodeCgroup, String cgroupPath, Optional<Path> v2Mount) {
+        this.v2Mount = v2Mount;
         this.unified = unified;
         this.nodeCgroup = nodeCgroup;
         this.cgroupPath = cgroupPath;
@@ -52,7 +54,11 @@ public final class ControlGroups implements AutoCloseable {
         NodeCgroup nodeCgroup =
                 new NodeCgroup(proc, new NodeCgroup.Mounts(unified.isPresent(), used, all), Path.of(cgroupPath));
         nodeCgroup.make();
-        return new ControlGroups(unified.isPresent(), nodeCgroup, cgroupPath);
+        Optional<Path> v2Mount = unified.or(() -> mounts.stream()
+                .filter(mount -> type(mount).equals("cgroup2"))
+                .map(mount -> Path.of(mountPoint(mount)))
+                .findFirst());
+        return new ControlGroups(unified.isPresent(), nodeCgroup, cgroupPath, v2Mount);
     }
 
     /** {@code v1} or {@code v2}. */
@@ -68,6 +74,21 @@ public final class ControlGroups implements AutoCloseable {
     /** Where an allocation's group is, relative to the hierarchies. */
     public String cgroupPath(String allocationId) {
         return cgroupPath + "/" + allocationId;
+    }
+
+    /** Whether the groups are those of cgroup v2. */
+    public boolean isUnified() {
+        return unified;
+    }
+
+    /** An allocation's directory under cgroup v2. On a hybrid system it is not made with the group, but is removed with it. */
+    public Optional<Path> v2Directory(String allocationId) {
+        return v2Mount.map(mount -> mount.resolve(cgroupPath(allocationId)));
+    }
+
+    /** How far below the root the groups of allocations are. */
+    public int depth() {
+        return Path.of(cgroupPath).getNameCount() + 1;
     }
 
     /** Allocations that have a group, or a part of one. */

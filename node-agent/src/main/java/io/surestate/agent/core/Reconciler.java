@@ -79,6 +79,7 @@ final class Reconciler {
     /** False = there was nothing to do, or to wait for. */
     private boolean act(Situation now, Predicate<DesiredTask> mayStart, Consumer<String> forgotten) {
         DesiredState desired = now.desired();
+        driver.setSegments(desired.getSegmentsList());
         Map<String, KnownTask> known = new HashMap<>();
         now.tasks().forEach(task -> known.put(task.allocationId(), task));
         Set<String> listed = new HashSet<>();

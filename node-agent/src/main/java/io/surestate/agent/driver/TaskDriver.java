@@ -1,6 +1,7 @@
 package io.surestate.agent.driver;
 
 import io.surestate.api.v1.DesiredTask;
+import io.surestate.api.v1.Segment;
 import java.util.List;
 
 /**
@@ -13,6 +14,9 @@ import java.util.List;
 public interface TaskDriver {
     /** Starts it, unless it is known and not {@link KnownTask#awaitsStart}. What keeps it from starting becomes its final state. */
     void start(DesiredTask task);
+
+    /** Sets where the peers of isolated jobs are. Precedes the start of their tasks. */
+    default void setSegments(List<Segment> segments) {}
 
     /** False while earlier starts that are still being prepared take too much memory. */
     default boolean acceptsStarts() {

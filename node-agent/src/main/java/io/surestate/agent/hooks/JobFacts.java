@@ -54,6 +54,9 @@ public record JobFacts(Supplier<NodeSpec> node, Function<DesiredTask, Optional<A
         env.put("SURESTATE_TENANT", first.getTenant());
         env.put("SURESTATE_PRINCIPAL", first.getPrincipal());
         env.put("SURESTATE_ATTEMPT", Integer.toString(ref.getAttempt()));
+        if (first.getNetwork().getIsolate()) {
+            env.put("SURESTATE_NETWORK_ISOLATED", "1");
+        }
         env.put("SURESTATE_DEVICES", ordinals);
         env.put("SLURM_SCRIPT_CONTEXT", event + "_slurmd");
         env.put("SLURM_JOB_ID", JobNumbers.of(ref.getJobUid()));

@@ -7,6 +7,7 @@ import io.surestate.agent.hooks.JobRun.Phase;
 import io.surestate.api.HookFailures;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.HealthReport;
+import io.surestate.api.v1.Segment;
 import io.surestate.api.v1.TaskReport;
 import io.surestate.api.v1.TaskState;
 import java.io.IOException;
@@ -297,6 +298,11 @@ final class JobHooks implements TaskDriver {
     @Override
     public ImageService images() {
         return driver.images();
+    }
+
+    @Override
+    public void setSegments(List<Segment> segments) {
+        driver.setSegments(segments);
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.surestate.agent.host.Accounts;
 import io.surestate.agent.host.DurableFiles;
 import io.surestate.agent.host.Tools;
 import io.surestate.agent.proc.ProcessTable;
+import io.surestate.agent.segment.NetworkSegments;
 import io.surestate.api.Names;
 import io.surestate.api.v1.CoreShare;
 import io.surestate.api.v1.DesiredTask;
@@ -38,12 +39,14 @@ public final class TaskStart {
     private static final Logger LOG = LoggerFactory.getLogger(TaskStart.class);
 
     private final DriverSettings settings;
+    private final NetworkSegments segments;
     private final Spawner spawner;
     private final Path mpiLauncher;
 
     /** @param mpiLauncher MPI's remote shell replacement */
-    public TaskStart(DriverSettings settings, Spawner spawner, Path mpiLauncher) {
+    public TaskStart(DriverSettings settings, NetworkSegments segments, Spawner spawner, Path mpiLauncher) {
         this.settings = settings;
+        this.segments = segments;
         this.spawner = spawner;
         this.mpiLauncher = mpiLauncher;
     }
@@ -56,9 +59,6 @@ public final class TaskStart {
     public void check(DesiredTask task) {
         TaskRef ref = task.getAllocation().getTask();
         TaskGroup group = task.getGroup();
-        if (!task.getStartError().isEmpty()) {
-            throw new IllegalArgumentException(task.getStartError());
-        }
         if (!group.getImageEntrypoint()
                 && (group.getCommandCount() == 0 || group.getCommand(0).isEmpty())) {
             throw new IllegalArgumentException(Names.message("command", "", "a program"));
@@ -147,10 +147,14 @@ public final class TaskStart {
                         sandbox.isPresent() ? sandbox.get().hostFields(mps) : List.of())
                 : fromImage(task, directory, checkpoints, mps, sandbox, user)
                         .with(copierFields(task, directory, account, mps, sandbox));
+        List<LaunchPlan.Field> segment = segments.admit(task).stream()
+                .map(procsFile -> new LaunchPlan.Field("door", procsFile.toString()))
+                .toList();
         Journal.write(
                 directory,
                 new Journal.Start(task.toBuilder().clearGang().build(), settings.incarnation(), settings.bootId()),
                 plan.with(LaunchOptions.of(task, user, settings.retention()))
+                        .with(segment)
                         .with(HostSecrets.write(settings.secrets(), task, directory)
                                 .fields()));
         DurableFiles.sync(settings.tasksDir());

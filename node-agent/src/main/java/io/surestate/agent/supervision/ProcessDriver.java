@@ -18,9 +18,11 @@ import io.surestate.agent.launch.TaskStart;
 import io.surestate.agent.oci.ImageException;
 import io.surestate.agent.proc.ProcessScans;
 import io.surestate.agent.proc.ProcessTable;
+import io.surestate.agent.segment.NetworkSegments;
 import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.SecretValues;
+import io.surestate.api.v1.Segment;
 import io.surestate.api.v1.TaskState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -49,6 +51,7 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
     private final TaskRetention retention;
     private final Spawner spawner;
     private final TaskStart starts;
+    private final NetworkSegments segments;
     private final TreeMap<String, ProcessTask> tasks = new TreeMap<>();
     private final AtomicLong queuedBytes = new AtomicLong();
     private final UnaryOperator<List<KnownTask>> measured;
@@ -92,10 +95,12 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        this.starts = new TaskStart(settings, spawner, mpiLauncher);
+        this.segments = new NetworkSegments(settings.segments(), workers.files());
+        this.starts = new TaskStart(settings, segments, spawner, mpiLauncher);
         this.retention = new TaskRetention(settings.tasksDir(), settings.retention());
         for (ProcessTask task : new Recovery(settings, table, workers.files()).recover()) {
             tasks.put(task.directory().id(), task);
+            segments.adopt(task.known().desired());
         }
         Set<String> known = Set.copyOf(tasks.keySet());
         settings.secrets().sweep(known);
@@ -125,6 +130,10 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
                 checkpoints.map(found -> new CheckpointWatch(found, workers.files())),
                 ProcessTask.Origin.journalled(directory, settings.incarnation(), settings.stopGrace()));
         tasks.put(id, fresh);
+        if (!task.getStartError().isEmpty()) {
+            fresh.launchFailed(task.getStartError(), false);
+            return;
+        }
         try {
             starts.check(task);
         } catch (IllegalArgumentException e) {
@@ -159,6 +168,11 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
     @Override
     public ImageService images() {
         return settings.containers().<ImageService>map(Containers::pulls).orElse(ImageService.NONE);
+    }
+
+    @Override
+    public void setSegments(List<Segment> desired) {
+        segments.update(desired);
     }
 
     @Override
@@ -212,8 +226,9 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
         }
     }
 
-    /** Deletes the logs and files that have become too old. On the housekeeping thread. */
+    /** Deletes the logs and files that have become too old, and checks the network rules. On the housekeeping thread. */
     public void expire(Instant now) {
+        segments.refresh();
         retention.expire(now);
     }
 
@@ -226,6 +241,7 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
             LOG.warn("Container of allocation {} not deleted: {}", allocationId, e.toString());
         }
         settings.secrets().remove(allocationId);
+        segments.remove(allocationId);
         settings.isolation().group(allocationId).ifPresent(ControlGroup::remove);
     }
 

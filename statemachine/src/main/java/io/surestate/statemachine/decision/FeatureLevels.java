@@ -73,6 +73,9 @@ public final class FeatureLevels {
     /** Attestation policies and verdicts are stored, and trusted jobs need a verdict. */
     public static final int ATTESTATION = 8;
 
+    /** Jobs and tenants can be isolated, and the allocations of an isolated job record its source ports. */
+    public static final int NETWORK_SEGMENTS = 8;
+
     /** Highest level whose entries this build applies; of new clusters. */
     public static final int NEWEST = 8;
 

@@ -94,6 +94,7 @@ final class AllocationWriter {
                         && fits(placement.getClaim(), node))
                 .ifPresent(node -> put(allocation(placement)
                         .setTenant(job.getTenant())
+                        .setSegmentPort(SegmentPorts.choose(txn, entry, node))
                         .setState(
                                 spare && state == AllocationState.ALLOCATION_STATE_BOUND
                                         ? AllocationState.ALLOCATION_STATE_HELD

@@ -1,5 +1,6 @@
 package io.surestate.statemachine.resource;
 
+import io.surestate.api.Destination;
 import io.surestate.api.Names;
 import io.surestate.api.Ranges;
 import io.surestate.api.limits.LedgerLimits;
@@ -8,6 +9,7 @@ import io.surestate.api.v1.ConfigResource.KindCase;
 import io.surestate.api.v1.Countable;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.IdlePolicy;
+import io.surestate.api.v1.NetworkPolicy;
 import io.surestate.api.v1.Quota;
 import io.surestate.api.v1.Tenant;
 import io.surestate.log.v1.Outcome;
@@ -34,6 +36,7 @@ public final class TenantKind extends ResourceKind<Tenant> {
         }
         long weight = tenant.getWeight() == 0 ? 1 : tenant.getWeight();
         require(Ranges.problem("weight", weight, 1, Long.MAX_VALUE));
+        require(Destination.problem(tenant.getNetwork()));
         return withoutEmptyParts(Tenant.newBuilder()
                 .setName(tenant.getName())
                 .setParent(tenant.getParent())
@@ -42,6 +45,9 @@ public final class TenantKind extends ResourceKind<Tenant> {
                 .setMax(quota("max", tenant.getMax()))
                 .setLimits(TenantLimitsAdmission.admit("limits", tenant.getLimits()))
                 .setIdlePolicy(idlePolicy(tenant.getIdlePolicy()))
+                .setNetwork(NetworkPolicy.newBuilder()
+                        .setIsolate(tenant.getNetwork().getIsolate())
+                        .addAllAllow(tenant.getNetwork().getAllowList()))
                 .setPreemptLowerPriority(tenant.getPreemptLowerPriority()));
     }
 
@@ -106,6 +112,9 @@ public final class TenantKind extends ResourceKind<Tenant> {
         }
         if (tenant.getIdlePolicy().getSerializedSize() == 0) {
             tenant.clearIdlePolicy();
+        }
+        if (!tenant.getNetwork().getIsolate()) {
+            tenant.clearNetwork();
         }
         return tenant.build();
     }

@@ -48,6 +48,22 @@ public final class TestHosts implements AutoCloseable {
             return "10.78.0." + number;
         }
 
+        public String ipv6Address() {
+            return "fd78::" + number;
+        }
+
+        /** Gives it that address too. */
+        public void addIpv6() {
+            run("ip -n " + namespace() + " address add " + ipv6Address() + "/64 dev eth0 nodad");
+        }
+
+        /** Words to follow {@link #within} for a program that needs the cgroups, which {@code ip netns exec} hides. */
+        public List<String> withCgroups() {
+            String names = "mount --bind " + OWN_FILES.resolve(namespace()) + "/hosts /etc/hosts && exec \"$@\"";
+            String mounts = "--mount=/proc/" + ProcessHandle.current().pid() + "/ns/mnt";
+            return List.of("nsenter", mounts, "unshare", "--mount", "sh", "-c", names, "sh");
+        }
+
         public String namespace() {
             return "surestate-" + number;
         }

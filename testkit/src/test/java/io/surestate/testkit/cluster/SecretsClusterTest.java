@@ -103,8 +103,7 @@ class SecretsClusterTest {
         Path script = UserShell.script(
                 root.resolve("show"),
                 "printf %s \"$HF_TOKEN\" | sha256sum; sha256sum <$SURESTATE_SECRETS_DIR/hf; [ -z \"$1\" ] || sleep 600");
-        alice.succeed(
-                RUN + "--detach --name user --secret hf-token --secret hf-token,path=hf -- " + script + " " + plain);
+        alice.succeed(RUN + "--name user --secret hf-token --secret hf-token,path=hf -- " + script + " " + plain);
         String seen = (sha256(value) + "  -\n").repeat(2);
         await().atMost(PATIENCE).until(() -> alice.run("job logs user").out().equals(seen));
         assertThat(alice.succeed("job exec user -- " + script)).isEqualTo(seen);
@@ -191,7 +190,7 @@ class SecretsClusterTest {
         alice.succeed("secret set a --from-env b=SSCTL_CA");
         assertThat(alice.run(RUN + "--secret a -- true").err()).contains("secret a: key: \"value\"", "one of \"b\"");
 
-        alice.succeed(RUN + "--detach --name late --hold --secret a,key=b -- true");
+        alice.succeed(RUN + "--name late --hold --secret a,key=b -- true");
         alice.succeed("secret delete a");
         alice.succeed("job release late");
         assertThat(alice.run("job wait late").exitCode()).isPositive();

@@ -152,6 +152,9 @@ final class BatchAdmission {
         if (spec.getTrusted()) {
             return FeatureLevels.ATTESTATION;
         }
+        if (spec.hasNetwork()) {
+            return FeatureLevels.NETWORK_SEGMENTS;
+        }
         if (spec.getStopGraceMillis() != 0) {
             return FeatureLevels.STOP_GRACE;
         }

@@ -122,7 +122,10 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                     view -> JobTarget.dependenciesAreLive(view, admitted),
                     view -> submission(
                             request,
-                            SubmissionLimits.withDefaults(view.state(), JobTarget.withDependencyUids(view, admitted))));
+                            SubmissionLimits.withDefaults(
+                                    view.state(),
+                                    NetworkAdmission.admit(
+                                            view.state(), JobTarget.withDependencyUids(view, admitted)))));
         });
     }
 

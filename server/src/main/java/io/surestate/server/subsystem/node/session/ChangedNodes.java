@@ -1,5 +1,6 @@
 package io.surestate.server.subsystem.node.session;
 
+import io.surestate.api.v1.Allocation;
 import io.surestate.server.replication.apply.ApplyListeners;
 import io.surestate.statemachine.AppliedEntry;
 import io.surestate.statemachine.StateView;
@@ -14,6 +15,8 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class ChangedNodes implements ApplyListeners {
     private final Map<String, Long> revisions = new ConcurrentHashMap<>();
+    /** Isolated jobs whose allocations changed, which concerns all their nodes. */
+    private final Map<String, Long> segments = new ConcurrentHashMap<>();
 
     @Override
     public void applied(List<AppliedEntry> entries) {
@@ -26,9 +29,9 @@ public final class ChangedNodes implements ApplyListeners {
         if (change instanceof Change.TaskPut put && !put.task().getNode().isEmpty()) {
             revisions.put(put.task().getNode(), revision);
         } else if (change instanceof Change.AllocationPut put) {
-            revisions.put(put.allocation().getNode(), revision);
+            add(put.allocation(), revision);
         } else if (change instanceof Change.AllocationRemoved removed) {
-            revisions.put(removed.allocation().getNode(), revision);
+            add(removed.allocation(), revision);
         } else if (change instanceof Change.NodePut put
                 && (put.node().getStatus().getHealth().getRepairId() != 0
                         || put.node().getStatus().hasAttestation())) {
@@ -36,13 +39,30 @@ public final class ChangedNodes implements ApplyListeners {
         }
     }
 
+    private void add(Allocation allocation, long revision) {
+        revisions.put(allocation.getNode(), revision);
+        if (allocation.getSegmentPort() != 0) {
+            segments.put(allocation.getTask().getJobUid(), revision);
+        }
+    }
+
     @Override
     public void restored(StateView view) {
         revisions.clear();
+        segments.clear();
     }
 
     /** Takes the nodes whose changes the view at this revision holds; later changes stay. */
     List<String> takeUpTo(long revision) {
+        return take(revisions, revision);
+    }
+
+    /** The same for the uids of isolated jobs. */
+    List<String> takeSegmentsUpTo(long revision) {
+        return take(segments, revision);
+    }
+
+    private static List<String> take(Map<String, Long> revisions, long revision) {
         return revisions.entrySet().stream()
                 .filter(change -> change.getValue() <= revision)
                 .filter(change -> revisions.remove(change.getKey(), change.getValue()))

@@ -66,6 +66,7 @@ final class DesiredStateLimit {
                 .clearRank()
                 .clearImages()
                 .clearSecrets()
+                .clearNetwork()
                 .clearDevicePeers()
                 .clearJobName()
                 .clearDisplayName()

@@ -72,6 +72,8 @@ final class DesiredStateUpdates {
         StateView view = views.newest();
         pending.addAll(changed.takeUpTo(view.revision()));
         GangRanks rankCache = new GangRanks(view.state());
+        changed.takeSegmentsUpTo(view.revision())
+                .forEach(job -> pending.addAll(rankCache.segments().members(job).keySet()));
         long nowNanos = monotonicNanos.getAsLong();
         pending.removeIf(node -> sessions.apply(node)
                 .map(session -> send(session, rankCache, AgentLimits.DESIRED_RESEND_MILLIS_MIN))

@@ -16,6 +16,7 @@ import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeHealth;
 import io.surestate.api.v1.Rank;
 import io.surestate.api.v1.RepairOrder;
+import io.surestate.api.v1.Segment;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.TaskRef;
@@ -26,6 +27,7 @@ import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.Verdicts;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +62,13 @@ final class DesiredTasks {
                 .map(entry -> entry.node().getStatus().getHealth())
                 .filter(health -> health.getRepairId() != 0)
                 .ifPresent(health -> desired.setRepair(repair(health)));
-        return DesiredStateLimit.apply(desired.addAllGangs(gangs.values()).build());
+        DesiredState limited =
+                DesiredStateLimit.apply(desired.addAllGangs(gangs.values()).build());
+        Collection<Segment> segments =
+                rankCache.state().node(node).map(rankCache.segments()::on).orElse(List.of());
+        return segments.isEmpty()
+                ? limited
+                : limited.toBuilder().addAllSegments(segments).build();
     }
 
     private static RepairOrder repair(NodeHealth health) {
@@ -120,7 +128,11 @@ final class DesiredTasks {
                 .map(task -> desired(entry, rankCache.group(entry, task.getGroup()), task, allocation))
                 .map(task -> task.getStarted() || task.getStop()
                         ? task
-                        : forStart(rankCache.state(), entry.job(), task, startData)));
+                        : forStart(
+                                rankCache.state(),
+                                entry.job(),
+                                rankCache.segments().forStart(entry.job(), task),
+                                startData)));
         return owned.or(() -> Optional.of(orphan(allocation)));
     }
 

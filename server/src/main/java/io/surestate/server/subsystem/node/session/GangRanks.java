@@ -29,11 +29,17 @@ final class GangRanks {
     private static final int MILLI = 1_000;
 
     private final ClusterState state;
+    private final Segments segments;
     private final Map<String, Ranks> known = new HashMap<>();
     private final Map<String, TaskGroup> groups = new HashMap<>();
 
     GangRanks(ClusterState state) {
         this.state = state;
+        this.segments = new Segments(state);
+    }
+
+    Segments segments() {
+        return segments;
     }
 
     ClusterState state() {

@@ -1,7 +1,5 @@
 package io.surestate.server.subsystem.node.session;
 
-import io.surestate.api.v1.ImageResolution;
-import io.surestate.api.v1.NodeImages;
 import io.surestate.api.ImageReference;
 import io.surestate.api.Names;
 import io.surestate.api.UsageRules;
@@ -10,6 +8,7 @@ import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.limits.FileLimits;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.limits.NodeLimits;
+import io.surestate.api.limits.SegmentLimits;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceReport;
 import io.surestate.api.v1.DeviceTelemetry;
@@ -18,10 +17,12 @@ import io.surestate.api.v1.Heartbeat;
 import io.surestate.api.v1.Hello;
 import io.surestate.api.v1.HookFailure;
 import io.surestate.api.v1.HookKind;
+import io.surestate.api.v1.ImageResolution;
 import io.surestate.api.v1.Label;
 import io.surestate.api.v1.LiveUsage;
 import io.surestate.api.v1.NodeCondition;
 import io.surestate.api.v1.NodeConditionList;
+import io.surestate.api.v1.NodeImages;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NumaNode;
 import io.surestate.api.v1.PcieSwitch;
@@ -69,7 +70,9 @@ final class NodeAdmission {
             reference("report.images.reference", resolution.getImage().getReference());
             if (!ImageReference.isDigest(resolution.getImage().getDigest())) {
                 throw Problems.invalid(Names.message(
-                        "report.images.digest", resolution.getImage().getDigest(), "sha256: and 64 hexadecimal digits"));
+                        "report.images.digest",
+                        resolution.getImage().getDigest(),
+                        "sha256: and 64 hexadecimal digits"));
             }
         }
     }
@@ -154,6 +157,8 @@ final class NodeAdmission {
     private static void check(NodeSpec spec) {
         range("spec.memory", spec.getMemoryBytes(), JobLimits.MEMORY_BYTES_MAX);
         Problems.length("spec.address", spec.getAddress(), ApiLimits.NAME_CHARS_MAX);
+        range("spec.addresses", spec.getAddressesCount(), SegmentLimits.ADDRESSES_PER_NODE_MAX);
+        spec.getAddressesList().forEach(address -> token("spec.addresses", address));
         range("spec.labels", spec.getLabelsCount(), JobLimits.ENV_PER_GROUP_MAX);
         range("spec.domains", spec.getDomainsCount(), FileLimits.MANIFEST_DEPTH_MAX);
         range("spec.nics", spec.getNicsCount(), NodeLimits.DEVICES_PER_NODE_MAX);
