@@ -4,12 +4,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.NetworkMode;
 import io.surestate.api.v1.TaskGroup;
 import org.junit.jupiter.api.Test;
 
 class ShortFormTest {
     private static Job read(String text) {
         return new ManifestReader().readJob("job", text);
+    }
+
+    @Test
+    void networkIsTheGroupsModeAsAWordAndTheJobsPolicyWithKeys() {
+        JobSpec both = read("{command: x, network: RDMA, networkPolicy: {isolate: true}}")
+                .getSpec();
+        assertThat(both.getGroups(0).getNetwork()).isEqualTo(NetworkMode.NETWORK_MODE_RDMA);
+        assertThat(both.getNetwork().getIsolate()).isTrue();
+        assertThat(read("{command: x, network: {isolate: true}}").getSpec().getNetwork())
+                .isEqualTo(both.getNetwork());
     }
 
     @Test

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
@@ -53,6 +54,9 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
     private final TaskStart starts;
     private final NetworkSegments segments;
     private final TreeMap<String, ProcessTask> tasks = new TreeMap<>();
+    /** Tasks that a worker is preparing and that are not forgotten. */
+    private final Set<String> preparing = ConcurrentHashMap.newKeySet();
+
     private final AtomicLong queuedBytes = new AtomicLong();
     private final UnaryOperator<List<KnownTask>> measured;
     private long nowMillis;
@@ -146,6 +150,7 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
                         .mapToInt(SecretValues::getSerializedSize)
                         .sum();
         queuedBytes.addAndGet(bytes);
+        preparing.add(id);
         worker.execute(() -> {
             try {
                 if (checkpoints.isPresent()) {
@@ -161,6 +166,10 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
                 fresh.launchFailed(explain(e), e instanceof TaskDeniedException);
             } finally {
                 queuedBytes.addAndGet(-bytes);
+                if (!preparing.remove(id)) {
+                    // Its secrets and rules may have been written after its cleanup.
+                    cleanUp(id);
+                }
             }
         });
     }
@@ -216,6 +225,7 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
         try {
             retention.forget(task.directory());
             tasks.remove(allocationId);
+            preparing.remove(allocationId);
             spawner.forget(allocationId);
             workers.housekeeping().execute(() -> {
                 cleanUp(allocationId);

@@ -15,6 +15,7 @@ import io.surestate.agent.launch.SandboxPolicy;
 import io.surestate.agent.launch.TaskDirectory;
 import io.surestate.agent.launch.TaskExec;
 import io.surestate.agent.proc.ProcessTable;
+import io.surestate.agent.secret.SecretStore;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.EnvVar;
 import io.surestate.api.v1.ExecStart;
@@ -26,6 +27,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -162,6 +164,21 @@ class SecretsTest {
 
         assertThat(lines).hasSize(2).endsWith(VALUE);
         assertThat(lines.get(0)).contains("printenv").doesNotContain("s3cr3t");
+    }
+
+    @Test
+    void aTaskThatIsForgottenBeforeItIsPreparedLeavesNoValues() throws IOException {
+        List<Runnable> late = new ArrayList<>();
+        real.restart("two", new ProcessDriver.Workers(late::add, late::add, Runnable::run));
+        real.driver().start(task("", "true", ByteString.copyFromUtf8(VALUE)).build());
+        real.driver().stop("a-1", 0);
+        real.awaitState("a-1", TaskState.TASK_STATE_CANCELLED);
+        real.driver().forget("a-1");
+
+        List.copyOf(late).forEach(Runnable::run);
+
+        assertThat(SecretStore.base().orElseThrow().resolve(real.nodeId() + ".a-1"))
+                .doesNotExist();
     }
 
     @Test

@@ -105,6 +105,13 @@ class NetworkIsolationTest {
         await().atMost(PATIENCE).until(() -> lines("ready").size() == 6);
 
         checkMatrix(1);
+        for (String job : List.of("job exec elastic", "--tenant team job exec boxed")) {
+            String connect =
+                    job + " -- /usr/bin/python3 -c print(__import__('socket').socket().connect_ex(('10.78.0.1',%d)))";
+            assertThat(ssctl.succeed(connect.formatted(job.endsWith("boxed") ? 5002 : 5001)))
+                    .isEqualTo("0\n");
+            assertThat(ssctl.succeed(connect.formatted(5003))).as(job).isEqualTo("111\n");
+        }
         cluster.killAgent("n1");
         checkMatrix(2);
         cluster.restartAgent("n1");
