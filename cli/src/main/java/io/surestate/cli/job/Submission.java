@@ -35,6 +35,7 @@ record Submission(Job job, boolean defaultMemory) {
 
     private static final int EXPLAINED_MAX = 10;
     private static final int ATTESTATION_LEVEL = 8;
+    private static final int ISOLATION_LEVEL = 8;
 
     /** Returns the job as the server admitted it. */
     Job send(Session session, RequestHeader header, boolean allowFuture, Submitter submitter) {
@@ -42,6 +43,11 @@ record Submission(Job job, boolean defaultMemory) {
             // A server of 0.2.0 would ignore the field, and run the job anywhere.
             throw CliException.refused(
                     "UNSUPPORTED: trusted: true (expected: a cluster at feature level " + ATTESTATION_LEVEL + ")");
+        }
+        if (job.getSpec().hasNetwork() && session.status().getMeta().getFeatureLevel() < ISOLATION_LEVEL) {
+            // A server of 0.2.0 would run the job without isolation.
+            throw CliException.refused(
+                    "ILLEGAL_STATE: network: set (expected: a cluster at feature level " + ISOLATION_LEVEL + ")");
         }
         SubmitJobRequest.Builder request =
                 SubmitJobRequest.newBuilder().setHeader(header).setJob(job).setAllowFuture(allowFuture);
