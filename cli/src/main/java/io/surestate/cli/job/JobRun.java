@@ -56,6 +56,7 @@ public final class JobRun extends ClusterCommand {
     private final RequestIdOption mutation = new RequestIdOption();
 
     @Parameters(
+            arity = "0..*",
             paramLabel = "COMMAND",
             description = "Program and arguments, after --. Default, with --image: the image's entrypoint.")
     private List<String> command = List.of();
