@@ -12,12 +12,16 @@ final class LeaderHealth {
     /** A follower that was paused itself has not been waiting. */
     private static final long POLL_GAP_NANOS_MAX = 500_000_000;
 
+    /** One answer does not clear a leader: where packets are lost, the followers would seldom agree. */
+    private static final int RECOVERY_TIMEOUTS = 2;
+
     private final long timeoutNanos;
     private long polledNanos;
     private long committed = Long.MIN_VALUE;
     private long answered;
     private long uncommittedNanos;
     private long unansweredNanos;
+    private long workingNanos;
     private volatile Optional<String> problem = Optional.empty();
 
     LeaderHealth(Duration timeout, long nowNanos) {
@@ -35,6 +39,7 @@ final class LeaderHealth {
         boolean waiting = log.stored() > log.committed() && log.committed() == committed;
         uncommittedNanos = waiting ? uncommittedNanos + elapsed : 0;
         unansweredNanos = answeredNow == answered ? unansweredNanos + elapsed : 0;
+        workingNanos = Math.max(uncommittedNanos, unansweredNanos) < timeoutNanos ? workingNanos + elapsed : 0;
         polledNanos = nowNanos;
         committed = log.committed();
         answered = answeredNow;
@@ -42,7 +47,7 @@ final class LeaderHealth {
             problem = Optional.of("commits nothing; its disk may hang");
         } else if (unansweredNanos >= timeoutNanos) {
             problem = Optional.of("does not answer on its client port, or cannot reach those of the others");
-        } else {
+        } else if (workingNanos >= RECOVERY_TIMEOUTS * timeoutNanos) {
             problem = Optional.empty();
         }
     }

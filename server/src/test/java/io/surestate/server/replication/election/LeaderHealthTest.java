@@ -34,13 +34,13 @@ class LeaderHealthTest {
     }
 
     @Test
-    void aLeaderThatCommitsNothingIsUnhealthyUntilItDoes() {
+    void aLeaderThatCommitsNothingIsUnhealthyUntilItHasWorkedForAWhile() {
         poll(29, at -> new Progress(8, 7), at -> at);
         assertThat(health.problem()).isEmpty();
         poll(2, at -> new Progress(8, 7), at -> at);
         assertThat(health.problem())
                 .hasValueSatisfying(problem -> assertThat(problem).startsWith("commits nothing"));
-        poll(1, at -> new Progress(9, 8), at -> at);
+        poll(60, at -> new Progress(at, at), at -> at);
         assertThat(health.problem()).isEmpty();
     }
 
@@ -49,6 +49,16 @@ class LeaderHealthTest {
         poll(30, at -> new Progress(at, at), at -> 0);
         assertThat(health.problem())
                 .hasValueSatisfying(problem -> assertThat(problem).contains("client port"));
+    }
+
+    /** Followers must find it unhealthy at the same time, or it keeps its office while no agent can renew a lease. */
+    @Test
+    void aLeaderThatLosesPacketsStaysUnhealthyBetweenItsAnswers() {
+        poll(35, at -> new Progress(7, 7), at -> at / 40);
+        for (int i = 0; i < 200; i++) {
+            poll(1, at -> new Progress(7, 7), at -> at / 40);
+            assertThat(health.problem()).isPresent();
+        }
     }
 
     @Test
