@@ -1,6 +1,5 @@
 package io.surestate.agent.launch;
 
-import java.util.LinkedHashMap;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.surestate.agent.cgroup.DeviceNode;
 import io.surestate.agent.environment.GrantedDevices;
@@ -17,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;

@@ -34,7 +34,8 @@ record ContainerSecrets(SecretStore store, DesiredTask task, Accounts.Numbers ac
         mounts.add(ContainerMounts.mount(own.files(container), FILES, true));
         files.stream()
                 .filter(file -> file.reference().getPath().startsWith("/"))
-                .forEach(file -> mounts.add(ContainerMounts.mount(file.file(), file.reference().getPath(), true)));
+                .forEach(file -> mounts.add(
+                        ContainerMounts.mount(file.file(), file.reference().getPath(), true)));
     }
 
     /** Writes a runtime configuration, or a link to it if the container has secrets. */
@@ -43,7 +44,8 @@ record ContainerSecrets(SecretStore store, DesiredTask task, Accounts.Numbers ac
         if (group.getSecretsCount() == 0) {
             Files.writeString(file, text);
         } else {
-            Files.createSymbolicLink(file, Files.writeString(open().privateDirectory().resolve(container + ".json"), text));
+            Files.createSymbolicLink(
+                    file, Files.writeString(open().privateDirectory().resolve(container + ".json"), text));
         }
     }
 

@@ -1,11 +1,11 @@
 package io.surestate.agent.registry;
 
-import io.surestate.agent.secret.TaskSecrets;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.surestate.agent.oci.ImageException;
+import io.surestate.agent.secret.TaskSecrets;
 import io.surestate.api.ImageReference;
 import io.surestate.api.v1.DesiredTask;
 import java.io.IOException;

@@ -1,12 +1,9 @@
 package io.surestate.agent.supervision;
 
-import com.google.protobuf.ByteString;
-import io.surestate.api.v1.SecretRef;
-import java.nio.file.LinkOption;
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.google.protobuf.ByteString;
 import io.surestate.agent.cgroup.KernelGroups;
 import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.driver.Tasks;
@@ -25,10 +22,12 @@ import io.surestate.api.v1.EnvVar;
 import io.surestate.api.v1.InitContainer;
 import io.surestate.api.v1.Mount;
 import io.surestate.api.v1.NodeSpec;
+import io.surestate.api.v1.SecretRef;
 import io.surestate.api.v1.TaskReport;
 import io.surestate.api.v1.TaskState;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
@@ -36,6 +35,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -217,15 +217,22 @@ class ContainerRuntimeTest {
     void secretsReachOnlyTheirContainerAndNoDisk() throws IOException {
         SecretRef.Builder secret = SecretRef.newBuilder().setName("s");
         run("echo $TOKEN$INIT | rev; rev $SURESTATE_SECRETS_DIR/f; echo; rev /etc/token", task -> {
-            task.addSecretsBuilder().setName("s").addValuesBuilder().setKey("value").setValue(ByteString.copyFromUtf8("hunter2"));
+            task.addSecretsBuilder()
+                    .setName("s")
+                    .addValuesBuilder()
+                    .setKey("value")
+                    .setValue(ByteString.copyFromUtf8("hunter2"));
             task.getGroupBuilder()
                     .setUser("nobody")
                     .addSecrets(secret.clone().setEnv("TOKEN"))
                     .addSecrets(secret.clone().setPath("f"))
                     .addSecrets(secret.clone().setPath("/etc/token"))
-                    .addInitContainers(init("i", "echo $TOKEN$INIT | rev").addSecrets(secret.clone().setEnv("INIT")));
+                    .addInitContainers(init("i", "echo $TOKEN$INIT | rev")
+                            .addSecrets(secret.clone().setEnv("INIT")));
         });
-        assertThat(output("stdout").split("\\s+")).as(output("stderr")).containsExactly("2retnuh", "2retnuh", "2retnuh", "2retnuh");
+        assertThat(output("stdout").split("\\s+"))
+                .as(output("stderr"))
+                .containsExactly("2retnuh", "2retnuh", "2retnuh", "2retnuh");
         try (Stream<Path> files = Files.walk(root)) {
             assertThat(files.filter(file -> Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)))
                     .noneMatch(file -> Assertions.contentOf(file.toFile()).contains("hunter2"));

@@ -1,7 +1,7 @@
 package io.surestate.scheduler.cluster;
 
-import io.surestate.api.v1.Domain;
 import io.surestate.api.ImageReference;
+import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Node;
 import io.surestate.scheduler.NodeScope;
@@ -52,7 +52,8 @@ final class ImageLocality {
             if (signals.hasImages(node.getName(), request.images())
                     && signals.pressure(node.getName()).isEmpty()) {
                 byDomain.computeIfAbsent(
-                                request.single() ? List.of() : node.getSpec().getDomainsList(), first -> new HashSet<>())
+                                request.single() ? List.of() : node.getSpec().getDomainsList(),
+                                first -> new HashSet<>())
                         .add(node.getName());
             }
         }

@@ -1,8 +1,8 @@
 package io.surestate.scheduler.view;
 
-import java.util.List;
 import io.surestate.api.v1.Telemetry;
 import io.surestate.scheduler.rule.Rule;
+import java.util.List;
 import java.util.Set;
 
 /** The live telemetry that placement takes into account. */

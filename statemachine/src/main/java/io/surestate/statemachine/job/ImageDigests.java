@@ -1,10 +1,10 @@
 package io.surestate.statemachine.job;
 
-import io.surestate.api.v1.ImageResolution;
-import io.surestate.api.v1.ResolvedImage;
 import io.surestate.api.ImageReference;
 import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.ImageResolution;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.ResolvedImage;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.TaskRef;

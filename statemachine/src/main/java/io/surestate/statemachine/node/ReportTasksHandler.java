@@ -1,6 +1,5 @@
 package io.surestate.statemachine.node;
 
-import io.surestate.statemachine.job.ImageDigests;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceHealth;
 import io.surestate.api.v1.DeviceReport;
@@ -13,6 +12,7 @@ import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.health.HealthEdit;
+import io.surestate.statemachine.job.ImageDigests;
 import io.surestate.statemachine.job.TaskReports;
 import java.util.List;
 

@@ -1,9 +1,9 @@
 package io.surestate.server.subsystem.job;
 
-import io.surestate.api.v1.ImagePull;
 import io.surestate.api.ImageReference;
 import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.GetJobResponseOrBuilder;
+import io.surestate.api.v1.ImagePull;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskOrBuilder;
 import io.surestate.api.v1.TaskState;

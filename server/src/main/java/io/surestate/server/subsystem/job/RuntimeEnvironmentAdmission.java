@@ -1,8 +1,8 @@
 package io.surestate.server.subsystem.job;
 
-import io.surestate.api.ImageReference;
 import io.surestate.api.GroupSize;
 import io.surestate.api.ImageName;
+import io.surestate.api.ImageReference;
 import io.surestate.api.Names;
 import io.surestate.api.Signals;
 import io.surestate.api.limits.ApiLimits;
@@ -73,10 +73,11 @@ final class RuntimeEnvironmentAdmission {
                         || requested.getImagePullSecretsCount() > 0
                         || requested.getInitContainersCount() > 0
                         || requested.getEmptyDirsCount() > 0)) {
-            throw Problems.invalid(Names.message(
-                    at + ".image",
-                    "",
-                    "an image, with imageEntrypoint, imageWorkingDir, imagePullSecrets, preferImageEnv, initContainers or emptyDirs"));
+            throw Problems.invalid(
+                    Names.message(
+                            at + ".image",
+                            "",
+                            "an image, with imageEntrypoint, imageWorkingDir, imagePullSecrets, preferImageEnv, initContainers or emptyDirs"));
         }
         Problems.range(at + ".imagePullSecrets", requested.getImagePullSecretsCount(), 0, JobLimits.PULL_SECRETS_MAX);
         requested

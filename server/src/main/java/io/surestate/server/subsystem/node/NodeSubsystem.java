@@ -1,6 +1,5 @@
 package io.surestate.server.subsystem.node;
 
-import io.surestate.server.subsystem.node.telemetry.TelemetryCache;
 import io.grpc.BindableService;
 import io.surestate.server.access.auth.JobTokenKeys;
 import io.surestate.server.controller.Controller;
@@ -9,6 +8,7 @@ import io.surestate.server.subsystem.Subsystem;
 import io.surestate.server.subsystem.node.relay.ExecRelay;
 import io.surestate.server.subsystem.node.relay.OutputRelay;
 import io.surestate.server.subsystem.node.session.AgentHub;
+import io.surestate.server.subsystem.node.telemetry.TelemetryCache;
 import io.surestate.server.transport.rest.Route;
 import java.util.List;
 import java.util.Optional;

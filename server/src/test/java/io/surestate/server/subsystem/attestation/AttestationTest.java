@@ -3,7 +3,6 @@ package io.surestate.server.subsystem.attestation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.surestate.api.v1.JobEventKind;
 import com.google.protobuf.ByteString;
 import io.surestate.api.ReportData;
 import io.surestate.api.limits.AttestationLimits;
@@ -17,6 +16,7 @@ import io.surestate.api.v1.DesiredState;
 import io.surestate.api.v1.Heartbeat;
 import io.surestate.api.v1.Hold;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobEventKind;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Plan;
 import io.surestate.api.v1.PlanConflict;

@@ -1,8 +1,8 @@
 package io.surestate.server.subsystem.node.telemetry;
 
 import io.surestate.api.v1.ImagePull;
-import io.surestate.api.v1.NodeImages;
 import io.surestate.api.v1.LiveUsage;
+import io.surestate.api.v1.NodeImages;
 import io.surestate.api.v1.NodeTelemetry;
 import io.surestate.api.v1.Telemetry;
 import io.surestate.scheduler.rule.Rule;
