@@ -8,8 +8,8 @@ import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.NodeEntry;
-import java.util.HashSet;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
@@ -30,7 +30,7 @@ final class SegmentPorts {
                         == 1) {
             return 0;
         }
-        Set<Integer> taken = new HashSet<>();
+        Set<Integer> taken = new TreeSet<>();
         for (Allocation other : node.allocations()) {
             if (other.getSegmentPort() != 0 && other.getTask().getJobUid().equals(job.getUid())) {
                 return other.getSegmentPort();
