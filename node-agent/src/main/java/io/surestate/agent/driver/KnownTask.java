@@ -1,6 +1,7 @@
 package io.surestate.agent.driver;
 
 import io.surestate.api.v1.DesiredTask;
+import io.surestate.api.v1.InitContainer;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.TaskReport;
 import io.surestate.api.v1.TaskState;
@@ -20,6 +21,12 @@ public record KnownTask(DesiredTask desired, TaskReport report) {
                 .clearCommand()
                 .clearInitContainers();
         task.getGroup().getCommandList().stream().findFirst().ifPresent(group::addCommand);
+        for (InitContainer init : task.getGroup().getInitContainersList()) {
+            group.addInitContainersBuilder()
+                    .setName(init.getName())
+                    .setImageEntrypoint(init.getImageEntrypoint())
+                    .addAllCommand(init.getCommandList().stream().limit(1).toList());
+        }
         return task.toBuilder().setGroup(group).clearGang().clearSecrets().build();
     }
 

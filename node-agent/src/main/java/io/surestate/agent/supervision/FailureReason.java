@@ -5,12 +5,14 @@ import io.surestate.agent.launch.LaunchRecord;
 import io.surestate.agent.launch.TaskDirectory;
 import io.surestate.agent.oci.ContainerPrograms;
 import io.surestate.agent.output.OutputParts;
+import io.surestate.api.InitContainers;
 import io.surestate.api.Signals;
 import io.surestate.api.v1.TaskGroup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -26,6 +28,13 @@ record FailureReason(TaskGroup group, TaskDirectory directory, LaunchRecord laun
             .map(Pattern::compile)
             .toList();
 
+    /** The last words of runc and of catatonit, which exit with code 1 as a program may. */
+    private static final Pattern RUNTIME_ERROR = Pattern.compile("level=error msg=\"runc run failed: (.*)\"$");
+
+    private static final Pattern INIT_ERROR =
+            Pattern.compile("\\(catatonit:\\d+\\): failed to exec pid1: (\\P{C}{1,200})$");
+    private static final int RUNTIME_CHARS_MAX = 200;
+
     String of(Exit exit) {
         if (!launch.error().isEmpty()) {
             return "cannot be started: " + launch.error();
@@ -33,13 +42,16 @@ record FailureReason(TaskGroup group, TaskDirectory directory, LaunchRecord laun
         Optional<String> init = failedInit();
         if (init.isPresent()) {
             return "init container " + init.get() + ": "
-                    + (exit.signal() == 0 ? "exit code " + exit.code() : "killed by signal " + exit.signal());
+                    + (exit.signal() == 0
+                            ? "exit code " + exit.code()
+                                    + notStarted(initGroup(init.get())).orElse("")
+                            : "killed by signal " + exit.signal());
         }
         if (exit.signal() != 0) {
             return "killed by signal " + exit.signal()
                     + Signals.name(exit.signal()).map(name -> " (" + name + ")").orElse("");
         }
-        return "exit code " + exit.code() + detail(exit.code());
+        return "exit code " + exit.code() + notStarted(group).orElseGet(() -> detail(exit.code()));
     }
 
     private Optional<String> failedInit() {
@@ -50,9 +62,42 @@ record FailureReason(TaskGroup group, TaskDirectory directory, LaunchRecord laun
         }
     }
 
+    private TaskGroup initGroup(String name) {
+        return group.getInitContainersList().stream()
+                .filter(init -> init.getName().equals(name))
+                .findFirst()
+                .map(init -> InitContainers.asGroup(group, init))
+                .orElse(TaskGroup.getDefaultInstance());
+    }
+
+    /** Why the program of this container never ran. */
+    private Optional<String> notStarted(TaskGroup container) {
+        if (group.getImage().isEmpty()) {
+            return Optional.empty();
+        }
+        String line = lastError();
+        Matcher init = INIT_ERROR.matcher(line);
+        if (init.find()) {
+            return Optional.of(": cannot be run: " + program(container) + ": " + init.group(1));
+        }
+        return RUNTIME_ERROR.matcher(line).results().findFirst().map(match -> {
+            String text = match.group(1).replace("\\\"", "\"").replaceAll("\\p{C}", " ");
+            // The end names the cause.
+            return ": the container did not start: "
+                    + (text.length() > RUNTIME_CHARS_MAX
+                            ? "..." + text.substring(text.length() - RUNTIME_CHARS_MAX)
+                            : text);
+        });
+    }
+
+    private static String program(TaskGroup container) {
+        return container.getCommandCount() > 0 && !container.getImageEntrypoint()
+                ? container.getCommand(0)
+                : "its program";
+    }
+
     private String detail(int code) {
-        String program =
-                group.getCommandCount() > 0 && !group.getImageEntrypoint() ? group.getCommand(0) : "its program";
+        String program = program(group);
         Optional<String> missing = missingFile().filter(file -> !file.equals(program));
         if (missing.isPresent()) {
             return ": no such file: " + missing.get() + workingDirectoryHint();
@@ -69,10 +114,14 @@ record FailureReason(TaskGroup group, TaskDirectory directory, LaunchRecord laun
         };
     }
 
-    private Optional<String> missingFile() {
+    private String lastError() {
         boolean merged = !group.getOutput().isEmpty()
                 && (group.getError().isEmpty() || group.getError().equals(group.getOutput()));
-        String line = new OutputParts(directory.output(), merged ? "stdout" : "stderr").lastLine();
+        return new OutputParts(directory.output(), merged ? "stdout" : "stderr").lastLine();
+    }
+
+    private Optional<String> missingFile() {
+        String line = lastError();
         return MISSING_FILE.stream()
                 .flatMap(pattern -> pattern.matcher(line).results())
                 .map(match -> match.group(1))

@@ -247,6 +247,21 @@ class ContainerRuntimeTest {
     }
 
     @Test
+    void namesTheProgramThatAnInitContainerLacks() {
+        TaskReport report = run(
+                "echo main",
+                task -> task.getGroupBuilder()
+                        .addInitContainers(init("fetch", "").clearCommand().addCommand("no-such-program")));
+        assertThat(report.getReason()).startsWith("init container fetch: ").contains("no-such-program");
+    }
+
+    @Test
+    void saysWhyTheRuntimeRefusedAContainer() {
+        TaskReport report = run("echo main", task -> task.getGroupBuilder().addEmptyDirs("/proc"));
+        assertThat(report.getReason()).contains("the container did not start: ", "/proc");
+    }
+
+    @Test
     void theCommandDoesNotStartAfterAStopDuringAnInitContainer() {
         start(
                 "echo main",
