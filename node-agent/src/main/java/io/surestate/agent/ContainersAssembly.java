@@ -14,6 +14,7 @@ import io.surestate.agent.oci.ImageStore;
 import io.surestate.agent.oci.ImageUnpacker;
 import io.surestate.agent.oci.SeccompProfile;
 import io.surestate.agent.registry.ImagePulls;
+import io.surestate.agent.registry.PullLeftovers;
 import io.surestate.agent.registry.RegistryImages;
 import io.surestate.api.Names;
 import io.surestate.manifest.Quantity;
@@ -49,6 +50,7 @@ final class ContainersAssembly {
                 dataDir.path().resolve("images"),
                 Quantity.bytes("cacheSize", set(containers.cacheSize())),
                 () -> Containers.used(dataDir.tasks()));
+        new PullLeftovers(cache.directory()).remove();
         ImageUnpacker unpacker = new ImageUnpacker(true, Quantity.bytes("imageSize", set(containers.imageSize())));
         ImagePulls pulls = new ImagePulls(new RegistryImages(containers.policy(), cache, unpacker), threads.commands());
         threads.repeatPoll("images", pulls::maintain, MAINTENANCE_MILLIS);

@@ -70,6 +70,10 @@ public final class ImageCache {
         this.used = used;
     }
 
+    public Path directory() {
+        return directory;
+    }
+
     /** Keeps an image from eviction until it is released as often. */
     public void pin(String digest) {
         synchronized (pins) {

@@ -51,16 +51,37 @@ record PullCredentials(SortedMap<String, String> auths) {
             all.putIfAbsent(
                     registry,
                     encode(user.toStringUtf8().strip(), password.toStringUtf8().stripTrailing()));
-        } else if (!addAll(config, all)) {
+        } else if (!addAll(secret, config, all)) {
             throw new ImageException("imagePullSecrets: secret " + secret + " has no credentials (expected: the keys "
                     + "username and password, or a Docker config.json with auths)");
         }
         return new PullCredentials(all);
     }
 
-    private static boolean addAll(ByteString config, SortedMap<String, String> all) {
+    private static boolean addAll(String secret, ByteString config, SortedMap<String, String> all)
+            throws ImageException {
+        Map<String, String> found = read(config);
+        if (!found.values().stream().allMatch(PullCredentials::isLogin)) {
+            throw new ImageException(
+                    "imagePullSecrets: secret " + secret + " has a malformed auth (expected: USER:PASSWORD in Base64)");
+        }
+        found.forEach((scope, auth) -> all.putIfAbsent(scope, auth));
+        return !found.isEmpty();
+    }
+
+    /** The base64 command wraps long lines, which skopeo accepts. */
+    private static boolean isLogin(String auth) {
         try {
-            boolean found = false;
+            return new String(Base64.getDecoder().decode(auth.replaceAll("[\\r\\n]", "")), StandardCharsets.UTF_8)
+                    .contains(":");
+        } catch (IllegalArgumentException malformed) {
+            return false;
+        }
+    }
+
+    private static SortedMap<String, String> read(ByteString config) {
+        SortedMap<String, String> all = new TreeMap<>();
+        try {
             for (Map.Entry<String, JsonNode> entry :
                     JSON.readTree(config.newInput()).path("auths").properties()) {
                 JsonNode login = entry.getValue();
@@ -71,13 +92,12 @@ record PullCredentials(SortedMap<String, String> auths) {
                         : login.path("auth").asText();
                 if (!auth.isEmpty()) {
                     all.putIfAbsent(scope(entry.getKey()), auth);
-                    found = true;
                 }
             }
-            return found;
+            return all;
         } catch (IOException malformed) {
             // The parser's message would quote the secret.
-            return false;
+            return new TreeMap<>();
         }
     }
 

@@ -63,7 +63,7 @@ public final class RegistryImages {
 
     public RegistryImages(RegistryPolicy policy, ImageCache cache, ImageUnpacker unpacker) {
         this.policy = policy;
-        this.skopeo = new Skopeo(policy);
+        this.skopeo = new Skopeo(policy, new PullLeftovers(cache.directory()));
         this.cache = cache;
         this.unpacker = unpacker;
     }

@@ -20,14 +20,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Runs skopeo against one registry or mirror. An interrupt ends it. Stateless. */
-record Skopeo(RegistryPolicy policy) {
+record Skopeo(RegistryPolicy policy, PullLeftovers leftovers) {
     private static final int MANIFEST_BYTES_MAX = 4 << 20;
     private static final Duration COPY_LIMIT = Duration.ofHours(12);
     private static final int MESSAGE_CHARS_MAX = 300;
     private static final Pattern FATAL = Pattern.compile("level=fatal msg=\"(.*)\"");
-
-    /** A tmpfs, so that credentials reach no disk. */
-    private static final Path MEMORY = Path.of("/dev/shm");
 
     private static final Set<String> INHERITED = Set.of("HTTPS_PROXY", "HTTP_PROXY", "NO_PROXY");
 
@@ -69,8 +66,7 @@ record Skopeo(RegistryPolicy policy) {
             words.add(optionPrefix + "cert-dir=" + policy.certDir());
         }
         Optional<String> auth = credentials.authFile(source);
-        Optional<Path> file =
-                auth.isPresent() ? Optional.of(Files.createTempFile(MEMORY, "surestate-pull-", "")) : Optional.empty();
+        Optional<Path> file = auth.isPresent() ? Optional.of(leftovers.newAuthFile()) : Optional.empty();
         try {
             if (file.isPresent()) {
                 Files.writeString(file.get(), auth.orElseThrow());

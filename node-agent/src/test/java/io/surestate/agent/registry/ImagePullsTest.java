@@ -143,6 +143,8 @@ class ImagePullsTest {
                         .directory())
                 .isDirectory();
         refused(withSecret(task(2, image), Map.of("value", "hunter2")), "secret login has no credentials");
+        String unencoded = "{\"auths\":{\"%s\":{\"auth\":\"ada:hunter2\"}}}".formatted(registry.host());
+        refused(withSecret(task(3, image), Map.of("value", unencoded)), "secret login has a malformed auth");
     }
 
     /** Plays the servers, which decide on the first digest that is reported. */
@@ -327,6 +329,28 @@ class ImagePullsTest {
         Files.createDirectories(directory.resolve("cache/earlier.new/layout"));
         pulls.maintain();
         assertThat(inCache()).isEmpty();
+    }
+
+    @Test
+    void endsTheTransferAndDeletesTheCredentialsOfAnEarlierAgent() throws IOException {
+        String digest = layout().with(noise(2_000_000)).tagged("image");
+        try (FaultyRegistry faulty = new FaultyRegistry(directory.resolve("layout-1"), digest, tls)) {
+            faulty.fault = FaultyRegistry.Fault.STALLED_LAYER;
+            configure(List.of("*"), Map.of(), List.of(faulty.host()), Duration.ofHours(1), 1 << 30);
+            assertThat(pulls.isReady(task(1, faulty.host() + "/x@" + digest).build()))
+                    .isFalse();
+            await().atMost(Duration.ofMinutes(2)).untilAsserted(() -> {
+                pulls.maintain();
+                assertThat(pulls.report().getPulls(0).getDoneBytes()).isPositive();
+            });
+            PullLeftovers own = new PullLeftovers(directory.resolve("cache"));
+            Path credentials = own.newAuthFile();
+            new PullLeftovers(directory.resolve("another-agent")).remove();
+            assertThat(credentials).exists();
+            own.remove();
+            assertThat(credentials).doesNotExist();
+            await().atMost(Duration.ofMinutes(2)).until(() -> inCache().isEmpty());
+        }
     }
 
     @Test

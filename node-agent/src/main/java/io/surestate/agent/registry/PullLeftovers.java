@@ -1,0 +1,54 @@
+package io.surestate.agent.registry;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * What a pull has outside the image cache, and what so outlasts a killed agent: its credentials and its skopeo.
+ * Stateless.
+ *
+ * @param cache the directory of the agent's images, which tells its pulls from those of another agent
+ */
+public record PullLeftovers(Path cache) {
+    /** A tmpfs, so that credentials reach no disk. */
+    private static final Path MEMORY = Path.of("/dev/shm");
+
+    /** An empty file that only the agent can read. */
+    Path newAuthFile() throws IOException {
+        return Files.createTempFile(MEMORY, prefix(), "");
+    }
+
+    /** Ends all transfers into the cache and deletes their credentials. Call it before the agent's first pull. */
+    public void remove() throws IOException {
+        ProcessHandle.allProcesses().filter(this::writesToCache).forEach(ProcessHandle::destroyForcibly);
+        if (!Files.isDirectory(MEMORY)) {
+            return;
+        }
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(MEMORY, prefix() + "*")) {
+            // Anybody can make an entry there, so one that cannot be deleted must not stop the agent.
+            files.forEach(file -> {
+                var unused = file.toFile().delete();
+            });
+        }
+    }
+
+    /** The destination is skopeo's last argument. */
+    private boolean writesToCache(ProcessHandle process) {
+        ProcessHandle.Info info = process.info();
+        return info.command().filter(program -> program.endsWith("/skopeo")).isPresent()
+                && info.arguments().stream()
+                        .flatMap(Stream::of)
+                        .reduce((before, last) -> last)
+                        .filter(last -> last.startsWith("oci:" + cache + "/") && last.endsWith(".new/layout:image"))
+                        .isPresent();
+    }
+
+    private String prefix() {
+        return "surestate-pull-" + UUID.nameUUIDFromBytes(cache.toString().getBytes(StandardCharsets.UTF_8)) + "-";
+    }
+}
