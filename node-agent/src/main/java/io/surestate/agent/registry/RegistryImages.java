@@ -97,10 +97,15 @@ public final class RegistryImages {
         if (!Files.exists(home.resolve(reader))) {
             Files.write(home.resolve(reader), new byte[0]);
         }
+        noteReference(home, named);
+        return layout(home).at(home.resolve(ROOT), digest);
+    }
+
+    /** One at a time, because pulls of the same image would share the temporary file. */
+    private synchronized void noteReference(Path home, ImageReference named) throws IOException {
         if (!reference(home).equals(named.toString())) {
             DurableFiles.replace(home.resolve(REFERENCE), named.toString().getBytes(StandardCharsets.UTF_8));
         }
-        return layout(home).at(home.resolve(ROOT), digest);
     }
 
     /** The references of the cached images. */
