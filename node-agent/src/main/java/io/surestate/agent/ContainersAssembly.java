@@ -1,5 +1,6 @@
 package io.surestate.agent;
 
+import java.nio.file.Files;
 import static io.surestate.agent.AgentConfig.set;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -44,6 +45,8 @@ final class ContainersAssembly {
         if (runtime.isEmpty() || !tools.privileged()) {
             return Optional.empty();
         }
+        requireExisting("containers.authFile", set(containers.authFile()));
+        requireExisting("containers.certDir", set(containers.certDir()));
         // The library would otherwise be copied to /tmp, where many sites allow no programs.
         System.setProperty("ZstdTempFolder", dataDir.path().resolve("lib").toString());
         ImageCache cache = new ImageCache(
@@ -68,6 +71,13 @@ final class ContainersAssembly {
 
     static AllowedDirectories allowed(@Nullable List<String> directories) {
         return new AllowedDirectories(set(directories).stream().map(Path::of).toList());
+    }
+
+    /** skopeo would ignore it. */
+    private static void requireExisting(String key, String path) {
+        if (!path.isEmpty() && !Files.exists(Path.of(path))) {
+            throw new IllegalStateException(Names.message(key, path, "a path that exists on this node"));
+        }
     }
 
     private static Optional<Path> init(String named) {

@@ -123,6 +123,12 @@ record Skopeo(RegistryPolicy policy, PullLeftovers leftovers) {
         if (lower.matches(".*(too ?many ?requests|status\\D{0,8}429).*")) {
             return "rate limit reached: " + tail + " (expected: credentials, a mirror, or a later retry)";
         }
+        if (lower.contains("manifest unknown")) {
+            return "manifest unknown (expected: a name, and a tag or digest, that the registry has)";
+        }
+        if (lower.contains("http response to https client")) {
+            return "no TLS (expected: HTTPS, or the registry in containers.insecure)";
+        }
         return lower.contains("x509:") ? tail + " (expected: a certificate that containers.certDir trusts)" : tail;
     }
 }

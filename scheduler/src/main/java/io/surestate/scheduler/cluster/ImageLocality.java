@@ -9,12 +9,11 @@ import io.surestate.scheduler.view.NodeSignals;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * The nodes to try first because they have a job's images. A pull takes minutes and a gang may run for weeks, so a gang
@@ -25,7 +24,7 @@ final class ImageLocality {
 
     private final ClusterState state;
     private final NodeSignals signals;
-    private final Map<Request, List<NodeScope>> scopes = new HashMap<>();
+    private final Map<Request, List<NodeScope>> scopes = new LinkedHashMap<>();
 
     private record Request(NodeScope scope, List<String> images, boolean single) {}
 
@@ -53,7 +52,7 @@ final class ImageLocality {
                     && signals.pressure(node.getName()).isEmpty()) {
                 byDomain.computeIfAbsent(
                                 request.single() ? List.of() : node.getSpec().getDomainsList(),
-                                first -> new HashSet<>())
+                                first -> new TreeSet<>())
                         .add(node.getName());
             }
         }
