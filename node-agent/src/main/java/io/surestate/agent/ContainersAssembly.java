@@ -1,6 +1,5 @@
 package io.surestate.agent;
 
-import java.nio.file.Files;
 import static io.surestate.agent.AgentConfig.set;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -21,6 +20,7 @@ import io.surestate.api.Names;
 import io.surestate.manifest.Quantity;
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
