@@ -78,6 +78,8 @@ final class SimStream {
             case HELLO -> hub.hello(serverEnd, message.getHello());
             case HEARTBEAT -> hub.heartbeat(serverEnd, message.getHeartbeat());
             case REPORT -> hub.report(serverEnd, message.getReport());
+            case EVIDENCE ->
+                throw new IllegalArgumentException("agent message: evidence (expected: none in a simulation)");
             case BODY_NOT_SET -> throw new IllegalArgumentException("agent message: empty (expected: a body)");
         }
     }

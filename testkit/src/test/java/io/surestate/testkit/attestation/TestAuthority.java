@@ -107,7 +107,7 @@ public final class TestAuthority {
         return evidence(reportData, body -> {});
     }
 
-    /** @param edit changes the report, or the quote's body, before it is signed */
+    /** Signs evidence; {@code edit} first changes the report, or the quote's body. */
     public AttestationEvidence.Builder evidence(byte[] reportData, Consumer<ByteBuffer> edit) {
         byte[] measurement = HexFormat.of().parseHex(measurement());
         AttestationEvidence.Builder evidence = AttestationEvidence.newBuilder().setTee(tee);
@@ -116,7 +116,7 @@ public final class TestAuthority {
                     ? buffer(384).put(64, measurement).put(320, reportData)
                     : buffer(584).put(0, filled(16, SVN)).put(136, measurement).put(520, reportData);
             edit.accept(body);
-            return evidence.setReport(quote(body.array()));
+            return evidence.setReport(quote(bytes(body)));
         }
         ByteBuffer report = buffer(0x4A0)
                 .putInt(0, 3)
@@ -127,7 +127,7 @@ public final class TestAuthority {
                 .put(0x186, (byte) SVN)
                 .put(0x1A0, filled(64, 7));
         edit.accept(report);
-        byte[] signature = sign(platform, Arrays.copyOf(report.array(), 0x2A0));
+        byte[] signature = sign(platform, Arrays.copyOf(bytes(report), 0x2A0));
         for (int i = 0; i < 48; i++) {
             report.put(0x2A0 + i, signature[47 - i]).put(0x2A0 + 72 + i, signature[95 - i]);
         }
@@ -136,8 +136,8 @@ public final class TestAuthority {
                 .putInt(48)
                 .putInt(platformDer.length)
                 .put(48, platformDer);
-        return evidence.setReport(ByteString.copyFrom(report.array()))
-                .setCertificateTable(ByteString.copyFrom(table.array()));
+        return evidence.setReport(ByteString.copyFrom(bytes(report)))
+                .setCertificateTable(ByteString.copyFrom(bytes(table)));
     }
 
     /** Of version 3 for SGX, and 4 for TDX. */
@@ -178,7 +178,7 @@ public final class TestAuthority {
                 .putShort((short) 5)
                 .putInt(chain.length)
                 .put(chain);
-        return ByteString.copyFrom(quote.array());
+        return ByteString.copyFrom(bytes(quote));
     }
 
     /** In which platforms from this version are up to date, and those from version 1 out of date. The same goes for TDX modules. */
@@ -326,5 +326,11 @@ public final class TestAuthority {
         byte[] bytes = new byte[size];
         Arrays.fill(bytes, (byte) value);
         return bytes;
+    }
+
+    private static byte[] bytes(ByteBuffer buffer) {
+        byte[] all = new byte[buffer.capacity()];
+        buffer.get(0, all);
+        return all;
     }
 }

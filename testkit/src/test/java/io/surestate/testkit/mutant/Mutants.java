@@ -171,7 +171,7 @@ final class Mutants {
 
     private static List<Edit> leaseFromReceiveTime() {
         return List.of(
-                agent("AgentCore", "case HEARTBEAT_ACK -> renew(message.getHeartbeatAck());", """
+                agent("AgentCore", "case HEARTBEAT_ACK -> renew(message.getHeartbeatAck(), nowMillis);", """
                         case HEARTBEAT_ACK -> lease.acknowledged(
                                 message.getHeartbeatAck().getSequence(),
                                 message.getHeartbeatAck().getLeaseMillis(),
