@@ -162,7 +162,7 @@ final class Mutants {
                                 ";\n            } else {"))),
                 new Mutant(
                         "a sealed request takes effect",
-                        3,
+                        2,
                         List.of(core(
                                 "request.RequestDeduplicator",
                                 "if (known.getSealed()) {",
