@@ -179,6 +179,8 @@ class KubernetesImportTest {
         "perl,docker.io/library/perl:latest",
         "lab/fit:1.0,docker.io/lab/fit:1.0",
         "hub.example:5000/fit,hub.example_5000/fit:latest",
+        "index.docker.io/lab/fit,index.docker.io/lab/fit:latest",
+        "Hub_1.example/fit,Hub_1.example/fit:latest",
         "../fit,",
         "${IMAGE},"
     })
