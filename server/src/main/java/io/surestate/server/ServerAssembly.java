@@ -32,6 +32,7 @@ import io.surestate.server.subsystem.job.JobSubsystem;
 import io.surestate.server.subsystem.ledger.LedgerSubsystem;
 import io.surestate.server.subsystem.monitoring.MonitoringSubsystem;
 import io.surestate.server.subsystem.node.NodeSubsystem;
+import io.surestate.server.subsystem.prediction.PredictionSubsystem;
 import io.surestate.server.subsystem.queue.QueueSubsystem;
 import io.surestate.server.subsystem.request.RequestSubsystem;
 import io.surestate.server.subsystem.resource.ResourceSubsystem;
@@ -84,8 +85,10 @@ public final class ServerAssembly implements AutoCloseable {
         NodeSubsystem nodes = new NodeSubsystem(server, core.agents(), core.migration()::reason, access.jobTokenKeys());
         DivergenceMonitor divergence = replication.divergenceMonitor();
         MonitoringSubsystem monitoring = new MonitoringSubsystem(server, replication.metrics(stateBytesMax));
+        PredictionSubsystem prediction = new PredictionSubsystem(server, core.finishedJobs(), core.historyReader());
         subsystems = List.of(
-                new JobSubsystem(server, core.scheduling(), nodes),
+                new JobSubsystem(server, core.scheduling(), nodes, prediction::admit),
+                prediction,
                 nodes,
                 new AttestationSubsystem(server, core.agents()),
                 new LedgerSubsystem(server),

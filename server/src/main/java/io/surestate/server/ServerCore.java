@@ -12,6 +12,7 @@ import io.surestate.server.error.Refused;
 import io.surestate.server.replication.apply.ApplyListeners;
 import io.surestate.server.replication.apply.ApplyLoop;
 import io.surestate.server.replication.apply.ChangedJobs;
+import io.surestate.server.replication.apply.FinishedJobs;
 import io.surestate.server.replication.apply.Views;
 import io.surestate.server.replication.commit.ClusterClock;
 import io.surestate.server.replication.commit.GroupCommit;
@@ -79,10 +80,13 @@ public final class ServerCore {
     private final SchedulingLoop scheduling;
     private final MigrationLoop migration;
     private final ControllerManager controllers;
+    private final FinishedJobs finishedJobs = new FinishedJobs();
+    private final Executor historyReader;
 
     /** {@code openLog} gets the consumer of the log and gives back the log, not started yet. */
     public ServerCore(Environment at, Function<LogConsumer, ReplicatedLog> openLog) {
         clock = new ClusterClock(at.monotonicNanos(), at.wallMillis());
+        historyReader = at.historyReader();
         ChangedNodes changedNodes = new ChangedNodes();
         ChangedJobs jobsToReconcile = new ChangedJobs();
         ChangedJobs jobsToSchedule = new ChangedJobs();
@@ -91,7 +95,7 @@ public final class ServerCore {
                 at.memory().committedEntries(),
                 at.engineOpener(),
                 clock::follow,
-                ApplyListeners.of(watchFeed, changedNodes, jobsToReconcile, jobsToSchedule, at.applied()),
+                ApplyListeners.of(watchFeed, changedNodes, jobsToReconcile, jobsToSchedule, finishedJobs, at.applied()),
                 at.onFault());
         log = openLog.apply(applyLoop);
         readIndex = new ReadIndexRounds(log::readIndex);
@@ -173,6 +177,14 @@ public final class ServerCore {
 
     public MigrationLoop migration() {
         return migration;
+    }
+
+    public FinishedJobs finishedJobs() {
+        return finishedJobs;
+    }
+
+    public Executor historyReader() {
+        return historyReader;
     }
 
     public WatchFeed watchFeed() {

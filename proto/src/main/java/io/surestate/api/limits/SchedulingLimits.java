@@ -49,6 +49,12 @@ public interface SchedulingLimits {
     /** Finished jobs from which a new leader learns run times and past usage. */
     int LEARNED_JOBS_MAX = 20_000;
 
+    /** Finished jobs from which a new leader trains its predictors of size, type and demand. */
+    int PREDICTION_JOBS_MAX = 200_000;
+
+    /** The same for the tasks of those jobs. */
+    int PREDICTION_TASKS_MAX = 2_000_000;
+
     /** Kinds of jobs whose run times a scheduling queue remembers. */
     int RUN_KINDS_MAX = 100_000;
 

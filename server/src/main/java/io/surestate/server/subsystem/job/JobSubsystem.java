@@ -1,6 +1,7 @@
 package io.surestate.server.subsystem.job;
 
 import io.grpc.BindableService;
+import io.surestate.api.v1.Job;
 import io.surestate.scheduler.PoolScheduler;
 import io.surestate.server.subsystem.ServerContext;
 import io.surestate.server.subsystem.Subsystem;
@@ -8,10 +9,21 @@ import io.surestate.server.subsystem.node.NodeSubsystem;
 import io.surestate.server.subsystem.scheduling.Feasibility;
 import io.surestate.server.subsystem.scheduling.SchedulingLoop;
 import io.surestate.server.transport.rest.Route;
+import io.surestate.statemachine.state.ClusterState;
 import java.util.List;
+import java.util.function.BiFunction;
 
-/** Submitting, inspecting and stopping jobs. */
-public record JobSubsystem(ServerContext server, SchedulingLoop scheduling, NodeSubsystem nodes) implements Subsystem {
+/**
+ * Submitting, inspecting and stopping jobs.
+ *
+ * @param predictions adds the recognised type and the learned size to a submitted job
+ */
+public record JobSubsystem(
+        ServerContext server,
+        SchedulingLoop scheduling,
+        NodeSubsystem nodes,
+        BiFunction<ClusterState, Job, Job> predictions)
+        implements Subsystem {
     @Override
     public List<BindableService> services() {
         return List.of(new JobsService(
@@ -21,6 +33,7 @@ public record JobSubsystem(ServerContext server, SchedulingLoop scheduling, Node
                 nodes.outputs(),
                 nodes.execs(),
                 nodes.telemetry(),
+                predictions,
                 server.api()));
     }
 

@@ -67,10 +67,12 @@ import io.surestate.server.subsystem.scheduling.SchedulingLoop;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.job.SubmissionLimits;
+import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** The Jobs gRPC service. Mutations and task output go to the leader; any server answers reads. */
@@ -85,6 +87,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
     private final JobLists lists;
     private final Feasibility feasibility;
     private final PullProgress pulls;
+    private final BiFunction<ClusterState, Job, Job> predictions;
 
     public JobsService(
             Mutations mutations,
@@ -93,7 +96,9 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
             OutputRelay outputs,
             ExecRelay execs,
             TelemetryCache telemetry,
+            BiFunction<ClusterState, Job, Job> predictions,
             ApiContext api) {
+        this.predictions = predictions;
         this.pulls = new PullProgress(telemetry::pulls);
         this.feasibility = feasibility;
 
@@ -120,13 +125,15 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                     JobsGrpc.getSubmitJobMethod(),
                     request,
                     view -> JobTarget.dependenciesAreLive(view, admitted),
-                    view -> submission(
-                            request,
-                            SubmissionLimits.withDefaults(
-                                    view.state(),
-                                    NetworkAdmission.admit(
-                                            view.state(), JobTarget.withDependencyUids(view, admitted)))));
+                    view -> submission(request, completed(view, admitted)));
         });
+    }
+
+    /** Fills in what depends on the cluster's state and history. */
+    private Job completed(StateView view, Job admitted) {
+        ClusterState state = view.state();
+        Job resolved = NetworkAdmission.admit(state, JobTarget.withDependencyUids(view, admitted));
+        return predictions.apply(state, SubmissionLimits.withDefaults(state, resolved));
     }
 
     private Mutations.Mutation<SubmitJobRequest, SubmitJobResponse> submission(SubmitJobRequest request, Job admitted) {

@@ -1,0 +1,30 @@
+package io.surestate.server.subsystem.prediction;
+
+import io.surestate.api.v1.Job;
+import io.surestate.server.controller.Controller;
+import io.surestate.server.replication.apply.FinishedJobs;
+import io.surestate.server.subsystem.ServerContext;
+import io.surestate.server.subsystem.Subsystem;
+import io.surestate.statemachine.state.ClusterState;
+import java.util.List;
+import java.util.concurrent.Executor;
+
+/** What the leader learns from finished jobs. */
+public final class PredictionSubsystem implements Subsystem {
+    private final HistoryFeed feed;
+
+    /** @param historyReader runs what may wait for the disk */
+    public PredictionSubsystem(ServerContext server, FinishedJobs finished, Executor historyReader) {
+        feed = new HistoryFeed(server.controllers(), finished, historyReader);
+    }
+
+    /** Adds what is predicted to a valid job that is being submitted. On the leader, any thread. */
+    public Job admit(ClusterState state, Job job) {
+        return job;
+    }
+
+    @Override
+    public List<Controller> controllers() {
+        return List.of(feed);
+    }
+}
