@@ -1,7 +1,7 @@
 # Four processes that count up together, publish checkpoints, and begin again where the newest committed one left off.
 #   ssctl job submit -f conf/examples/count-up.yaml --wait
 name: count-up
-type: AI_TRAINING            # AI_TRAINING | HPC | BATCH | SERVICE
+type: AI_TRAINING            # AI_TRAINING | HPC | INFERENCE | SERVICE | BATCH
 groups:
   - name: worker
     count: 4                 # gang: all four or none

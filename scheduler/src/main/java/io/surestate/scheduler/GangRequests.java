@@ -16,13 +16,34 @@ import io.surestate.scheduler.pool.Shape;
 import io.surestate.scheduler.rule.Rule;
 import io.surestate.scheduler.rule.Weights;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Translates a job spec into placement requests. Pure. */
 final class GangRequests {
     private GangRequests() {}
 
-    /** The requests of a pending gang, from the most preferred down to its minimum. */
-    static List<GangRequest> starts(JobSpec spec, ClusterConsumables consumables, Weights weights) {
+    /**
+     * The requests of a pending gang, from the most preferred down to its minimum.
+     *
+     * <p>The search is greedy, so a preference can make it miss a placement: a group that is spread may leave no node
+     * whole for the next. A gang therefore also tries the rules that it would have had without its classification.
+     */
+    static List<GangRequest> starts(JobSpec spec, ClusterConsumables consumables, Weights weights, Weights fallback) {
+        List<GangRequest> preferred = starts(spec, consumables, weights);
+        if (weights.equals(fallback) || isOneTask(spec)) {
+            return preferred;
+        }
+        return Stream.concat(preferred.stream(), starts(spec, consumables, fallback).stream())
+                .toList();
+    }
+
+    private static boolean isOneTask(JobSpec spec) {
+        return spec.getGroupsCount() == 1
+                && spec.getGroups(0).getCount() == 1
+                && spec.getGroups(0).getSpares() == 0;
+    }
+
+    private static List<GangRequest> starts(JobSpec spec, ClusterConsumables consumables, Weights weights) {
         boolean aligns = weights.counts(Rule.NUMA)
                 && spec.getGroupsList().stream()
                         .allMatch(group -> group.getResources().getCpuMillicores() > 0

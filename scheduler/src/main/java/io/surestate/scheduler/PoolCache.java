@@ -1,5 +1,6 @@
 package io.surestate.scheduler;
 
+import io.surestate.api.JobTypes;
 import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Telemetry;
@@ -197,6 +198,11 @@ final class PoolCache {
 
     /** The rule weights for the job. */
     Weights weights(JobSpec spec) {
+        return rules.of(JobTypes.effective(spec));
+    }
+
+    /** Those that it would have without its classification. */
+    Weights fallbackWeights(JobSpec spec) {
         return rules.of(spec.getType());
     }
 

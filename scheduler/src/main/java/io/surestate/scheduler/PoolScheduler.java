@@ -121,7 +121,7 @@ public final class PoolScheduler implements Scheduler {
     }
 
     private List<GangRequest> requests(JobSpec variant) {
-        return GangRequests.starts(variant, rows.consumables(), rows.weights(variant));
+        return GangRequests.starts(variant, rows.consumables(), rows.weights(variant), rows.fallbackWeights(variant));
     }
 
     private List<TaskPlacement> start(JobSpec variant, NodeScope scope) {

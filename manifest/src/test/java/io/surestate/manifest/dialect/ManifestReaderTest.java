@@ -143,13 +143,13 @@ class ManifestReaderTest {
     void listsTheKnownNamesOfAnEnum() {
         refuses(
                 "name: a\ntype: TRAINING\n",
-                "job.yaml:2: type: \"TRAINING\" (expected: one of AI_TRAINING, HPC, BATCH, SERVICE)");
+                "job.yaml:2: type: \"TRAINING\" (expected: one of AI_TRAINING, HPC, BATCH, SERVICE, INFERENCE)");
         refuses(
                 "name: a\ntype: JOB_TYPE_HPC\n",
-                "job.yaml:2: type: \"JOB_TYPE_HPC\" (expected: one of AI_TRAINING, HPC, BATCH, SERVICE)");
+                "job.yaml:2: type: \"JOB_TYPE_HPC\" (expected: one of AI_TRAINING, HPC, BATCH, SERVICE, INFERENCE)");
         refuses(
                 "name: a\ntype: UNSPECIFIED\n",
-                "job.yaml:2: type: \"UNSPECIFIED\" (expected: one of AI_TRAINING, HPC, BATCH, SERVICE)");
+                "job.yaml:2: type: \"UNSPECIFIED\" (expected: one of AI_TRAINING, HPC, BATCH, SERVICE, INFERENCE)");
     }
 
     @ParameterizedTest

@@ -1,5 +1,6 @@
 package io.surestate.scheduler.cluster;
 
+import io.surestate.api.JobTypes;
 import io.surestate.api.Names;
 import io.surestate.api.Roles;
 import io.surestate.api.v1.Allocation;
@@ -66,6 +67,9 @@ public final class JobFacts {
     /** What placement depends on, without programs and policies. */
     static JobSpec needs(JobSpec spec) {
         JobSpec.Builder needs = JobSpec.newBuilder().setType(spec.getType()).setTopology(spec.getTopology());
+        if (JobTypes.effective(spec) != spec.getType()) {
+            needs.getClassificationBuilder().setType(JobTypes.effective(spec));
+        }
         for (TaskGroup group : spec.getGroupsList()) {
             needs.addGroups(NodeFilters.fieldsOf(group)
                     .setName(group.getName())

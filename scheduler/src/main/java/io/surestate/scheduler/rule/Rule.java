@@ -13,9 +13,16 @@ import java.util.Set;
  * Each rule has a weight per job type; 0 disables it.
  */
 public enum Rule {
-    NEAR("pack tasks into the innermost domain that fits all", JobType.JOB_TYPE_AI_TRAINING, JobType.JOB_TYPE_HPC),
+    NEAR(
+            "pack tasks into the innermost domain that fits all",
+            JobType.JOB_TYPE_AI_TRAINING,
+            JobType.JOB_TYPE_HPC,
+            JobType.JOB_TYPE_INFERENCE),
     APART("spread tasks over domains", JobType.JOB_TYPE_SERVICE),
-    NUMA("align each task's cores and devices to one NUMA node, if possible for all", JobType.JOB_TYPE_HPC),
+    NUMA(
+            "align each task's cores and devices to one NUMA node, if possible for all",
+            JobType.JOB_TYPE_HPC,
+            JobType.JOB_TYPE_INFERENCE),
     LOAD("avoid nodes with a high load average", JobType.values()),
     NETWORK("avoid nodes with a saturated NIC", JobType.values()),
     TEMPERATURE("avoid hot nodes", JobType.values()),

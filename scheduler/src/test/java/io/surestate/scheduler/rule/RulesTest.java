@@ -2,6 +2,7 @@ package io.surestate.scheduler.rule;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.surestate.api.v1.Classification;
 import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.JobType;
@@ -55,6 +56,40 @@ class RulesTest {
         assertThat(nodes(nodes, Rules.STANDARD, 2)).containsExactly("a", "a");
         assertThat(nodes(nodes, rules(JobType.JOB_TYPE_BATCH, Rule.APART, 1), 2))
                 .containsExactly("a", "c");
+    }
+
+    @Test
+    void theClassificationSelectsTheRules() {
+        assertThat(placed(service(group("w", 2, 1_000)))).containsExactly("a", "b");
+    }
+
+    @Test
+    void aGangThatFitsOnlyAsBatchStartsWhateverItsClassification() {
+        JobSpec.Builder spec = service(group("small", 2, 2_000)).addGroups(group("whole", 1, 4_000));
+        assertThat(placed(spec)).containsExactly("a", "a", "b");
+    }
+
+    private static TaskGroup group(String name, int tasks, long millicores) {
+        return TaskGroup.newBuilder()
+                .setName(name)
+                .setCount(tasks)
+                .setResources(Resources.newBuilder().setCpuMillicores(millicores))
+                .build();
+    }
+
+    private static JobSpec.Builder service(TaskGroup group) {
+        return JobSpec.newBuilder()
+                .setType(JobType.JOB_TYPE_BATCH)
+                .setClassification(Classification.newBuilder().setType(JobType.JOB_TYPE_SERVICE))
+                .addGroups(group);
+    }
+
+    private List<String> placed(JobSpec.Builder spec) {
+        PlacementView view = new PlacementView(1, List.of(node("a", "r1"), node("b", "r2")));
+        return scheduler.place(view, List.of(new PendingGang("j", 1, 1, spec.build()))).plan().getGangsList().stream()
+                .flatMap(gang -> gang.getPlacementsList().stream())
+                .map(Placement::getNode)
+                .toList();
     }
 
     private static Rules rules(JobType type, Rule rule, int weight) {

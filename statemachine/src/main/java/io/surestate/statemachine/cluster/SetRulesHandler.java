@@ -9,6 +9,7 @@ import io.surestate.api.v1.RuleWeight;
 import io.surestate.api.v1.TypeRules;
 import io.surestate.log.v1.Outcome;
 import io.surestate.log.v1.SetRules;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.Change;
@@ -18,14 +19,22 @@ import java.util.TreeMap;
 /** Stores the weights of placement rules per job type. The scheduler defines the rules. */
 public final class SetRulesHandler {
     public Outcome decide(StateTransaction txn, SetRules command) {
-        return problem(command.getRules())
+        return problem(command.getRules(), txn.state().meta().getFeatureLevel())
                 .map(message -> Outcomes.rejected(ErrorCode.ERROR_CODE_INVALID_ARGUMENT, message))
                 .orElseGet(() -> set(txn, command));
     }
 
-    private static Optional<String> problem(TypeRules requested) {
-        if (requested.getType() == JobType.JOB_TYPE_UNSPECIFIED || requested.getType() == JobType.UNRECOGNIZED) {
-            return Optional.of(Names.message("type", "", "AI_TRAINING, HPC, BATCH or SERVICE"));
+    private static Optional<String> problem(TypeRules requested, int featureLevel) {
+        boolean hasInference = featureLevel >= FeatureLevels.JOB_TYPES;
+        if (requested.getType() == JobType.JOB_TYPE_UNSPECIFIED
+                || requested.getType() == JobType.UNRECOGNIZED
+                || (requested.getType() == JobType.JOB_TYPE_INFERENCE && !hasInference)) {
+            return Optional.of(Names.message(
+                    "type",
+                    "",
+                    hasInference
+                            ? "AI_TRAINING, HPC, BATCH, SERVICE or INFERENCE"
+                            : "AI_TRAINING, HPC, BATCH or SERVICE"));
         }
         for (RuleWeight one : requested.getWeightsList()) {
             Optional<String> name = Names.labelProblem("rule", one.getRule());

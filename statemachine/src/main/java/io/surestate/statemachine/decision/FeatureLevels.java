@@ -38,6 +38,9 @@ public final class FeatureLevels {
     /** A job can have a stop grace of its own. */
     public static final int STOP_GRACE = 8;
 
+    /** Jobs record where their type comes from, and the type INFERENCE exists. */
+    public static final int JOB_TYPES = 8;
+
     /** An exclusive task can claim all devices of its node. */
     public static final int ALL_DEVICES = 8;
 

@@ -42,11 +42,13 @@ final class OutcomeTruncator {
 
     /** The spec is what the client sent itself. */
     private static Job cut(Job job) {
-        return job.toBuilder()
-                .setSpec(JobSpec.newBuilder()
-                        .setType(job.getSpec().getType())
-                        .setPriority(job.getSpec().getPriority()))
-                .build();
+        JobSpec.Builder spec = JobSpec.newBuilder()
+                .setType(job.getSpec().getType())
+                .setPriority(job.getSpec().getPriority());
+        if (job.getSpec().hasClassification()) {
+            spec.setClassification(job.getSpec().getClassification());
+        }
+        return job.toBuilder().setSpec(spec).build();
     }
 
     /** The gangs are what the client sent itself. */

@@ -82,6 +82,9 @@ public final class SettingsKind extends ResourceKind<ClusterSettings> {
             require(Ranges.problem("drainPercent", requested.getDrainPercent(), 0, 100));
             admitted.setDrainPercent(requested.getDrainPercent());
         }
+        if (requested.hasRecognizeJobTypes()) {
+            admitted.setRecognizeJobTypes(requested.getRecognizeJobTypes());
+        }
         TenantLimits limits = TenantLimitsAdmission.admit("tenantLimits", requested.getTenantLimits());
         return (limits.getSerializedSize() == 0 ? admitted : admitted.setTenantLimits(limits)).build();
     }
