@@ -93,7 +93,7 @@ public final class ServerAssembly implements AutoCloseable {
                 new AttestationSubsystem(server, core.agents()),
                 new LedgerSubsystem(server),
                 new UsageSubsystem(server, core.agents().telemetry()),
-                new QueueSubsystem(server, core.scheduling()),
+                new QueueSubsystem(server, core.scheduling(), prediction::classify),
                 new ResourceSubsystem(server, this::problem),
                 new SecretSubsystem(server, core.agents(), Optional.ofNullable(config.secretKeyFile())),
                 settings(server),

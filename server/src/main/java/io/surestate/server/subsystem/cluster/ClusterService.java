@@ -13,6 +13,7 @@ import io.surestate.api.v1.GetDigestRequest;
 import io.surestate.api.v1.GetDigestResponse;
 import io.surestate.api.v1.GetStatusRequest;
 import io.surestate.api.v1.GetStatusResponse;
+import io.surestate.api.v1.JobType;
 import io.surestate.api.v1.ListServersRequest;
 import io.surestate.api.v1.ListServersResponse;
 import io.surestate.api.v1.NodeState;
@@ -205,6 +206,9 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                             .setSetRules(SetRules.newBuilder()
                                     .setRules(request.getRules())
                                     .setReset(request.getReset())),
+                    view -> request.getRules().getType() == JobType.JOB_TYPE_INFERENCE
+                            ? Problems.belowLevel(view, FeatureLevels.JOB_TYPES)
+                            : Optional.empty(),
                     done -> SetRulesResponse.newBuilder()
                             .setMeta(done.outcome().getMeta())
                             .setRevision(done.revision())

@@ -155,6 +155,9 @@ final class BatchAdmission {
         if (spec.hasNetwork()) {
             return FeatureLevels.NETWORK_SEGMENTS;
         }
+        if (spec.hasClassification()) {
+            return FeatureLevels.JOB_TYPES;
+        }
         if (spec.getStopGraceMillis() != 0) {
             return FeatureLevels.STOP_GRACE;
         }

@@ -119,8 +119,10 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                     request.getHeader().getTenant().isEmpty()
                             ? request.getJob().getTenant()
                             : request.getHeader().getTenant());
-            Job admitted = JobAdmission.admit(
-                    request.getJob(), tenant, Callers.current().getPrincipal());
+            Job admitted = TypeAdmission.admit(
+                    request.getJob().getSpec(),
+                    JobAdmission.admit(
+                            request.getJob(), tenant, Callers.current().getPrincipal()));
             return mutations.submit(
                     JobsGrpc.getSubmitJobMethod(),
                     request,

@@ -1,6 +1,7 @@
 package io.surestate.server.subsystem.prediction;
 
 import io.surestate.api.v1.Job;
+import io.surestate.scheduler.classify.StatedTypes;
 import io.surestate.server.controller.Controller;
 import io.surestate.server.replication.apply.FinishedJobs;
 import io.surestate.server.subsystem.ServerContext;
@@ -12,15 +13,22 @@ import java.util.concurrent.Executor;
 /** What the leader learns from finished jobs. */
 public final class PredictionSubsystem implements Subsystem {
     private final HistoryFeed feed;
+    private final TypeRecognition types;
 
     /** @param historyReader runs what may wait for the disk */
     public PredictionSubsystem(ServerContext server, FinishedJobs finished, Executor historyReader) {
         feed = new HistoryFeed(server.controllers(), finished, historyReader);
+        types = new TypeRecognition(feed.add(StatedTypes::new));
     }
 
     /** Adds what is predicted to a valid job that is being submitted. On the leader, any thread. */
     public Job admit(ClusterState state, Job job) {
-        return job;
+        return classify(state, job);
+    }
+
+    /** Only the step that decides the job's type. */
+    public Job classify(ClusterState state, Job job) {
+        return types.admit(state, job);
     }
 
     @Override

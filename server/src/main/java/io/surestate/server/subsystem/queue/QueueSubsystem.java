@@ -1,20 +1,25 @@
 package io.surestate.server.subsystem.queue;
 
 import io.grpc.BindableService;
+import io.surestate.api.v1.Job;
 import io.surestate.server.subsystem.ServerContext;
 import io.surestate.server.subsystem.Subsystem;
 import io.surestate.server.subsystem.scheduling.SchedulingLoop;
 import io.surestate.server.transport.rest.Route;
+import io.surestate.statemachine.state.ClusterState;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 
 /** The queue with its forecasts and explanations, tenants and advance reservations. */
 public final class QueueSubsystem implements Subsystem {
     private final SchedulingService service;
 
-    public QueueSubsystem(ServerContext server, SchedulingLoop scheduling) {
+    public QueueSubsystem(
+            ServerContext server, SchedulingLoop scheduling, BiFunction<ClusterState, Job, Job> classify) {
         Executor forecasts = server.threads().worker("surestate-forecast", QueueQueries.WAITING_MAX);
-        service = new SchedulingService(server.mutations(), new QueueQueries(scheduling, forecasts), server.api());
+        service = new SchedulingService(
+                server.mutations(), new QueueQueries(scheduling, forecasts), classify, server.api());
     }
 
     @Override

@@ -45,13 +45,16 @@ import io.surestate.server.api.Replies;
 import io.surestate.server.api.request.Mutations;
 import io.surestate.server.replication.commit.CommandOutcome;
 import io.surestate.server.subsystem.job.JobAdmission;
+import io.surestate.server.subsystem.job.TypeAdmission;
 import io.surestate.server.subsystem.job.batch.JobScope;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.job.SubmissionLimits;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.resource.TenantHandler;
+import io.surestate.statemachine.state.ClusterState;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** The Scheduling gRPC service. Any server lists tenants and reservations; everything else goes to the leader. */
@@ -60,8 +63,12 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
     private final QueueQueries queries;
     private final Reads reads;
     private final LeaderCalls leader;
+    private final BiFunction<ClusterState, Job, Job> classify;
 
-    public SchedulingService(Mutations mutations, QueueQueries queries, ApiContext api) {
+    /** @param classify gives a draft the type that a submission would get */
+    public SchedulingService(
+            Mutations mutations, QueueQueries queries, BiFunction<ClusterState, Job, Job> classify, ApiContext api) {
+        this.classify = classify;
         this.mutations = mutations;
         this.queries = queries;
         this.reads = api.reads();
@@ -238,21 +245,28 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
             }
             return onLeader(SchedulingGrpc.getExplainJobMethod(), request, view -> {
                 Job job = request.hasDraft()
-                        ? SubmissionLimits.withDefaults(
-                                view.state(),
-                                JobAdmission.admit(
-                                        request.getDraft(),
-                                        scope.tenant(),
-                                        Callers.current().getPrincipal()))
+                        ? draft(view.state(), request.getDraft(), scope.tenant())
                         : scope.require(view, request.getJob());
                 return (request.hasDraft() ? queries.explainDraft(view, job) : queries.explain(view, job))
-                        .thenApply(explanation -> ExplainJobResponse.newBuilder()
-                                .setName(job.getName())
+                        .thenApply(explanation -> explained(job)
                                 .setExplanation(explanation)
                                 .setRevision(view.revision())
                                 .build());
             });
         });
+    }
+
+    private Job draft(ClusterState state, Job request, String tenant) {
+        Job valid = JobAdmission.admit(request, tenant, Callers.current().getPrincipal());
+        return classify.apply(
+                state, SubmissionLimits.withDefaults(state, TypeAdmission.admit(request.getSpec(), valid)));
+    }
+
+    private static ExplainJobResponse.Builder explained(Job job) {
+        ExplainJobResponse.Builder reply = ExplainJobResponse.newBuilder().setName(job.getName());
+        return job.getSpec().hasClassification()
+                ? reply.setClassification(job.getSpec().getClassification())
+                : reply;
     }
 
     private <Q, R> CompletableFuture<R> onLeader(

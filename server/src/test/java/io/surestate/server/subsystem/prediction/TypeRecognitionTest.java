@@ -1,0 +1,67 @@
+package io.surestate.server.subsystem.prediction;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.surestate.api.JobTypes;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobType;
+import io.surestate.api.v1.TypeRules;
+import io.surestate.api.v1.TypeSource;
+import io.surestate.log.v1.Envelope;
+import io.surestate.log.v1.SetRules;
+import io.surestate.scheduler.classify.StatedTypes;
+import io.surestate.server.fixture.BatchCluster;
+import io.surestate.server.fixture.LoneServer;
+import io.surestate.server.subsystem.job.JobAdmission;
+import io.surestate.server.subsystem.job.TypeAdmission;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class TypeRecognitionTest {
+    private static Job training(JobType type) {
+        Job.Builder job = LoneServer.job("a", 1, 1_000).toBuilder();
+        job.getSpecBuilder().setType(type).getGroupsBuilder(0).clearCommand().addCommand("./train.py");
+        return job.build();
+    }
+
+    private static Job admit(BatchCluster cluster, Job request) {
+        Job valid = TypeAdmission.admit(request.getSpec(), JobAdmission.admit(request, "default", "anonymous"));
+        return new TypeRecognition(StatedTypes::new).admit(cluster.server.state(), valid);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "JOB_TYPE_UNSPECIFIED, JOB_TYPE_BATCH, JOB_TYPE_AI_TRAINING, TYPE_SOURCE_RECOGNIZED",
+        "JOB_TYPE_BATCH, JOB_TYPE_BATCH, JOB_TYPE_BATCH, TYPE_SOURCE_STATED",
+        "JOB_TYPE_HPC, JOB_TYPE_HPC, JOB_TYPE_HPC, TYPE_SOURCE_STATED",
+        "JOB_TYPE_INFERENCE, JOB_TYPE_BATCH, JOB_TYPE_INFERENCE, TYPE_SOURCE_STATED"
+    })
+    void aStatedTypeWinsAndOldProgramsReadWhatTheyKnow(
+            JobType sent, JobType stored, JobType effective, TypeSource source) {
+        BatchCluster cluster = new BatchCluster();
+        Job job = admit(cluster, training(sent));
+        assertThat(job.getSpec().getType()).isEqualTo(stored);
+        assertThat(JobTypes.effective(job.getSpec())).isEqualTo(effective);
+        assertThat(job.getSpec().getClassification().getSource()).isEqualTo(source);
+        assertThat(admit(cluster, job)).as("submitted again").isEqualTo(job);
+    }
+
+    @Test
+    void belowLevelEightJobsAreStoredAsBefore() {
+        BatchCluster cluster = new BatchCluster(7);
+        for (JobType type : new JobType[] {JobType.JOB_TYPE_UNSPECIFIED, JobType.JOB_TYPE_HPC}) {
+            assertThat(admit(cluster, training(type)))
+                    .isEqualTo(JobAdmission.admit(training(type), "default", "anonymous"));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"7, true", "8, false"})
+    void rulesForInferenceNeedLevelEight(int level, boolean rejected) {
+        Envelope.Builder command = Envelope.newBuilder()
+                .setSetRules(
+                        SetRules.newBuilder().setRules(TypeRules.newBuilder().setType(JobType.JOB_TYPE_INFERENCE)));
+        assertThat(new BatchCluster(level).run(command).hasRejected()).isEqualTo(rejected);
+    }
+}
