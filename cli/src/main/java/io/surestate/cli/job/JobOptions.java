@@ -2,7 +2,6 @@ package io.surestate.cli.job;
 
 import io.surestate.api.v1.DeviceSharing;
 import io.surestate.api.v1.Job;
-import io.surestate.api.v1.JobType;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.Topology;
 import io.surestate.cli.CliException;
@@ -86,7 +85,6 @@ final class JobOptions {
     static Job.Builder newJob(String name, List<String> command) {
         Job.Builder job = Job.newBuilder().setName(name);
         job.getSpecBuilder()
-                .setType(JobType.JOB_TYPE_BATCH)
                 .addGroupsBuilder()
                 .setName("main")
                 .setCount(1)

@@ -6,7 +6,7 @@ import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.cli.output.Ages;
 import io.surestate.cli.output.Table;
-import io.surestate.manifest.dialect.EnumNames;
+import io.surestate.cli.output.TypeText;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -72,7 +72,7 @@ final class JobTable {
         List<Object> cells = new ArrayList<>(List.of(
                 job.getName(),
                 row.phase(),
-                EnumNames.shortName(job.getSpec().getType().getValueDescriptor()),
+                TypeText.name(job.getSpec()),
                 status.hasArray() ? "array " + SchedulingView.progress(job) : tasks,
                 status.getAttempt(),
                 status.hasCheckpoint() ? status.getCheckpoint().getStep() : "",

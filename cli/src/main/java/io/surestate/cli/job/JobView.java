@@ -12,6 +12,7 @@ import io.surestate.api.v1.LiveJobUsage;
 import io.surestate.api.v1.Task;
 import io.surestate.cli.output.Ages;
 import io.surestate.cli.output.Table;
+import io.surestate.cli.output.TypeText;
 import io.surestate.manifest.dialect.EnumNames;
 import java.util.stream.Collectors;
 
@@ -36,7 +37,7 @@ final class JobView {
                         job.getSpec().getLabelsList().stream()
                                 .map(label -> label.getKey() + "=" + label.getValue())
                                 .collect(Collectors.joining(", ")))
-                .row("Type:", EnumNames.shortName(job.getSpec().getType().getValueDescriptor()))
+                .row("Type:", TypeText.explained(job.getSpec()))
                 .row("Phase:", EnumNames.shortName(status.getPhase().getValueDescriptor()))
                 .pair("Reason:", status.getReason())
                 .pair("Waits for:", reply.getPendingReason())

@@ -76,6 +76,13 @@ final class SchedulingOptions {
     @Option(names = "--trusted", description = "Run only on nodes with a valid attestation verdict.")
     private Optional<Boolean> trusted = Optional.empty();
 
+    @Option(
+            names = "--type",
+            paramLabel = "TYPE",
+            description =
+                    "AI_TRAINING, HPC, INFERENCE, SERVICE or BATCH; selects the placement rules. Default: recognized from the job.")
+    private Optional<String> type = Optional.empty();
+
     @Option(names = "--priority", paramLabel = "N", description = "Higher is placed first; -1000 to 1000. Default: 0.")
     private Optional<Integer> priority = Optional.empty();
 
@@ -101,6 +108,7 @@ final class SchedulingOptions {
         notBefore.ifPresent(text -> spec.setNotBeforeMillis(Times.futureMillis("--not-before", text, submitter.now())));
         deadline.ifPresent(text -> spec.setDeadlineMillis(Times.futureMillis("--deadline", text, submitter.now())));
         array.ifPresent(text -> spec.setArray(Values.array("--array", text)));
+        type.ifPresent(text -> spec.setType(Values.jobType("--type", text)).clearClassification());
         hold.ifPresent(spec::setHeld);
         trusted.ifPresent(spec::setTrusted);
         priority.ifPresent(spec::setPriority);

@@ -7,6 +7,7 @@ import io.surestate.api.v1.JobExplanation;
 import io.surestate.api.v1.StartBasis;
 import io.surestate.cli.output.Ages;
 import io.surestate.cli.output.Table;
+import io.surestate.cli.output.TypeText;
 
 /** Formats the explanation of a job. */
 public final class ExplanationView {
@@ -18,6 +19,7 @@ public final class ExplanationView {
         long start = why.getExpectedStartMillis();
         Table head = new Table()
                 .row("Job:", reply.getName())
+                .pair("Type:", reply.hasClassification() ? TypeText.explained(reply.getClassification()) : "")
                 .row("Waits for:", why.getReason())
                 .pair("Binding constraint:", why.getBindingConstraint())
                 .pair(

@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class RulesSet extends ClusterCommand {
 
-    @Parameters(index = "0", paramLabel = "TYPE", description = "AI_TRAINING, HPC, BATCH or SERVICE.")
+    @Parameters(index = "0", paramLabel = "TYPE", description = "AI_TRAINING, HPC, BATCH, SERVICE or INFERENCE.")
     private TypeName type = TypeName.BATCH;
 
     @Parameters(index = "1..*", paramLabel = "RULE=N", description = "Weight from 0 to 100; 0 disables the rule.")

@@ -7,7 +7,8 @@ enum TypeName {
     AI_TRAINING(JobType.JOB_TYPE_AI_TRAINING),
     HPC(JobType.JOB_TYPE_HPC),
     BATCH(JobType.JOB_TYPE_BATCH),
-    SERVICE(JobType.JOB_TYPE_SERVICE);
+    SERVICE(JobType.JOB_TYPE_SERVICE),
+    INFERENCE(JobType.JOB_TYPE_INFERENCE);
 
     private final JobType type;
 

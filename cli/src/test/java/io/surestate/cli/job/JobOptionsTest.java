@@ -42,7 +42,7 @@ class JobOptionsTest {
     void optionsMeanTheSameAsAJobFile(boolean asDirectives) {
         String options =
                 "-n 4 --gres=gpu:2 --mem 4G --env DATA --chdir /w --output out/%x.log --error e.log --time 30 --not-before 2027-01-01T00:00Z --deadline 2027-01-02T00:00Z"
-                        + " --after a --after-ok b,c --after-any d --dependency afternotok:e --array 0-9%2 --label k=v --annotation n=x=y --hold --priority -3 --node-selector ssd --exclusive";
+                        + " --after a --after-ok b,c --after-any d --dependency afternotok:e --array 0-9%2 --label k=v --annotation n=x=y --hold --type inference --priority -3 --node-selector ssd --exclusive";
         JobSpec.Builder spec = (asDirectives
                         ? submit("#!/bin/sh\n#SURESTATE " + options, "job submit -f -")
                         : submit("", "job run " + options + " -- x"))
@@ -51,7 +51,7 @@ class JobOptionsTest {
 
         assertThat(spec.build()).isEqualTo(submit("""
     name: same
-    type: BATCH
+    type: INFERENCE
     timeLimit: 30m
     notBefore: 2027-01-01T00:00:00Z
     deadline: 2027-01-02T00:00:00Z

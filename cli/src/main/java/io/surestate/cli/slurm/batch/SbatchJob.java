@@ -3,7 +3,6 @@ package io.surestate.cli.slurm.batch;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
-import io.surestate.api.v1.JobType;
 import io.surestate.api.v1.Label;
 import io.surestate.api.v1.LeaseEnd;
 import io.surestate.api.v1.NodeSpec;
@@ -129,8 +128,8 @@ public final class SbatchJob {
     }
 
     private JobSpec.Builder scheduling() {
-        JobSpec.Builder spec =
-                JobSpec.newBuilder().setType(JobType.JOB_TYPE_BATCH).setHeld(options.has("hold"));
+        JobSpec.Builder spec = JobSpec.newBuilder().setHeld(options.has("hold"));
+        options.get("type", Values::jobType).ifPresent(spec::setType);
         options.get("time", Times::limitMillis).ifPresent(spec::setTimeLimitMillis);
         options.get("stop-grace", Times::graceMillis).ifPresent(spec::setStopGraceMillis);
         options.get("begin", this::time).ifPresent(spec::setNotBeforeMillis);

@@ -16,7 +16,7 @@ public final class SbatchOptions {
     mem= mem-per-cpu= mem-per-gpu= gres= gpus|G= gpus-per-node= gpus-per-task= gpu-bind= licenses|L= exclusive?
     constraint|C= nodelist|w= exclude|x= time|t= begin|b= deadline= dependency|d= hold|H nice? priority=
     job-name|J= comment= chdir|workdir|D= output|o= error|e= open-mode= export= signal= test-only quiet|Q verbose|v
-    input|i= propagate? nodefile|F= tres-per-task= stop-grace=
+    input|i= propagate? nodefile|F= tres-per-task= stop-grace= type=
     """ + ContainerJob.OPTIONS;
     public static final OptionSyntax SBATCH = new OptionSyntax(
             SHARED + UnsupportedOptions.IGNORED_BY_SBATCH
@@ -83,10 +83,11 @@ public final class SbatchOptions {
             "tres-per-task",
             "distribution",
             "container",
-            "stop-grace");
+            "stop-grace",
+            "type");
 
     private static final Map<String, String> IRREGULAR_VARIABLES =
-            Map.of("mem", "mem-per-node", "time", "timelimit", "array", "array-inx");
+            Map.of("mem", "mem-per-node", "time", "timelimit", "array", "array-inx", "type", "job-type");
 
     private SbatchOptions() {}
 

@@ -2,6 +2,7 @@ package io.surestate.cli.slurm.batch;
 
 import io.surestate.api.Names;
 import io.surestate.api.v1.JobArray;
+import io.surestate.api.v1.JobType;
 import io.surestate.cli.CliException;
 import java.util.List;
 import java.util.Locale;
@@ -39,6 +40,17 @@ public final class Values {
         }
         int power = "KMGT".indexOf(Objects.requireNonNullElse(size.group(2), "M")) + 1;
         return (long) Math.scalb(Double.parseDouble(size.group(1)), 10 * power);
+    }
+
+    public static JobType jobType(String option, String text) {
+        return switch (text.toUpperCase(Locale.ROOT).replace('-', '_')) {
+            case "AI_TRAINING", "TRAINING" -> JobType.JOB_TYPE_AI_TRAINING;
+            case "HPC" -> JobType.JOB_TYPE_HPC;
+            case "INFERENCE" -> JobType.JOB_TYPE_INFERENCE;
+            case "SERVICE" -> JobType.JOB_TYPE_SERVICE;
+            case "BATCH" -> JobType.JOB_TYPE_BATCH;
+            default -> throw bad(option, text, "AI_TRAINING, HPC, INFERENCE, SERVICE or BATCH");
+        };
     }
 
     /** The server checks the indices. */

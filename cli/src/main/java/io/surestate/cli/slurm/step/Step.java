@@ -51,7 +51,8 @@ public final class Step {
         if (options.has("test-only")) {
             return ExitCode.DONE;
         }
-        List<String> ofJobs = Stream.of("stop-grace", "begin", "deadline", "dependency", "signal", "constraint", "pty")
+        List<String> ofJobs = Stream.of(
+                        "stop-grace", "type", "begin", "deadline", "dependency", "signal", "constraint", "pty")
                 .filter(options::has)
                 .toList();
         if (!ofJobs.isEmpty()) {
