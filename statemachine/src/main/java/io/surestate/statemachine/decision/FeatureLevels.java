@@ -79,6 +79,9 @@ public final class FeatureLevels {
     /** Jobs and tenants can be isolated, and the allocations of an isolated job record its source ports. */
     public static final int NETWORK_SEGMENTS = 8;
 
+    /** Tenants can opt in to pre-allocation. */
+    public static final int PREALLOCATION = 8;
+
     /** Highest level whose entries this build applies; of new clusters. */
     public static final int NEWEST = 8;
 

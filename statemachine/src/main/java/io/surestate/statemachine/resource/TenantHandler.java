@@ -73,6 +73,9 @@ public final class TenantHandler {
         if (update.hasPreemptLowerPriority()) {
             tenant.setPreemptLowerPriority(update.getPreemptLowerPriority());
         }
+        if (update.hasPreallocate()) {
+            tenant.setPreallocate(update.getPreallocate());
+        }
         if (update.getIdlePolicy().getWarnAfterMillis() > 0) {
             tenant.setIdlePolicy(update.getIdlePolicy());
         } else if (update.hasIdlePolicy()) {
@@ -95,6 +98,9 @@ public final class TenantHandler {
 
     /** The feature level from which all servers apply this update alike. */
     public static int levelFor(TenantUpdate update) {
+        if (update.hasPreallocate()) {
+            return FeatureLevels.PREALLOCATION;
+        }
         if (update.hasIdlePolicy()) {
             return FeatureLevels.IDLE_POLICY;
         }

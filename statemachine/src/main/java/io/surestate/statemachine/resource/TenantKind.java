@@ -48,6 +48,7 @@ public final class TenantKind extends ResourceKind<Tenant> {
                 .setNetwork(NetworkPolicy.newBuilder()
                         .setIsolate(tenant.getNetwork().getIsolate())
                         .addAllAllow(tenant.getNetwork().getAllowList()))
+                .setPreallocate(tenant.getPreallocate())
                 .setPreemptLowerPriority(tenant.getPreemptLowerPriority()));
     }
 

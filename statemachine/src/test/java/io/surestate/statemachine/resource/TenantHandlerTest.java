@@ -63,6 +63,23 @@ class TenantHandlerTest {
     }
 
     @Test
+    void preallocationNeedsItsLevelAndStaysUntilItIsTurnedOff() {
+        raise();
+        assertThat(put(true, "a", tenant -> tenant.setPreallocate(true))
+                        .getRejected()
+                        .getMessage())
+                .startsWith("feature level");
+
+        cluster.run(Commands.raiseLevel(FeatureLevels.PREALLOCATION));
+        put(true, "a", tenant -> tenant.setPreallocate(true));
+        Tenant changed = put(false, "a", tenant -> tenant.setWeight(2)).getTenant();
+        assertThat(ResourceKinds.TENANT.admit(changed).getPreallocate()).isTrue();
+        assertThat(put(false, "a", tenant -> tenant.setPreallocate(false)).getTenant())
+                .returns("a", Tenant::getName)
+                .returns(false, Tenant::getPreallocate);
+    }
+
+    @Test
     void needsItsFeatureLevel() {
         cluster.run(Commands.raiseLevel(FeatureLevels.TENANTS - 1));
         List<Outcome> outcomes = List.of(
