@@ -1,0 +1,61 @@
+package io.surestate.scheduler.demand;
+
+import io.surestate.api.JobTypes;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobType;
+import io.surestate.api.v1.Task;
+import io.surestate.api.v1.TaskGroup;
+import io.surestate.scheduler.tenant.Quantities;
+import io.surestate.scheduler.tenant.QuotaMeter;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * Resources that some tasks of a job held together.
+ *
+ * @param from a timestamp
+ * @param to a timestamp; {@link #RUNNING} = they still hold them
+ * @param tasks how many
+ * @param each what one of them requests
+ */
+public record Holding(String tenant, JobType type, long from, long to, int tasks, Quantities each) {
+    public static final long RUNNING = Long.MAX_VALUE;
+
+    /** What the tasks of a job have held: for each group, its ended and its running tasks with their mean times. */
+    public static List<Holding> of(Job job, Collection<Task> tasks, QuotaMeter meter) {
+        Map<String, List<Task>> byGroup = tasks.stream()
+                .filter(task -> task.getStartedMillis() != 0)
+                .collect(Collectors.groupingBy(Task::getGroup, LinkedHashMap::new, Collectors.toList()));
+        List<Holding> holdings = new ArrayList<>();
+        for (TaskGroup group : job.getSpec().getGroupsList()) {
+            byGroup.getOrDefault(group.getName(), List.of()).stream()
+                    .collect(Collectors.partitioningBy(task -> end(job, task) == 0))
+                    .values()
+                    .stream()
+                    .filter(alike -> !alike.isEmpty())
+                    .forEach(alike -> holdings.add(of(job, alike, meter.perTask(group.getResources()))));
+        }
+        return List.copyOf(holdings);
+    }
+
+    private static Holding of(Job job, List<Task> alike, Quantities each) {
+        long from = alike.stream().mapToLong(Task::getStartedMillis).sum() / alike.size();
+        long to = alike.stream().mapToLong(task -> end(job, task)).sum() / alike.size();
+        return new Holding(
+                job.getTenant(), JobTypes.effective(job.getSpec()), from, to == 0 ? RUNNING : to, alike.size(), each);
+    }
+
+    private static long end(Job job, Task task) {
+        return task.getFinishedMillis() != 0
+                ? task.getFinishedMillis()
+                : job.getStatus().getFinishedMillis();
+    }
+
+    double amount(String resource) {
+        return each.get(resource).doubleValue() * tasks;
+    }
+}

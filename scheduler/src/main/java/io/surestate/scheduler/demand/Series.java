@@ -1,0 +1,24 @@
+package io.surestate.scheduler.demand;
+
+import io.surestate.api.v1.JobType;
+
+/**
+ * Names one resource of some jobs.
+ *
+ * @param tenant empty = all
+ * @param type unspecified = all
+ */
+public record Series(String tenant, JobType type, String resource) {
+    /** Of all jobs. */
+    public static Series ofCluster(String resource) {
+        return new Series("", JobType.JOB_TYPE_UNSPECIFIED, resource);
+    }
+
+    public Series ofAllTenants() {
+        return new Series("", type, resource);
+    }
+
+    public Series ofAllTypes() {
+        return new Series(tenant, JobType.JOB_TYPE_UNSPECIFIED, resource);
+    }
+}

@@ -1,0 +1,5 @@
+/** Forecasts of the resources that jobs will hold. Pure. */
+@NullMarked
+package io.surestate.scheduler.demand;
+
+import org.jspecify.annotations.NullMarked;
