@@ -3,6 +3,7 @@ package io.surestate.scheduler.calendar;
 import io.surestate.api.v1.AdvanceReservation;
 import java.util.Collection;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The present or next window of each advance reservation, at one moment. Immutable. */
 public record ReservationCalendar(List<Window> windows, long now) {
@@ -12,6 +13,20 @@ public record ReservationCalendar(List<Window> windows, long now) {
                         .flatMap(reservation -> Window.notEndedAt(reservation, now).stream())
                         .toList(),
                 now);
+    }
+
+    /** With the windows of these as well. */
+    public ReservationCalendar with(List<PreallocatedNodes> preallocated) {
+        return preallocated.isEmpty()
+                ? this
+                : new ReservationCalendar(
+                        Stream.concat(
+                                        windows.stream(),
+                                        preallocated.stream()
+                                                .filter(kept -> !kept.names().isEmpty())
+                                                .map(kept -> kept.window(now)))
+                                .toList(),
+                        now);
     }
 
     /**

@@ -9,13 +9,18 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 
-/** One window of an advance reservation; the end is not part of it. */
-public record Window(AdvanceReservation reservation, long start, long end) {
+/**
+ * One window of an advance reservation; the end is not part of it.
+ *
+ * @param preallocated whether the leader has made it for a recurring job; then it preempts nothing
+ */
+public record Window(AdvanceReservation reservation, long start, long end, boolean preallocated) {
     /**
      * The first window that has not ended at this time. Recurring windows keep their local time. One that falls into a
      * daylight-saving gap starts later by the gap's length; one at a repeated time starts at the first of the two.
@@ -53,7 +58,7 @@ public record Window(AdvanceReservation reservation, long start, long end) {
     }
 
     private static Window at(AdvanceReservation reservation, long start) {
-        return new Window(reservation, start, start + reservation.getDurationMillis());
+        return new Window(reservation, start, start + reservation.getDurationMillis(), false);
     }
 
     public String name() {
@@ -69,9 +74,16 @@ public record Window(AdvanceReservation reservation, long start, long end) {
         return !Collections.disjoint(reservation.getTenantsList(), path);
     }
 
+    /** Names a pre-allocation without spelling out its tenant or job, since other tenants read it. */
+    static String alias(String name) {
+        return HexFormat.of().toHexDigits(name.hashCode());
+    }
+
     /** For display. */
     public String describe() {
-        return "reservation " + name() + " (" + Words.counted(reservation.getNodesCount(), "node") + ", "
+        return (preallocated ? "pre-allocation " + alias(name()) + " for a recurring job" : "reservation " + name())
+                + " ("
+                + Words.counted(reservation.getNodesCount(), "node") + ", "
                 + Instant.ofEpochSecond(start / 1_000) + " to " + Instant.ofEpochSecond(end / 1_000)
                 + (reservation.getRepeat() == Recurrence.RECURRENCE_UNSPECIFIED ? "" : ", recurring") + ")";
     }

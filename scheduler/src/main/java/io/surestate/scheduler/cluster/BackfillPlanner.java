@@ -9,7 +9,6 @@ import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.PoolScheduler;
-import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.tenant.Quantities;
 import io.surestate.scheduler.tenant.TenantUsage;
@@ -122,8 +121,7 @@ final class BackfillPlanner {
     }
 
     private List<Window> closedTo(PendingJobs.Entry job, long start) {
-        return ReservationCalendar.at(tracker.state().policy().reservations(), start)
-                .closedTo(tracker.tree().path(job.job().getTenant()), JobFacts.limit(job.job()));
+        return tracker.calendar(start).closedTo(tracker.tree().path(job.job().getTenant()), JobFacts.limit(job.job()));
     }
 
     private static boolean isClear(BackfillReservation reservation, List<Window> closed) {
@@ -205,7 +203,7 @@ final class BackfillPlanner {
         return staying.violation(tenant, request).isEmpty();
     }
 
-    private static Set<String> nodes(PoolScheduler scheduler, PlacementView view, PendingGang gang, NodeScope scope) {
+    static Set<String> nodes(PoolScheduler scheduler, PlacementView view, PendingGang gang, NodeScope scope) {
         scheduler.show(view);
         return scheduler.take(gang, scope).stream()
                 .flatMap(placed -> placed.getPlacementsList().stream())

@@ -11,11 +11,13 @@ import io.surestate.api.v1.Plan;
 import io.surestate.api.v1.PlanMode;
 import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.PoolScheduler;
+import io.surestate.scheduler.calendar.PreallocatedNodes;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.queue.JobQueue;
 import io.surestate.scheduler.queue.QueueOrder;
 import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.queue.RunHistory;
+import io.surestate.scheduler.recurring.RecurringJobs;
 import io.surestate.scheduler.tenant.DecayedUsage;
 import io.surestate.scheduler.tenant.Quantities;
 import io.surestate.scheduler.tenant.TenantUsage;
@@ -60,6 +62,7 @@ public final class ClusterQueue {
     private final SchedulingPass.Parts parts;
     private final Preemptor preemptor;
     private final Growth growth;
+    private final Preallocator preallocator;
     private final Map<String, String> conflicts = new ConcurrentHashMap<>();
     private volatile Optional<BackfillReservation> head = Optional.empty();
     /** Why the head did not fit; its class also records the failures of jobs behind it. */
@@ -95,6 +98,7 @@ public final class ClusterQueue {
                 new SearchBudget());
         this.preemptor = new Preemptor(tracker, pending);
         this.growth = new Growth(tracker, scheduler, backoff);
+        this.preallocator = new Preallocator(tracker, pending);
     }
 
     /** A queue for simulations that has the snapshot's running jobs and none that are pending. It does not learn. */
@@ -106,6 +110,7 @@ public final class ClusterQueue {
                 .map(JobEntry::job)
                 .filter(job -> job.getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING)
                 .forEach(queue::update);
+        queue.tracker.setPreallocated(snapshot.preallocated());
         queue.head = snapshot.head();
         queue.parts.heads().adopt(snapshot.head());
         return queue;
@@ -118,6 +123,9 @@ public final class ClusterQueue {
             changed |= !state.growing().isEmpty();
             tracker.follow(state, now + state.meta().getWallOffsetMillis());
             pending.queue().setStarvationLimit(JobFacts.settings(state.meta()).getStarvationLimitMillis());
+            if (learns) {
+                preallocator.followTenants();
+            }
         }
         delayed.takeDue(now).forEach(this::reload);
     }
@@ -147,6 +155,7 @@ public final class ClusterQueue {
             // A stopping job keeps its timer, or the job that waits for its nodes could lose its reservation.
             expiries.clear(uid);
         }
+        preallocator.update(job);
         if (status.getFinishedMillis() != 0) {
             finished(job);
         }
@@ -178,6 +187,16 @@ public final class ClusterQueue {
         changed = true;
     }
 
+    /** What it knows of the tenants that opted in to pre-allocation; the caller may add their past runs. Any thread. */
+    public RecurringJobs recurringJobs() {
+        return preallocator.recurringJobs();
+    }
+
+    /** The recurring jobs that are expected, with the nodes kept for them. Any thread. */
+    public List<PreallocatedNodes> preallocated() {
+        return preallocator.published();
+    }
+
     /** The number of queued jobs. */
     public int size() {
         return pending.queue().size();
@@ -188,7 +207,7 @@ public final class ClusterQueue {
         if (changed || passedAt != tracker.releases()) {
             return now;
         }
-        long timed = Math.min(wakeAt, Math.min(calendarChangeAt, refreshAt));
+        long timed = Math.min(Math.min(wakeAt, preallocator.dueAt()), Math.min(calendarChangeAt, refreshAt));
         long offset = tracker.state().meta().getWallOffsetMillis();
         return Math.min(
                 Math.min(timed == Long.MAX_VALUE ? timed : timed - offset, delayed.earliest()),
@@ -197,6 +216,9 @@ public final class ClusterQueue {
 
     /** The next plan, if there is any. Its result must reach {@link #planned} before the next call. */
     public Optional<Plan> plan(NodeSignals signals) {
+        if (preallocator.dueAt() <= timestamp()) {
+            preallocator.refresh(timestamp());
+        }
         if (nextPlanMillis() > now) {
             return Optional.empty();
         }
@@ -204,8 +226,7 @@ public final class ClusterQueue {
             refreshAt = Long.MAX_VALUE;
             tracker.released();
         }
-        ReservationCalendar calendar =
-                ReservationCalendar.at(tracker.state().policy().reservations(), timestamp());
+        ReservationCalendar calendar = tracker.calendar(timestamp());
         calendarChangeAt = calendar.nextChange();
         preemptionDue |= (changed || passedAt != tracker.releases()) && canPreempt();
         boolean preemptionLate =
@@ -301,8 +322,7 @@ public final class ClusterQueue {
     public boolean wouldStart(Job job) {
         Optional<BackfillReservation> before = head;
         pending.put(job, now);
-        List<GangPlacement> gangs =
-                start(ReservationCalendar.at(tracker.state().policy().reservations(), timestamp()), NodeSignals.NONE);
+        List<GangPlacement> gangs = start(tracker.calendar(timestamp()), NodeSignals.NONE);
         if (!gangs.isEmpty()) {
             tracker.released();
         }
@@ -325,7 +345,7 @@ public final class ClusterQueue {
     public Reserved reservedAgainst(Job job) {
         Reserved backfill = head.map(BackfillReservation::reserved).orElse(Reserved.NOTHING);
         Set<String> nodes = new TreeSet<>(backfill.nodes());
-        ReservationCalendar.at(tracker.state().policy().reservations(), timestamp())
+        tracker.calendar(timestamp())
                 .closedTo(tracker.tree().path(job.getTenant()), JobFacts.limit(job))
                 .forEach(window -> nodes.addAll(window.reservation().getNodesList()));
         return new Reserved(nodes, backfill.consumables());

@@ -111,6 +111,7 @@ final class HeadReservations {
             PendingJobs.Entry job, List<PlannedGang> started, long now, boolean tentative) {
         boolean noEnds = expiries.all().isEmpty()
                 && tracker.state().policy().reservations().isEmpty()
+                && tracker.preallocated().isEmpty()
                 && started.stream().noneMatch(gang -> gang.job().hasLimit());
         if (noEnds || job.requests().noStartTimeAt == tracker.releases() || !maySearch(hasWaitedLong(job, now), now)) {
             return Optional.empty();

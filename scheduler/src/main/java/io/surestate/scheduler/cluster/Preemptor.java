@@ -52,6 +52,9 @@ final class Preemptor {
         ClusterState state = tracker.state();
         Map<String, Window> intruders = new TreeMap<>();
         for (Window window : calendar.active()) {
+            if (window.preallocated()) {
+                continue;
+            }
             window.reservation().getNodesList().stream()
                     .flatMap(node -> state.node(node).stream())
                     .flatMap(node -> node.allocations().stream())

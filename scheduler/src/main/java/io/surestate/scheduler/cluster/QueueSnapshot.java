@@ -3,6 +3,7 @@ package io.surestate.scheduler.cluster;
 import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.TenantStatus;
+import io.surestate.scheduler.calendar.PreallocatedNodes;
 import io.surestate.scheduler.queue.RunHistory;
 import io.surestate.scheduler.tenant.DecayedUsage;
 import io.surestate.statemachine.state.ClusterState;
@@ -26,6 +27,7 @@ public record QueueSnapshot(
         RunHistory history,
         DecayedUsage past,
         Optional<BackfillReservation> head,
+        List<PreallocatedNodes> preallocated,
         List<Position> first,
         List<Position> selected,
         int selectedJobs,
@@ -41,7 +43,8 @@ public record QueueSnapshot(
 
     /** The same queue on a later state. */
     public QueueSnapshot withState(ClusterState later) {
-        return new QueueSnapshot(later, clusterMillis, history, past, head, first, selected, selectedJobs, tenants);
+        return new QueueSnapshot(
+                later, clusterMillis, history, past, head, preallocated, first, selected, selectedJobs, tenants);
     }
 
     /** As a timestamp. */

@@ -206,12 +206,29 @@ final class SchedulingPass implements Capacity, Reservation {
                 .filter(tried -> tried.placement().isPresent())
                 .findFirst()
                 .orElseGet(() -> placer.place(gang, requests.tenant(), quota, scope));
+        if (result.placement().isEmpty() && restrictions.backfill() != 0) {
+            result = preallocated(requests, limit)
+                    .map(nodes -> placer.place(gang, requests.tenant(), quota, nodes))
+                    .filter(tried -> tried.placement().isPresent())
+                    .orElse(result);
+        }
         if (result.placement().isEmpty()) {
             failed(entry, restrictions, scope, result.violation());
         } else {
             requests.placed(tracker.inventory());
         }
         return result.placement();
+    }
+
+    /** The nodes of its tenant's pre-allocations that are due. They are within its guarantee, which overrides the backfill reservation of another tenant. */
+    private Optional<NodeScope> preallocated(RequestClass requests, long limit) {
+        List<Window> own = calendar.active().stream()
+                .filter(window -> window.preallocated() && window.admits(List.of(requests.tenant())))
+                .toList();
+        return head.filter(other -> !own.isEmpty() && !other.job().getTenant().equals(requests.tenant()))
+                .map(other -> NodeScope.outside(closedTo(requests, limit))
+                        .without(new Reserved(Set.of(), other.reserved().consumables()))
+                        .filter(node -> own.stream().anyMatch(window -> window.hasNode(node))));
     }
 
     /** Reserved nodes that this job may use and most others may not, so that the others find free nodes. */

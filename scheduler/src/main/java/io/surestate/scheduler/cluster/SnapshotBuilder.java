@@ -50,6 +50,7 @@ final class SnapshotBuilder {
                 history,
                 tracker.past().copy(),
                 head,
+                tracker.preallocated(),
                 List.copyOf(first),
                 List.copyOf(listed),
                 selectedJobs,

@@ -5,6 +5,8 @@ import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.NodeSpec;
+import io.surestate.scheduler.calendar.PreallocatedNodes;
+import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.tenant.DecayedUsage;
 import io.surestate.scheduler.tenant.FairShare;
 import io.surestate.scheduler.tenant.Quantities;
@@ -36,6 +38,7 @@ final class UsageTracker {
     private TenantUsage usage = new TenantUsage(new TenantTree(List.of()));
     private Quantities capacity = Quantities.ZERO;
     private DecayedUsage past;
+    private List<PreallocatedNodes> preallocated = List.of();
     private long releases;
     private long inventory;
 
@@ -62,6 +65,22 @@ final class UsageTracker {
 
     DecayedUsage past() {
         return past;
+    }
+
+    List<PreallocatedNodes> preallocated() {
+        return preallocated;
+    }
+
+    void setPreallocated(List<PreallocatedNodes> changed) {
+        if (!changed.equals(preallocated)) {
+            preallocated = changed;
+            released();
+        }
+    }
+
+    /** Advance reservations and pre-allocations at a timestamp. */
+    ReservationCalendar calendar(long time) {
+        return ReservationCalendar.at(state.policy().reservations(), time).with(preallocated);
     }
 
     CompletingJobs completing() {

@@ -13,11 +13,14 @@ import java.util.List;
 public record ReservationFilter(List<Window> closed) implements NodeFilter {
     public static final String NAME = "reservation";
 
+    /** Its name if all windows are pre-allocations. */
+    public static final String PREALLOCATION = "preallocation";
+
     private static final int LISTED_MAX = 4;
 
     @Override
     public String name() {
-        return NAME;
+        return closed.stream().allMatch(Window::preallocated) ? PREALLOCATION : NAME;
     }
 
     @Override

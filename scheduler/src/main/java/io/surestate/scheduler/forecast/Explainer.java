@@ -182,6 +182,7 @@ public final class Explainer {
                                 snapshot.predict(job).orElse(JobFacts.limit(job)),
                                 snapshot.now()));
         List<Window> closed = ReservationCalendar.at(snapshot.state().policy().reservations(), snapshot.now())
+                .with(snapshot.preallocated())
                 .closedTo(
                         new TenantTree(snapshot.state().policy().tenants()).path(job.getTenant()), JobFacts.limit(job));
         List<NodeFilter> filters = NodeFilters.ofJob(
@@ -283,6 +284,9 @@ public final class Explainer {
         }
         if (explanation.getBindingConstraint().equals(ReservationFilter.NAME)) {
             return Stream.of("a time limit that fits between the reservation's windows, or its deletion");
+        }
+        if (explanation.getBindingConstraint().equals(ReservationFilter.PREALLOCATION)) {
+            return Stream.of("a time limit that ends before the recurring job is due, or else the starvation limit");
         }
         if (explanation.getBindingConstraint().equals(TrustedFilter.NAME)) {
             return Stream.of("more nodes with a valid attestation verdict; ssctl node get shows why a node has none");

@@ -156,7 +156,10 @@ public final class Forecast {
     private void advance(int endsPerStep) {
         // Recurring reservations have timers for ever; those that change nothing are skipped.
         boolean repeating = idleTimers
-                > IDLE_TIMERS_MAX + 2 * snapshot.state().policy().reservations().size();
+                > IDLE_TIMERS_MAX
+                        + 2
+                                * (snapshot.state().policy().reservations().size()
+                                        + snapshot.preallocated().size());
         long timer = repeating ? Long.MAX_VALUE : queue.nextPlanMillis();
         long nextEnd = ends.isEmpty() ? Long.MAX_VALUE : ends.element().time() - offset;
         complete = timer == Long.MAX_VALUE && nextEnd == Long.MAX_VALUE;

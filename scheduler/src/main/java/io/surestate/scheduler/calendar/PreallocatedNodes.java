@@ -1,0 +1,61 @@
+package io.surestate.scheduler.calendar;
+
+import io.surestate.api.v1.AdvanceReservation;
+import io.surestate.api.v1.Preallocation;
+import io.surestate.scheduler.recurring.RecurringJob;
+import io.surestate.scheduler.recurring.Rhythm;
+import java.util.Collection;
+import java.util.List;
+import java.util.TreeSet;
+
+/**
+ * Nodes that are kept free for the next run of a recurring job.
+ *
+ * @param nodes a reservation without times; without nodes if nothing is kept
+ * @param reason why nothing is kept
+ */
+public record PreallocatedNodes(RecurringJob job, AdvanceReservation nodes, String reason) {
+    public static PreallocatedNodes of(RecurringJob job, Collection<String> nodes) {
+        return new PreallocatedNodes(
+                job,
+                AdvanceReservation.newBuilder()
+                        .setName(key(job))
+                        .addTenants(job.tenant())
+                        .addAllNodes(new TreeSet<>(nodes))
+                        .build(),
+                "");
+    }
+
+    public static PreallocatedNodes none(RecurringJob job, String reason) {
+        return new PreallocatedNodes(job, AdvanceReservation.getDefaultInstance(), reason);
+    }
+
+    /** No advance reservation has such a name. */
+    private static String key(RecurringJob job) {
+        return job.tenant() + "/" + job.latest().kind();
+    }
+
+    public List<String> names() {
+        return nodes.getNodesList();
+    }
+
+    /** The first window that has not ended at this time, if the job keeps coming. */
+    public Window window(long time) {
+        Rhythm rhythm = job.rhythm();
+        long later = Math.max(0, Math.floorDiv(time - rhythm.end(), rhythm.period()) + 1) * rhythm.period();
+        return new Window(nodes, rhythm.start() + later, rhythm.end() + later, true);
+    }
+
+    public Preallocation toMessage() {
+        return Preallocation.newBuilder()
+                .setName(Window.alias(key(job)))
+                .setTenant(job.tenant())
+                .setJob(job.latest().name())
+                .setPeriodMillis(job.rhythm().period())
+                .setStartMillis(job.rhythm().start())
+                .setExpiresMillis(job.rhythm().end())
+                .addAllNodes(names())
+                .setReason(reason)
+                .build();
+    }
+}

@@ -1,0 +1,46 @@
+package io.surestate.scheduler.cluster;
+
+import io.surestate.api.Dependency;
+import io.surestate.api.GroupSize;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.JobType;
+import io.surestate.scheduler.queue.QueuedJob;
+import io.surestate.scheduler.recurring.Arrival;
+import io.surestate.scheduler.tenant.Quantities;
+import io.surestate.scheduler.tenant.QuotaMeter;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/** What the detector of recurring jobs reads from jobs. Pure. */
+public final class JobArrivals {
+    private JobArrivals() {}
+
+    /**
+     * A job that has started, as a run that may recur. Runs of one job have the same user and {@link JobFacts#queued kind}, and
+     * as many tasks and devices. None for services, arrays and jobs that others or their dependencies started.
+     */
+    public static Optional<Arrival> of(Job job) {
+        JobSpec spec = job.getSpec();
+        if (JobFacts.startedAt(job) == 0
+                || !JobFacts.isOwn(job)
+                || spec.getType() == JobType.JOB_TYPE_SERVICE
+                || spec.hasArray()
+                || job.hasElement()
+                || !Dependency.listOf(spec.getDependencies()).isEmpty()) {
+            return Optional.empty();
+        }
+        QueuedJob queued = JobFacts.queued(0, job, Quantities.ZERO);
+        long devices = new QuotaMeter(List.of()).atLeast(spec).devices().longValue();
+        long finished = job.getStatus().getFinishedMillis();
+        return Optional.of(new Arrival(
+                job.getTenant(),
+                Objects.hash(queued.user(), queued.kind(), GroupSize.places(spec), devices),
+                job.getName(),
+                Math.max(job.getCreatedMillis(), spec.getNotBeforeMillis()),
+                finished == 0 ? Arrival.RUNNING : Math.max(0, finished - JobFacts.startedAt(job)),
+                JobFacts.needs(spec),
+                JobFacts.limit(job)));
+    }
+}

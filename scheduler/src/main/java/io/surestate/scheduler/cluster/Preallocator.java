@@ -1,0 +1,173 @@
+package io.surestate.scheduler.cluster;
+
+import io.surestate.api.limits.DemandLimits;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.Tenant;
+import io.surestate.scheduler.calendar.PreallocatedNodes;
+import io.surestate.scheduler.queue.QueuedJob;
+import io.surestate.scheduler.recurring.RecurringJob;
+import io.surestate.scheduler.recurring.RecurringJobs;
+import io.surestate.scheduler.recurring.Rhythm;
+import io.surestate.scheduler.tenant.TenantTree;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * Keeps nodes free for the recurring jobs of tenants that opted in, as windows in the reservation calendar. Soft state,
+ * which a new leader derives again. Times are timestamps. Not thread-safe, except where a method says otherwise.
+ */
+final class Preallocator {
+    /** Running jobs and nodes change, so the choice of nodes is checked this often. */
+    private static final long REFRESH_MILLIS = 60_000;
+    /** News wait for at most this long. */
+    private static final long REFRESH_MILLIS_MIN = 1_000;
+    /** Of each tenant and priority, the first jobs are checked for starvation. */
+    private static final int OVERDUE_PER_QUEUE = 4;
+
+    private static final int OVERDUE_MAX = 16;
+
+    private final UsageTracker tracker;
+    private final PendingJobs pending;
+    private final PreallocationPlanner planner;
+    private final RecurringJobs recurring = new RecurringJobs();
+    private TenantTree tree = new TenantTree(List.of());
+    private Set<String> tenants = Set.of();
+    private long refreshedAt;
+    private long refreshAt = Long.MAX_VALUE;
+    private long version;
+    private long inventory;
+    private volatile List<PreallocatedNodes> published = List.of();
+
+    Preallocator(UsageTracker tracker, PendingJobs pending) {
+        this.tracker = tracker;
+        this.pending = pending;
+        this.planner = new PreallocationPlanner(tracker);
+    }
+
+    /** Any thread. */
+    RecurringJobs recurringJobs() {
+        return recurring;
+    }
+
+    /** Any thread. */
+    List<PreallocatedNodes> published() {
+        return published;
+    }
+
+    /** Call after the tracker has followed a state. */
+    void followTenants() {
+        if (tree.equals(tracker.tree())) {
+            return;
+        }
+        tree = tracker.tree();
+        Set<String> before = tenants;
+        tenants = tracker.state().policy().tenants().stream()
+                .filter(Tenant::getPreallocate)
+                .map(Tenant::getName)
+                .collect(Collectors.toCollection(TreeSet::new));
+        recurring.watch(tenants);
+        if (!before.containsAll(tenants)) {
+            tracker.state().jobs().forEach(entry -> update(entry.job()));
+        }
+        refreshAt = before.isEmpty() && tenants.isEmpty() ? refreshAt : 0;
+    }
+
+    void update(Job job) {
+        if (tenants.contains(job.getTenant())) {
+            JobArrivals.of(job).ifPresent(recurring::add);
+        }
+    }
+
+    /** When {@link #refresh} has work; {@link Long#MAX_VALUE} = never. */
+    long dueAt() {
+        boolean news = !tenants.isEmpty()
+                && (version != recurring.version() || (!published.isEmpty() && inventory != tracker.inventory()));
+        return news ? Math.min(refreshAt, refreshedAt + REFRESH_MILLIS_MIN) : refreshAt;
+    }
+
+    void refresh(long now) {
+        version = recurring.version();
+        inventory = tracker.inventory();
+        refreshedAt = now;
+        List<RecurringJob> expected = limited(recurring.expected(now));
+        List<PreallocatedNodes> before = published;
+        List<PreallocatedNodes> next = withoutStarving(planner.plan(expected, before, now), now);
+        before.stream().filter(old -> isOver(old, next)).forEach(old -> charge(old, expected, now));
+        published = next;
+        tracker.setPreallocated(
+                next.stream().filter(kept -> !kept.names().isEmpty()).toList());
+        long interval = planner.isUnfinished() ? REFRESH_MILLIS_MIN : REFRESH_MILLIS;
+        refreshAt = expected.stream()
+                .mapToLong(job -> Math.min(now + interval, job.rhythm().end()))
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    /** Tenants take turns, so that one with many jobs does not use up the cluster's limit. */
+    private static List<RecurringJob> limited(List<RecurringJob> expected) {
+        Map<String, Integer> counts = new TreeMap<>();
+        return expected.stream()
+                .map(job -> Map.entry(counts.merge(job.tenant(), 1, Integer::sum), job))
+                .toList()
+                .stream()
+                .filter(turn -> turn.getKey() <= DemandLimits.PREALLOCATIONS_PER_TENANT_MAX)
+                .sorted(Map.Entry.comparingByKey())
+                .limit(DemandLimits.PREALLOCATIONS_MAX)
+                .map(Map.Entry::getValue)
+                .toList();
+    }
+
+    /** Gives up the nodes that an overdue job of another tenant cannot do without. */
+    private List<PreallocatedNodes> withoutStarving(List<PreallocatedNodes> planned, long now) {
+        if (planned.stream().allMatch(kept -> kept.names().isEmpty())) {
+            return planned;
+        }
+        long overdueBefore = now - JobFacts.settings(tracker.state().meta()).getStarvationLimitMillis();
+        List<PendingJobs.Entry> overdue = pending.queue().firstOf(any -> true, OVERDUE_PER_QUEUE, now).stream()
+                .filter(job -> job.submitted() < overdueBefore)
+                .sorted(Comparator.comparingLong(QueuedJob::submitted))
+                .map(pending::of)
+                .filter(entry -> entry.requests().infeasibleAt != tracker.inventory()
+                        && Optional.ofNullable(entry.requests().lastFailure)
+                                .flatMap(RequestClass.Failure::violation)
+                                .isEmpty())
+                .limit(OVERDUE_MAX)
+                .toList();
+        List<PreallocatedNodes> kept = planned;
+        for (PendingJobs.Entry job : overdue) {
+            List<PreallocatedNodes> blocking = planner.blocking(job, kept, now);
+            kept = kept.stream()
+                    .map(one -> blocking.contains(one)
+                            ? PreallocatedNodes.none(one.job(), "an overdue job needs the nodes")
+                            : one)
+                    .toList();
+        }
+        return kept;
+    }
+
+    private static boolean isOver(PreallocatedNodes old, List<PreallocatedNodes> next) {
+        return !old.names().isEmpty()
+                && next.stream()
+                        .noneMatch(kept -> kept.job().isSameJob(old.job())
+                                && kept.job().rhythm().start()
+                                        < old.job().rhythm().end()
+                                && !kept.names().isEmpty());
+    }
+
+    /** Adds the time for which the nodes waited to the tenant's past usage, and for a job that did not come its usual run as well. */
+    private void charge(PreallocatedNodes over, List<RecurringJob> expected, long now) {
+        Rhythm rhythm = over.job().rhythm();
+        boolean missed = now >= rhythm.end() && expected.stream().noneMatch(over.job()::isSameJob);
+        long waited = Math.min(now, rhythm.end()) - rhythm.start();
+        if (waited > 0) {
+            long charged = waited + (missed ? over.job().runTime() : 0);
+            tracker.past().charge(over.job().tenant(), planner.capacity(over.names()), now - charged, now, now);
+        }
+    }
+}
