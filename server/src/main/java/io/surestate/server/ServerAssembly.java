@@ -32,6 +32,7 @@ import io.surestate.server.subsystem.job.JobSubsystem;
 import io.surestate.server.subsystem.ledger.LedgerSubsystem;
 import io.surestate.server.subsystem.monitoring.MonitoringSubsystem;
 import io.surestate.server.subsystem.node.NodeSubsystem;
+import io.surestate.server.subsystem.prediction.ForecastSubsystem;
 import io.surestate.server.subsystem.prediction.PredictionSubsystem;
 import io.surestate.server.subsystem.queue.QueueSubsystem;
 import io.surestate.server.subsystem.request.RequestSubsystem;
@@ -89,6 +90,7 @@ public final class ServerAssembly implements AutoCloseable {
         subsystems = List.of(
                 new JobSubsystem(server, core.scheduling(), nodes, prediction::admit),
                 prediction,
+                new ForecastSubsystem(server, prediction.feed(), core.scheduling(), core.historyReader()),
                 nodes,
                 new AttestationSubsystem(server, core.agents()),
                 new LedgerSubsystem(server),

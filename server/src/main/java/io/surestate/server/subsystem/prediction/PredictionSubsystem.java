@@ -31,6 +31,11 @@ public final class PredictionSubsystem implements Subsystem {
         return types.admit(state, job);
     }
 
+    /** For other subsystems to add their models to, before the server starts. */
+    public HistoryFeed feed() {
+        return feed;
+    }
+
     @Override
     public List<Controller> controllers() {
         return List.of(feed);

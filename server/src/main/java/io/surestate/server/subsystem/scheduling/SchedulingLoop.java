@@ -7,9 +7,11 @@ import io.surestate.api.v1.Plan;
 import io.surestate.log.v1.CommitPlan;
 import io.surestate.log.v1.Envelope;
 import io.surestate.scheduler.PlacementView;
+import io.surestate.scheduler.calendar.PreallocatedNodes;
 import io.surestate.scheduler.cluster.ClusterQueue;
 import io.surestate.scheduler.cluster.JobFacts;
 import io.surestate.scheduler.cluster.QueueSnapshot;
+import io.surestate.scheduler.recurring.RecurringJobs;
 import io.surestate.scheduler.rule.Rule;
 import io.surestate.scheduler.rule.Rules;
 import io.surestate.server.controller.Controller;
@@ -91,6 +93,16 @@ public final class SchedulingLoop implements Controller {
     /** A job's expected run time in milliseconds. Any thread. */
     public OptionalLong predict(Job job) {
         return queue.map(present -> present.predict(job)).orElse(OptionalLong.empty());
+    }
+
+    /** The detector of this term; empty unless this server leads. Any thread. */
+    public Optional<RecurringJobs> recurringJobs() {
+        return queue.map(ClusterQueue::recurringJobs);
+    }
+
+    /** The recurring jobs that are expected, with the nodes kept for them. Any thread. */
+    public List<PreallocatedNodes> preallocated() {
+        return queue.map(ClusterQueue::preallocated).orElse(List.of());
     }
 
     /** Reads the queue on the leader loop. Any thread. Fails with {@link Refused} unless this server leads. */

@@ -1,0 +1,64 @@
+package io.surestate.server.subsystem.prediction;
+
+import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.GetForecastRequest;
+import io.surestate.api.v1.GetForecastResponse;
+import io.surestate.scheduler.cluster.JobFacts;
+import io.surestate.scheduler.demand.DemandModel;
+import io.surestate.scheduler.demand.DemandReport;
+import io.surestate.scheduler.demand.Holding;
+import io.surestate.scheduler.tenant.QuotaMeter;
+import io.surestate.server.controller.ControllerContext;
+import io.surestate.server.error.Refused;
+import io.surestate.statemachine.state.ClusterState;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+
+/** Forecasts from finished and running jobs together. Only a leader knows the finished ones. Thread-safe, and too slow for the leader loop. */
+public final class DemandForecasts {
+    private final ControllerContext at;
+    private final HistoryFeed feed;
+    private final LearnedModel<DemandModel> model;
+
+    DemandForecasts(ControllerContext at, HistoryFeed feed) {
+        this.at = at;
+        this.feed = feed;
+        this.model =
+                feed.add(() -> new DemandModel(() -> meter(at.views().newest().state())));
+    }
+
+    /** As {@link DemandModel#clusterQuantile}, from now on; empty until this server leads and has read the history. */
+    public OptionalLong clusterQuantile(String resource, double probability, Duration ahead) {
+        ClusterState state = at.views().newest().state();
+        return feed.isTrained()
+                ? OptionalLong.of(model.get().clusterQuantile(resource, probability, ahead, live(state), now(state)))
+                : OptionalLong.empty();
+    }
+
+    GetForecastResponse.Builder report(GetForecastRequest request) {
+        if (!feed.isTrained()) {
+            throw Refused.of(
+                    ErrorCode.ERROR_CODE_UNAVAILABLE,
+                    "forecast: the leader is reading the job history (expected: a retry in a few seconds)");
+        }
+        ClusterState state = at.views().newest().state();
+        return DemandReport.of(model.get(), request, live(state), now(state)).setRevision(state.revision());
+    }
+
+    private static List<Holding> live(ClusterState state) {
+        QuotaMeter meter = meter(state);
+        return state.jobs().stream()
+                .filter(entry -> JobFacts.startedAt(entry.job()) != 0)
+                .flatMap(entry -> Holding.of(entry.job(), entry.tasks(), meter).stream())
+                .toList();
+    }
+
+    private static QuotaMeter meter(ClusterState state) {
+        return new QuotaMeter(state.meta().getAcceleratorsList());
+    }
+
+    private long now(ClusterState state) {
+        return at.clock().millis() + state.meta().getWallOffsetMillis();
+    }
+}
