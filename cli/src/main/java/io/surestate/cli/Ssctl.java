@@ -23,6 +23,7 @@ import io.surestate.cli.consumables.ConsumablesRemove;
 import io.surestate.cli.consumables.ConsumablesSet;
 import io.surestate.cli.dev.Dev;
 import io.surestate.cli.doctor.Doctor;
+import io.surestate.cli.forecast.ForecastShow;
 import io.surestate.cli.job.JobCancel;
 import io.surestate.cli.job.JobEvents;
 import io.surestate.cli.job.JobExec;
@@ -170,6 +171,7 @@ public final class Ssctl {
         commands.put("logs", () -> shortcut("logs", "logs"));
         commands.put("cancel", () -> shortcut("cancel", "cancel"));
         commands.put("queue", () -> new QueueShow(context, connection));
+        commands.put("forecast", () -> new ForecastShow(context, connection));
         commands.put("usage", () -> new Usage(context, connection));
         commands.put("secret", () -> new Group("Set, list and delete secrets for jobs.", secretCommands()));
         commands.put("apply", () -> new ResourceApply(context, connection));

@@ -69,6 +69,7 @@ public final class TenantGet extends ClusterCommand {
                 .pair("Max priority:", limits.hasMaxPriority() ? count(limits.getMaxPriority()) : "")
                 .pair("Default time limit:", duration(limits.getDefaultTimeLimitMillis()))
                 .pair("Max time limit:", duration(limits.getMaxTimeLimitMillis()))
+                .pair("Pre-allocation:", tenant.getPreallocate() ? "on" : "")
                 .pair("Network:", tenant.getNetwork().getIsolate() ? "isolated" : "")
                 .pair("Idle policy:", tenant.hasIdlePolicy() ? IdlePolicyText.format(tenant.getIdlePolicy()) : "");
         return head + (status.getResourcesCount() == 0 ? "" : "\n" + QueueView.usage(List.of(status)));

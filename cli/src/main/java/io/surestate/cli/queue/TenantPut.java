@@ -62,6 +62,14 @@ public abstract class TenantPut extends ClusterCommand {
                     "When to warn and cancel jobs that do not use their devices, such as warn=30m,cancel=2h or warn=30m; inherit for the policy of the parent, if any.")
     private Optional<String> idlePolicy = Optional.empty();
 
+    @Option(
+            names = "--preallocate",
+            arity = "0..1",
+            fallbackValue = "true",
+            paramLabel = "true|false",
+            description = "Keep nodes free ahead of its recurring jobs, within its guarantee. Off in a new tenant.")
+    private Optional<Boolean> preallocate = Optional.empty();
+
     @Mixin
     private final LimitOptions limits = new LimitOptions();
 
@@ -84,10 +92,11 @@ public abstract class TenantPut extends ClusterCommand {
         max.map(text -> QuotaText.parse("--max", text)).ifPresent(update::setMax);
         preempt.ifPresent(update::setPreemptLowerPriority);
         idlePolicy.map(IdlePolicyText::parse).ifPresent(update::setIdlePolicy);
+        preallocate.ifPresent(update::setPreallocate);
         limits.addTo(update);
         if (!create && update.build().equals(TenantUpdate.getDefaultInstance())) {
             throw CliException.usage(
-                    "options: none (expected: --parent, --weight, --guaranteed, --max, --preempt-lower-priority, --idle-policy or a limit)");
+                    "options: none (expected: --parent, --weight, --guaranteed, --max, --preempt-lower-priority, --preallocate, --idle-policy or a limit)");
         }
         PutTenantResponse done = session.call(
                 create ? SchedulingGrpc.getCreateTenantMethod() : SchedulingGrpc.getUpdateTenantMethod(),
@@ -102,6 +111,10 @@ public abstract class TenantPut extends ClusterCommand {
         if (update.getIdlePolicy().getWarnAfterMillis() > 0 && !done.getTenant().hasIdlePolicy()) {
             throw CliException.refused(
                     "idlePolicy: not stored, although the rest was (expected: servers of version 0.3.0 or later)");
+        }
+        if (update.getPreallocate() && !done.getTenant().getPreallocate()) {
+            throw CliException.refused(
+                    "preallocate: not stored, although the rest was (expected: servers of version 0.3.0 or later)");
         }
         context.out().println("tenant " + name + (create ? " created" : " changed"));
         return ExitCode.DONE;

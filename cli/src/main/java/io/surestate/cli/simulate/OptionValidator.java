@@ -27,6 +27,13 @@ final class OptionValidator {
         });
     }
 
+    /** Refuses the first option, where another takes none. */
+    void checkNoneWith(String other) {
+        forms.keySet().forEach(option -> {
+            throw CliException.usage(option + ": given with " + other + " (expected: one of them)");
+        });
+    }
+
     /** Refuses the first option, where there is no workload. */
     void checkNone() {
         forms.forEach((option, belongsTo) -> {

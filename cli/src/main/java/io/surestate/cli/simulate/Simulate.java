@@ -88,6 +88,9 @@ public final class Simulate implements Callable<Integer> {
     private final LiveOptions live = new LiveOptions();
 
     @Mixin
+    private final DemandOptions demand = new DemandOptions();
+
+    @Mixin
     private final OutputOption output = new OutputOption();
 
     public Simulate(CliContext context, Connection connection) {
@@ -99,7 +102,9 @@ public final class Simulate implements Callable<Integer> {
     public Integer call() {
         live.check(!workload.isEmpty());
         try {
-            if (live.live()) {
+            if (demand.given()) {
+                demand.run(context, output.format(), workload, uses().note("--live", live.live(), List.of()));
+            } else if (live.live()) {
                 live();
             } else {
                 replay();

@@ -15,6 +15,7 @@ public final class SwfReader implements AutoCloseable {
     private static final int FIELDS = 18;
     private static final int ID = 0;
     private static final int SUBMIT = 1;
+    private static final int WAIT = 2;
     private static final int RUN = 3;
     private static final int ALLOCATED = 4;
     private static final int PROCESSORS = 7;
@@ -70,6 +71,11 @@ public final class SwfReader implements AutoCloseable {
             }
         }
         return Optional.empty();
+    }
+
+    /** How long the job that was read last had waited, in seconds, or {@link SwfJob#UNKNOWN}. */
+    public long waited() {
+        return field(WAIT, SECONDS_MAX);
     }
 
     /** Processors of the machine, or else its nodes, as far as the headers read until now tell. */

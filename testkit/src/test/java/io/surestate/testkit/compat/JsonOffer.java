@@ -39,6 +39,7 @@ final class JsonOffer {
             entry("delete", List.of("tenant x")),
             entry("diff", List.of("-f OBJECTS")),
             entry("doctor", List.of("")),
+            entry("forecast", List.of("")),
             entry("get", List.of("", "tenant x")),
             entry("hold confirm", List.of("x")),
             entry("hold list", List.of("--all")),

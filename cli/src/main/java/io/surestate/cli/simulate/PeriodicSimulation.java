@@ -1,0 +1,161 @@
+package io.surestate.cli.simulate;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.surestate.api.Names;
+import io.surestate.cli.CliContext;
+import io.surestate.cli.CliException;
+import io.surestate.cli.input.Durations;
+import io.surestate.cli.output.Ages;
+import io.surestate.cli.output.Printer;
+import io.surestate.cli.output.Resource;
+import io.surestate.cli.output.Table;
+import io.surestate.sim.batch.JobLog;
+import io.surestate.sim.batch.SwfLogs;
+import io.surestate.sim.batch.Workload;
+import io.surestate.sim.demand.PeriodicOutcome;
+import io.surestate.sim.demand.PeriodicReplay;
+import io.surestate.sim.demand.PeriodicTenant;
+import io.surestate.sim.trace.TraceBounds;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.IntStream;
+
+/** Compares the start delays of a periodic tenant with and without pre-allocation and preemption. */
+final class PeriodicSimulation {
+    private static final String OPTION = "--periodic";
+    private static final long SECOND_MILLIS = 1_000;
+    private static final double HOUR_SECONDS = 3_600;
+    private static final long PERIOD_SECONDS_MIN = 60;
+    private static final long PERIOD_SECONDS_MAX = 7 * 86_400;
+    /** Twenty years. */
+    private static final long LOG_SECONDS_MAX = 631_152_000;
+
+    private static final List<PeriodicReplay.Setting> SETTINGS = List.of(
+            new PeriodicReplay.Setting(false, false),
+            new PeriodicReplay.Setting(false, true),
+            new PeriodicReplay.Setting(true, false),
+            new PeriodicReplay.Setting(true, true));
+
+    private record Row(PeriodicReplay.Setting setting, PeriodicOutcome outcome) {
+        String name() {
+            if (setting.preemption()) {
+                return setting.preallocation() ? "both" : "preemption";
+            }
+            return setting.preallocation() ? "pre-allocation" : "queue";
+        }
+    }
+
+    private PeriodicSimulation() {}
+
+    static void run(CliContext context, Printer printer, TraceFile trace, String text) {
+        PeriodicTenant tenant = tenant(text);
+        Workload workload = TraceErrors.of(
+                trace.file(), () -> SwfLogs.whole(trace.file(), OptionalInt.empty(), TraceBounds.ordinary()));
+        check(workload, tenant, text);
+        List<Row> rows = new ArrayList<>();
+        try (ProgressLine progress =
+                ProgressLine.on(context, (long) SETTINGS.size() * workload.log().size(), "jobs")) {
+            SETTINGS.forEach(setting ->
+                    rows.add(new Row(setting, new PeriodicReplay(workload, tenant, setting, progress::step).play())));
+        }
+        printer.many(
+                "settings",
+                rows.stream()
+                        .map(row -> new Resource(row.name(), (writer, json) -> fields(row, json)))
+                        .toList(),
+                () -> table(rows)
+                        + "  (the spread is the standard deviation; preempted jobs stop at once and start over)\n");
+    }
+
+    private static PeriodicTenant tenant(String text) {
+        String[] parts = text.split(",", -1);
+        Optional<PeriodicTenant> tenant = parts.length == 3 && parts[0].matches("[1-9][0-9]{0,8}")
+                ? Optional.of(new PeriodicTenant(Integer.parseInt(parts[0]), seconds(parts[1]), seconds(parts[2])))
+                : Optional.empty();
+        return tenant.filter(valid -> valid.run() > 0
+                        && valid.run() < valid.period()
+                        && valid.period() >= PERIOD_SECONDS_MIN
+                        && valid.period() <= PERIOD_SECONDS_MAX)
+                .orElseThrow(() -> CliException.usage(Names.message(
+                        OPTION, text, "processors, a run time and a longer period of 1m to 7d, such as 16,1h,1d")));
+    }
+
+    private static long seconds(String duration) {
+        return Durations.of(OPTION, duration).toSeconds();
+    }
+
+    private static void check(Workload workload, PeriodicTenant tenant, String text) {
+        JobLog log = workload.log();
+        long span = log.submit(log.size() - 1) - log.submit(0);
+        long longest =
+                IntStream.range(0, log.size()).mapToLong(log::requested).max().orElse(0);
+        if (workload.processors() > PeriodicReplay.PROCESSORS_MAX || Math.max(span, longest) > LOG_SECONDS_MAX) {
+            throw CliException.usage("--workload: too large for " + OPTION + " (expected: at most "
+                    + PeriodicReplay.PROCESSORS_MAX + " processors and 20 years)");
+        }
+        if (tenant.processors() > workload.processors() || span / tenant.period() > PeriodicReplay.RUNS_MAX) {
+            throw CliException.usage(Names.message(
+                    OPTION,
+                    text,
+                    "at most " + workload.processors() + " processors and " + PeriodicReplay.RUNS_MAX + " runs"));
+        }
+    }
+
+    private static void fields(Row row, JsonGenerator json) throws IOException {
+        json.writeStringField("name", row.name());
+        delays("periodic", row.outcome().periodic(), json);
+        delays("others", row.outcome().others(), json);
+        json.writeNumberField("othersBoundedSlowdown", row.outcome().othersSlowdown());
+        json.writeNumberField("preemptions", row.outcome().preemptions());
+        json.writeNumberField("lostProcessorSeconds", row.outcome().lostProcessorSeconds());
+    }
+
+    private static void delays(String name, PeriodicOutcome.Delays delays, JsonGenerator json) throws IOException {
+        json.writeObjectFieldStart(name);
+        json.writeNumberField("jobs", delays.jobs());
+        json.writeNumberField("waitSeconds", delays.mean());
+        json.writeNumberField("spreadSeconds", delays.standardDeviation());
+        json.writeNumberField("p95WaitSeconds", delays.p95());
+        json.writeNumberField("maxWaitSeconds", delays.max());
+        json.writeEndObject();
+    }
+
+    private static Table table(List<Row> rows) {
+        Table table = new Table(
+                "BY",
+                "RUNS",
+                "WAIT",
+                "SPREAD",
+                "P95",
+                "LONGEST",
+                "OTHERS' WAIT",
+                "LONGEST",
+                "SLOWDOWN",
+                "PREEMPTED",
+                "LOST PROC-HOURS");
+        for (Row row : rows) {
+            PeriodicOutcome outcome = row.outcome();
+            table.row(
+                    row.name(),
+                    outcome.periodic().jobs(),
+                    length(outcome.periodic().mean()),
+                    length(outcome.periodic().standardDeviation()),
+                    length(outcome.periodic().p95()),
+                    length(outcome.periodic().max()),
+                    length(outcome.others().mean()),
+                    length(outcome.others().max()),
+                    String.format(Locale.ROOT, "%.1f", outcome.othersSlowdown()),
+                    outcome.preemptions(),
+                    Math.round(outcome.lostProcessorSeconds() / HOUR_SECONDS));
+        }
+        return table;
+    }
+
+    private static String length(double seconds) {
+        return Ages.length((long) (seconds * SECOND_MILLIS));
+    }
+}
