@@ -26,6 +26,7 @@ final class CommandEvidence {
     private boolean interpreted;
     private boolean compiled;
     private boolean srunOfCompiled;
+    private boolean model;
     private String mpiModule = "";
     private String framework = "";
 
@@ -46,6 +47,11 @@ final class CommandEvidence {
 
     boolean runsBinaryWithSrun() {
         return srunOfCompiled;
+    }
+
+    /** Whether it prepares for CUDA or runs an experiment, as small trainings on CPUs do. Too weak to decide a type. */
+    boolean suggestsAModel() {
+        return model;
     }
 
     /** Empty if it loads none. */
@@ -74,6 +80,7 @@ final class CommandEvidence {
     private void module(String word) {
         for (String part : word.split("/", 4)) {
             String name = Programs.name(part);
+            model |= name.startsWith("cuda");
             if (Programs.isMpiModule(name) || name.startsWith("openmpi")) {
                 mpiModule = word;
             } else if (Programs.isFramework(name)) {
@@ -136,6 +143,7 @@ final class CommandEvidence {
 
     private void program(String file, List<String> arguments) {
         String name = Programs.name(file);
+        model |= name.equals("main.py") || name.contains("experiment");
         int dot = name.indexOf('.');
         Optional<JobType> known = Programs.typeOf(name)
                 .or(() -> dot > 0 && !name.endsWith(".py") && !name.endsWith(".sh")
@@ -186,6 +194,7 @@ final class CommandEvidence {
     }
 
     private void option(String word) {
+        model |= word.equals("--nv");
         int equals = word.indexOf('=');
         if (word.startsWith("-") || equals > 0) {
             Keywords.ofOption(Keywords.optionName(word))

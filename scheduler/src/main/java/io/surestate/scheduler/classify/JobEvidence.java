@@ -53,7 +53,7 @@ final class JobEvidence {
                     Rank.SHAPE, JobType.JOB_TYPE_AI_TRAINING, "has accelerators and the module", programs.framework()));
         }
         return commands.variables().stream()
-                .filter(name -> name.startsWith("WANDB_") || name.equals("MASTER_ADDR"))
+                .filter(name -> name.startsWith("WANDB_"))
                 .findFirst()
                 .map(name -> Evidence.of(Rank.SHAPE, JobType.JOB_TYPE_AI_TRAINING, "has accelerators and sets", name));
     }
@@ -65,8 +65,8 @@ final class JobEvidence {
                 return Optional.of(Evidence.of(
                         Rank.SHAPE, JobType.JOB_TYPE_HPC, "has several tasks and the module", programs.mpiModule()));
             }
-            return programs.runsBinaryWithSrun()
-                    ? shape(JobType.JOB_TYPE_HPC, "starts several tasks of a compiled program with srun")
+            return programs.runsBinaryWithSrun() || (programs.runsBinary() && !programs.runsInterpreter())
+                    ? shape(JobType.JOB_TYPE_HPC, "has several tasks and runs a compiled program")
                     : Optional.empty();
         }
         if (programs.runsBinary() && !programs.runsInterpreter()) {
@@ -77,12 +77,12 @@ final class JobEvidence {
                 return Optional.empty();
             }
         }
-        boolean ordinary = programs.runsInterpreter()
+        boolean ordinary = (programs.runsInterpreter() && !programs.runsBinary())
                 || commands.commands().isEmpty()
                 || spec.hasArray()
                 || spec.getGroupsList().stream()
                         .anyMatch(group -> !group.getImage().isEmpty());
-        return ordinary && commands.isComplete() && programs.framework().isEmpty()
+        return ordinary && commands.isComplete() && programs.framework().isEmpty() && !programs.suggestsAModel()
                 ? shape(JobType.JOB_TYPE_BATCH, "is one task without accelerators")
                 : Optional.empty();
     }

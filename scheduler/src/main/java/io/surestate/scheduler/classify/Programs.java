@@ -53,7 +53,7 @@ final class Programs {
                 pmemd.cuda sander amber charmm vasp vasp_std vasp_gam vasp_ncl pw.x ph.x cp.x neb.x quantumespresso
                 quantum-espresso qe cp2k cp2k.psmp cp2k.popt abinit siesta castep castep.mpi gpaw nwchem orca g09 g16
                 gaussian psi4 qchem molpro wrf wrf.exe real.exe cesm.exe openfoam simplefoam pimplefoam icofoam interfoam
-                foamrun su2_cfd fluent starccm+ abaqus ansys comsol ls-dyna nek5000 openmc athena gadget2 gadget4 xhpl hpl
+                foamrun su2_cfd fluent starccm+ abaqus ansys comsol ls-dyna nek5000 nrniv openmc athena gadget2 gadget4 xhpl hpl
                 xhpcg hpcg osu_latency osu_bw osu_allreduce imb-mpi1 all_reduce_perf all_gather_perf alltoall_perf
                 nccl-tests nccom-test""");
         add(JobType.JOB_TYPE_SERVICE, """
@@ -63,7 +63,7 @@ final class Programs {
         add(JobType.JOB_TYPE_BATCH, """
                 nextflow snakemake cromwell cwltool bwa bwa-mem2 bowtie bowtie2 hisat2 star minimap2 samtools bcftools
                 bedtools vcftools gatk picard plink plink2 fastqc multiqc fastp trimmomatic trim_galore cutadapt salmon
-                kallisto cellranger blastn blastp blastx makeblastdb diamond hmmsearch mafft iqtree iqtree2 raxml spades.py
+                kallisto cellranger spaceranger hmmscan blastn blastp blastx makeblastdb diamond hmmsearch mafft iqtree iqtree2 raxml spades.py
                 trinity kraken2 qiime busco fasterq-dump fastq-dump ffmpeg blender spark-submit pytest playwright jmeter k6
                 mvn gradle flyway liquibase alembic psql pg_dump mysqldump kubectl dbt nbconvert papermill""");
     }

@@ -78,13 +78,19 @@ final class ShellLexer {
         if (before == '$') {
             word.append('(');
         }
+        char quote = 0;
         for (int depth = 1; at < text.length(); ) {
             char next = text.charAt(at++);
-            depth += next == '(' ? 1 : next == ')' ? -1 : 0;
+            if (quote == 0) {
+                quote = next == '"' || next == '\'' ? next : 0;
+                depth += next == '(' ? 1 : next == ')' ? -1 : 0;
+            } else if (next == quote) {
+                quote = 0;
+            }
             if (depth == 0) {
                 return;
             }
-            if (next == '#' && text.charAt(at - 2) <= ' ') {
+            if (quote == 0 && next == '#' && text.charAt(at - 2) <= ' ') {
                 at = endOfLine();
             } else if (next != '"' && next != '\'' && next != '\\') {
                 word.append(next);

@@ -51,6 +51,8 @@ class TypeClassifierTest {
             0 | 4 | mpiexec -n 4 ./solver                             | HPC         | launched by mpiexec
             4 | 1 | gmx mdrun -deffnm md                              | HPC         | runs gmx
             0 | 4 | module load openmpi/4.1; srun python a.py         | HPC         | has several tasks and the module openmpi/4.1
+            0 | 4 | ./relaxation 100                                  | HPC         | has several tasks and runs a compiled program
+            1 | 1 | N=$(awk -F'[( ]' x); python train.py              | AI_TRAINING | runs train.py
             1 | 1 | jupyter lab --no-browser                          | SERVICE     | runs jupyter
             0 | 1 | samtools sort a.bam                               | BATCH       | runs samtools
             0 | 1 | python generate.py > train.py                     | BATCH       | is one task without accelerators
@@ -70,6 +72,19 @@ class TypeClassifierTest {
                 .isEqualTo(TypeClassifier.defaulted("nothing indicates a type"));
         assertThat(classify(script(1, 1, "lmp -in a; python train.py")))
                 .isEqualTo(TypeClassifier.defaulted("unsure, as it runs train.py and runs lmp"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            1 | export MASTER_ADDR=a; python tokens.py
+            0 | python main.py
+            0 | python run_experiment.py
+            0 | apptainer exec --nv a.sif python model.py
+            0 | module load cuda/12; python model.py
+            0 | ./solver; python check.py
+            """)
+    void aShapeThatSeveralTypesShareIsNoEvidence(int gpus, String text) {
+        assertThat(classify(script(gpus, 1, text)).getSource()).isEqualTo(TypeSource.TYPE_SOURCE_DEFAULTED);
     }
 
     @Test
