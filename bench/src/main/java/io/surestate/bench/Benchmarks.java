@@ -43,7 +43,9 @@ import picocli.CommandLine.Spec;
             RestartTime.class,
             ScaleLoad.class,
             TlsCost.class,
-            TopologyComparison.class
+            TopologyComparison.class,
+            TypeAccuracy.class,
+            TypeCost.class
         })
 public final class Benchmarks implements Callable<Integer> {
     static final List<Class<?>> JMH =
