@@ -42,6 +42,7 @@ import picocli.CommandLine.Spec;
             QueueLoad.class,
             RestartTime.class,
             ScaleLoad.class,
+            SizeCost.class,
             TlsCost.class,
             TopologyComparison.class,
             TypeAccuracy.class,

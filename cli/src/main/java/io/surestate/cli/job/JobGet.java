@@ -5,6 +5,7 @@ import io.surestate.api.v1.GetJobRequest;
 import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.LiveJobUsage;
+import io.surestate.api.v1.SizeReport;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskState;
 import io.surestate.cli.CliContext;
@@ -17,6 +18,7 @@ import io.surestate.cli.output.OutputOption;
 import io.surestate.cli.output.Resource;
 import io.surestate.manifest.dialect.ManifestWriter;
 import java.io.IOException;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -51,11 +53,25 @@ public final class JobGet extends ClusterCommand {
         GetJobResponse stored = session.call(JobsGrpc.getGetJobMethod(), request);
         LiveJobUsage live = LiveUsages.of(session, stored).orElse(LiveJobUsage.getDefaultInstance());
         GetJobResponse reply = LiveUsages.withTotals(stored, live);
+        List<SizeReport> sizes = SizeReports.of(session, reply);
         printer(output)
                 .one(
-                        new Resource(reply.getJob().getName(), (writer, out) -> fields(reply, writer, out)),
-                        () -> new JobView(Ages.of(session.status())).show(reply, live));
+                        new Resource(reply.getJob().getName(), (writer, out) -> {
+                            fields(reply, writer, out);
+                            sizes(sizes, writer, out);
+                        }),
+                        () -> new JobView(Ages.of(session.status())).show(reply, live) + SizeReports.show(sizes));
         return ExitCode.DONE;
+    }
+
+    private static void sizes(List<SizeReport> sizes, ManifestWriter writer, JsonGenerator out) throws IOException {
+        if (!sizes.isEmpty()) {
+            out.writeArrayFieldStart("sizes");
+            for (SizeReport report : sizes) {
+                writer.write(report, out);
+            }
+            out.writeEndArray();
+        }
     }
 
     /** A job with its tasks, as JSON shows it. */

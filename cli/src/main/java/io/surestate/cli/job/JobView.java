@@ -110,6 +110,7 @@ final class JobView {
         String ignored = ", failed in a prolog " + (ignoresCodes ? "or with an ignored exit code " : "");
         return text
                 + times(ignored, status.getIgnoredFailures())
+                + times(", retried larger ", status.getSizingRetries())
                 + times(", lost a node ", status.getNodeLosses())
                 + times(", preempted ", status.getPreemptions())
                 + times(", moved ", status.getMoves());

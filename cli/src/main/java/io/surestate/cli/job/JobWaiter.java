@@ -5,6 +5,7 @@ import io.surestate.api.v1.GetJobRequest;
 import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobsGrpc;
+import io.surestate.api.v1.SizeReport;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.CliException;
 import io.surestate.cli.ExitCode;
@@ -13,6 +14,7 @@ import io.surestate.cli.output.Ages;
 import io.surestate.client.SurestateException;
 import io.surestate.manifest.dialect.EnumNames;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /** Waits for a job to finish, over any number of leader changes. Not thread-safe. */
@@ -26,7 +28,20 @@ public final class JobWaiter {
     private final Session session;
     private final PendingReason reason;
 
+    /** Whether the result is followed by what the job requested and used. */
+    private final boolean withSizes;
+
     public JobWaiter(CliContext context, Session session) {
+        this(context, session, true);
+    }
+
+    /** For Slurm's commands, whose output programs read. */
+    public static JobWaiter terse(CliContext context, Session session) {
+        return new JobWaiter(context, session, false);
+    }
+
+    private JobWaiter(CliContext context, Session session, boolean withSizes) {
+        this.withSizes = withSizes;
         this.context = context;
         this.session = session;
         this.reason = new PendingReason(context);
@@ -106,6 +121,10 @@ public final class JobWaiter {
         context.err()
                 .println(job.getName() + " " + phase(job) + " after " + Ages.length(length)
                         + (reason.isEmpty() ? "" : ": " + reason));
+        if (withSizes) {
+            List<SizeReport> sizes = SizeReports.of(session, job);
+            context.err().print(sizes.stream().anyMatch(SizeReport::hasUsed) ? SizeReports.show(sizes) : "");
+        }
         return JobPhases.isSucceeded(job) ? ExitCode.DONE : ExitCode.REFUSED;
     }
 

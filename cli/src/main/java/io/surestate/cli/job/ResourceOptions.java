@@ -1,11 +1,13 @@
 package io.surestate.cli.job;
 
+import io.surestate.api.v1.AutoSize;
 import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.DeviceRequest;
 import io.surestate.api.v1.DeviceRequestOrBuilder;
 import io.surestate.api.v1.Resources;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.cli.CliException;
+import io.surestate.cli.output.AutoSizeText;
 import io.surestate.cli.slurm.batch.Gres;
 import io.surestate.cli.slurm.batch.SlurmOptions;
 import io.surestate.cli.slurm.batch.Values;
@@ -22,17 +24,28 @@ final class ResourceOptions {
     static final int MILLICORES_DEFAULT = 100;
     private static final int WHOLE = 1_000;
 
-    @Option(names = "--cpu", paramLabel = "CORES", description = "Per task, such as 2 or 500m. Default: 100m.")
+    @Option(
+            names = "--cpu",
+            paramLabel = "CORES",
+            description = "Per task, such as 2 or 500m, or auto to learn it. Default: 100m.")
     private Optional<String> cpu = Optional.empty();
 
     @Option(
             names = "--memory",
             paramLabel = "SIZE",
-            description = "Per task, such as 8Gi. Default: 1Gi, or less if the nodes are too small for that.")
+            description =
+                    "Per task, such as 8Gi, or auto to learn it. Default: 1Gi, or less if the nodes are too small for that.")
     private Optional<String> memory = Optional.empty();
 
     @Option(names = "--mem", paramLabel = "SIZE", description = "The same with Slurm's units, where 8G is 8Gi.")
     private Optional<String> mem = Optional.empty();
+
+    @Option(
+            names = "--auto-size",
+            paramLabel = "AMOUNTS",
+            description =
+                    "Use what jobs of its kind have needed, up to the request: any of memory,cpu,share; or none. Default: the tenant's setting.")
+    private Optional<String> autoSize = Optional.empty();
 
     @Option(names = "--gpus", paramLabel = "N", description = "GPUs per task. Default: 0.")
     private Optional<Integer> gpus = Optional.empty();
@@ -111,14 +124,16 @@ final class ResourceOptions {
     }
 
     private Optional<Long> millicores() {
-        return cpu.map(text -> quantity(Quantity::cpuMillicores, "--cpu", text));
+        return cpu.filter(text -> !isAuto(text)).map(text -> quantity(Quantity::cpuMillicores, "--cpu", text));
     }
 
     private Optional<Long> memoryBytes() {
         if (memory.isPresent() && mem.isPresent()) {
             throw CliException.usage("--memory, --mem: both given (expected: one of them)");
         }
-        return memory.map(text -> bytes("--memory", text)).or(() -> mem.map(ResourceOptions::slurmBytes));
+        return memory.filter(text -> !isAuto(text))
+                .map(text -> bytes("--memory", text))
+                .or(() -> mem.map(ResourceOptions::slurmBytes));
     }
 
     /** A bare number is mebibytes to Slurm and bytes to {@code --memory}, and zero is all or nothing. */
@@ -162,6 +177,7 @@ final class ResourceOptions {
 
     /** Applies what {@link #applySize} does not. */
     void applyDetails(TaskGroup.Builder group) {
+        applyAuto(group);
         if (!network.isEmpty()) {
             group.getResourcesBuilder()
                     .setNetworkBitsPerSecond(quantity(Quantity::bitsPerSecond, "--network", network));
@@ -180,6 +196,21 @@ final class ResourceOptions {
         } else if (!gpuModels.isEmpty() || !gpuClass.isEmpty() || !gpuShare.matches("1?")) {
             throw CliException.usage("--gpus: 0 (expected: 1 or more with --gpu-model, --gpu-class or --gpu-share)");
         }
+    }
+
+    private void applyAuto(TaskGroup.Builder group) {
+        autoSize.ifPresent(text ->
+                group.getResourcesBuilder().clearAuto().addAllAuto(AutoSizeText.parse("--auto-size", text, "none")));
+        if (memory.filter(ResourceOptions::isAuto).isPresent()) {
+            group.getResourcesBuilder().clearMemoryBytes().addAuto(AutoSize.AUTO_SIZE_MEMORY);
+        }
+        if (cpu.filter(ResourceOptions::isAuto).isPresent()) {
+            group.getResourcesBuilder().clearCpuMillicores().addAuto(AutoSize.AUTO_SIZE_CPU);
+        }
+    }
+
+    private static boolean isAuto(String amount) {
+        return amount.equalsIgnoreCase("auto");
     }
 
     private void mergeConsumables(Resources.Builder resources) {

@@ -1,9 +1,11 @@
 package io.surestate.cli.job;
 
+import io.surestate.api.TaskSizes;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ExplainJobRequest;
 import io.surestate.api.v1.ExplainJobResponse;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.RequestHeader;
 import io.surestate.api.v1.SchedulingGrpc;
@@ -21,6 +23,7 @@ import io.surestate.cli.slurm.batch.Submitter;
 import io.surestate.client.SurestateException;
 import io.surestate.manifest.Quantity;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -34,21 +37,17 @@ record Submission(Job job, boolean defaultMemory) {
     private static final List<Long> MEMORY_DEFAULTS = List.of(1L << 30, 256L << 20, 64L << 20);
 
     private static final int EXPLAINED_MAX = 10;
-    private static final int ATTESTATION_LEVEL = 8;
-    private static final int ISOLATION_LEVEL = 8;
+
+    /** Of trusted and isolated jobs, and of learned sizes. */
+    private static final int LEVEL = 8;
 
     /** Returns the job as the server admitted it. */
     Job send(Session session, RequestHeader header, boolean allowFuture, Submitter submitter) {
-        if (job.getSpec().getTrusted() && session.status().getMeta().getFeatureLevel() < ATTESTATION_LEVEL) {
-            // A server of 0.2.0 would ignore the field, and run the job anywhere.
-            throw CliException.refused(
-                    "UNSUPPORTED: trusted: true (expected: a cluster at feature level " + ATTESTATION_LEVEL + ")");
-        }
-        if (job.getSpec().hasNetwork() && session.status().getMeta().getFeatureLevel() < ISOLATION_LEVEL) {
-            // A server of 0.2.0 would run the job without isolation.
-            throw CliException.refused(
-                    "ILLEGAL_STATE: network: set (expected: a cluster at feature level " + ISOLATION_LEVEL + ")");
-        }
+        unsafeIfIgnored().ifPresent(field -> {
+            if (session.status().getMeta().getFeatureLevel() < LEVEL) {
+                throw CliException.refused(field + " (expected: a cluster at feature level " + LEVEL + ")");
+            }
+        });
         SubmitJobRequest.Builder request =
                 SubmitJobRequest.newBuilder().setHeader(header).setJob(job).setAllowFuture(allowFuture);
         for (int choice = 0; ; choice++) {
@@ -78,6 +77,21 @@ record Submission(Job job, boolean defaultMemory) {
         }
     }
 
+    /** A field that a server of 0.2.0 would ignore, to run the job anywhere, unisolated or without a limit. */
+    private Optional<String> unsafeIfIgnored() {
+        JobSpec spec = job.getSpec();
+        if (spec.getTrusted()) {
+            return Optional.of("UNSUPPORTED: trusted: true");
+        }
+        if (spec.hasNetwork()) {
+            return Optional.of("ILLEGAL_STATE: network: set");
+        }
+        return spec.getGroupsList().stream()
+                .filter(TaskSizes::wantsAuto)
+                .findFirst()
+                .map(group -> "ILLEGAL_STATE: resources: auto");
+    }
+
     /** Prints the result of a dry run, by default as a job file, and on standard error when the jobs would start. */
     static int printDryRun(CliContext context, Session session, List<Job> admitted, OutputFormat format) {
         print(context, admitted, format == OutputFormat.TABLE ? OutputFormat.YAML : format, "");
@@ -89,6 +103,7 @@ record Submission(Job job, boolean defaultMemory) {
 
     /** The job is valid even if the servers are too old or too busy to explain it. */
     private static void explain(CliContext context, Session session, Job job) {
+        context.err().print(SizeReports.show(SizeReports.of(session, job)));
         try {
             ExplainJobResponse reply = session.call(
                     SchedulingGrpc.getExplainJobMethod(),

@@ -13,6 +13,7 @@ import io.surestate.cli.ExitCode;
 import io.surestate.cli.connect.ClusterCommand;
 import io.surestate.cli.connect.Connection;
 import io.surestate.cli.connect.Session;
+import io.surestate.cli.output.AutoSizeText;
 import io.surestate.cli.output.OutputOption;
 import io.surestate.cli.output.Resource;
 import io.surestate.cli.output.Table;
@@ -70,6 +71,7 @@ public final class TenantGet extends ClusterCommand {
                 .pair("Default time limit:", duration(limits.getDefaultTimeLimitMillis()))
                 .pair("Max time limit:", duration(limits.getMaxTimeLimitMillis()))
                 .pair("Pre-allocation:", tenant.getPreallocate() ? "on" : "")
+                .pair("Auto size:", AutoSizeText.format(tenant.getAutoSizeList()))
                 .pair("Network:", tenant.getNetwork().getIsolate() ? "isolated" : "")
                 .pair("Idle policy:", tenant.hasIdlePolicy() ? IdlePolicyText.format(tenant.getIdlePolicy()) : "");
         return head + (status.getResourcesCount() == 0 ? "" : "\n" + QueueView.usage(List.of(status)));

@@ -11,6 +11,8 @@ import io.surestate.cli.connect.ClusterCommand;
 import io.surestate.cli.connect.Connection;
 import io.surestate.cli.connect.Session;
 import io.surestate.cli.input.RequestIdOption;
+import io.surestate.cli.output.AutoSizeText;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -70,6 +72,13 @@ public abstract class TenantPut extends ClusterCommand {
             description = "Keep nodes free ahead of its recurring jobs, within its guarantee. Off in a new tenant.")
     private Optional<Boolean> preallocate = Optional.empty();
 
+    @Option(
+            names = "--auto-size",
+            paramLabel = "AMOUNTS",
+            description =
+                    "Give its jobs what jobs of their kind have needed, up to their requests: any of memory,cpu,share; none; or inherit.")
+    private Optional<String> autoSize = Optional.empty();
+
     @Mixin
     private final LimitOptions limits = new LimitOptions();
 
@@ -93,10 +102,15 @@ public abstract class TenantPut extends ClusterCommand {
         preempt.ifPresent(update::setPreemptLowerPriority);
         idlePolicy.map(IdlePolicyText::parse).ifPresent(update::setIdlePolicy);
         preallocate.ifPresent(update::setPreallocate);
+        autoSize.ifPresent(text -> update.getAutoSizeBuilder()
+                .addAllAmounts(
+                        text.equals("inherit")
+                                ? List.of()
+                                : AutoSizeText.parse("--auto-size", text, "none, or inherit")));
         limits.addTo(update);
         if (!create && update.build().equals(TenantUpdate.getDefaultInstance())) {
             throw CliException.usage(
-                    "options: none (expected: --parent, --weight, --guaranteed, --max, --preempt-lower-priority, --preallocate, --idle-policy or a limit)");
+                    "options: none (expected: --parent, --weight, --guaranteed, --max, --preempt-lower-priority, --preallocate, --auto-size, --idle-policy or a limit)");
         }
         PutTenantResponse done = session.call(
                 create ? SchedulingGrpc.getCreateTenantMethod() : SchedulingGrpc.getUpdateTenantMethod(),
@@ -115,6 +129,10 @@ public abstract class TenantPut extends ClusterCommand {
         if (update.getPreallocate() && !done.getTenant().getPreallocate()) {
             throw CliException.refused(
                     "preallocate: not stored, although the rest was (expected: servers of version 0.3.0 or later)");
+        }
+        if (update.getAutoSize().getAmountsCount() > 0 && done.getTenant().getAutoSizeCount() == 0) {
+            throw CliException.refused(
+                    "autoSize: not stored, although the rest was (expected: servers of version 0.3.0 or later)");
         }
         context.out().println("tenant " + name + (create ? " created" : " changed"));
         return ExitCode.DONE;

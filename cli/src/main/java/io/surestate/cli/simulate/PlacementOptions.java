@@ -20,7 +20,7 @@ final class PlacementOptions {
     @Option(
             names = "--seeds",
             paramLabel = "FROM-TO",
-            description = "openb: one run of each policy for each seed. Default: 42-51.")
+            description = "openb, nextflow: one run of each policy for each seed. Default: 42-51.")
     private String seeds = "";
 
     @Option(
@@ -57,7 +57,7 @@ final class PlacementOptions {
     void note(OptionValidator uses) {
         List<String> openb = List.of(TraceFile.OPENB);
         uses.note("--inflate", !inflate.isEmpty(), openb)
-                .note("--seeds", !seeds.isEmpty(), openb)
+                .note("--seeds", !seeds.isEmpty(), List.of(TraceFile.OPENB, TraceFile.NEXTFLOW))
                 .note("--ledger", ledger, openb);
     }
 }

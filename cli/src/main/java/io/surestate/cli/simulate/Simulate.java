@@ -9,6 +9,7 @@ import io.surestate.cli.connect.Connection;
 import io.surestate.cli.connect.Session;
 import io.surestate.cli.input.ManifestFiles;
 import io.surestate.cli.output.OutputOption;
+import io.surestate.cli.output.Printer;
 import io.surestate.manifest.dialect.ManifestReader;
 import io.surestate.scheduler.virtual.ClusterRefusal;
 import io.surestate.sim.openb.PolicyResult;
@@ -30,6 +31,7 @@ import picocli.CommandLine.Option;
             "  philly:FILE  GPU jobs as CSV: num_gpu, submit_time, duration (both in ms)",
             "  gavel:FILE   GPU jobs in steps, tab-separated",
             "  openb:FILE   pods that arrive one by one and stay, on nodes of --cluster",
+            "  nextflow:FILE  the trace file of a workflow, to size its tasks' memory",
             "",
             "Policies of swf, philly and gavel:",
             "  fcfs, sjf (shortest request first), f1 (a published formula), area (least",
@@ -38,6 +40,8 @@ import picocli.CommandLine.Option;
             "Policies of openb:",
             "  random, bestfit, dotprod, gpu-packing, gpu-clustering, fgd, fgd-learned,",
             "  surestate",
+            "Policies of nextflow:",
+            "  requests, learned (as the servers do), bandit, fixed rules such as p90*1.15",
             "",
             "Examples:",
             "  ssctl simulate --workload swf:kth.swf.gz --policy fcfs,area-learned",
@@ -51,6 +55,7 @@ import picocli.CommandLine.Option;
             "      --pack supernode --policy fcfs,sjf",
             "  ssctl simulate --cluster openb:nodes.csv --workload openb:pods.csv \\",
             "      --policy random,bestfit,fgd,surestate",
+            "  ssctl simulate --workload nextflow:trace.txt",
             "  ssctl simulate --live --job train.yaml --server s1:7300,s2:7300",
             "  ssctl simulate --live --without node-7,node-8 -o json",
             "  ssctl simulate --live --workload philly:trace.csv --pack supernode"
@@ -66,7 +71,8 @@ public final class Simulate implements Callable<Integer> {
             names = "--policy",
             split = ",",
             paramLabel = "NAME",
-            description = "Queue or placement policies, comma-separated. Default: fcfs; for openb: surestate.")
+            description =
+                    "Queue or placement policies, comma-separated. Default: fcfs; for openb: surestate; for nextflow: all.")
     private List<String> policies = List.of();
 
     @Option(
@@ -130,6 +136,8 @@ public final class Simulate implements Callable<Integer> {
         uses().check(trace.form());
         if (placing) {
             place(trace, page);
+        } else if (trace.form().equals(TraceFile.NEXTFLOW)) {
+            SizingSimulation.run(new Printer(context.out(), output.format()), trace, policies, placement.seeds());
         } else {
             queue(trace, page, gangSetup());
         }
@@ -141,7 +149,7 @@ public final class Simulate implements Callable<Integer> {
         cluster.note(uses);
         placement.note(uses);
         return uses.note("--policy", !policies.isEmpty(), TraceFile.ALL_FORMATS)
-                .note("--plot", !plot.isEmpty(), TraceFile.ALL_FORMATS);
+                .note("--plot", !plot.isEmpty(), TraceFile.PLOTTED_FORMATS);
     }
 
     private void live() {

@@ -16,7 +16,11 @@ record TraceFile(String form, Path file) {
     static final String GAVEL = "gavel";
     static final String OPENB = "openb";
 
-    static final List<String> ALL_FORMATS = List.of(SWF, PHILLY, GAVEL, OPENB);
+    static final String NEXTFLOW = "nextflow";
+    static final List<String> ALL_FORMATS = List.of(SWF, PHILLY, GAVEL, OPENB, NEXTFLOW);
+
+    /** Formats whose replay has curves. */
+    static final List<String> PLOTTED_FORMATS = List.of(SWF, PHILLY, GAVEL, OPENB);
     /** Formats of queued jobs. */
     static final List<String> QUEUE_FORMATS = List.of(SWF, PHILLY, GAVEL);
 

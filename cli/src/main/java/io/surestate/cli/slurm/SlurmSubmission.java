@@ -99,7 +99,7 @@ final class SlurmSubmission {
         boolean done = cluster.find(job.getUid())
                 .filter(reply -> SlurmState.of(reply.getJob()) == SlurmState.COMPLETED)
                 .isPresent();
-        return done || new JobWaiter(context, session).await(job.getUid()) == ExitCode.DONE;
+        return done || JobWaiter.terse(context, session).await(job.getUid()) == ExitCode.DONE;
     }
 
     /** The job as it is now; empty while the cluster does not answer. */

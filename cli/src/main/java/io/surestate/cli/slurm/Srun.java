@@ -122,6 +122,7 @@ final class Srun extends SlurmCommand {
         input.ifPresent(forwarded -> options.put(SbatchJob.STREAMED_INPUT, ""));
         Job.Builder request = submission.translate(script, options, arguments, submitter);
         request.getSpecBuilder().getGroupsBuilder(0).clearOutput().clearError().clearAppendOutput();
+        SbatchJob.keepRequest(request.getSpecBuilder().getGroupsBuilder(0));
         Job job = submission.send(request, options);
         if (options.has("test-only")) {
             return ExitCode.DONE;
@@ -145,6 +146,7 @@ final class Srun extends SlurmCommand {
                 options.has("pty") ? List.of("sleep", "infinity") : options.operands(),
                 submitter);
         TaskGroup.Builder group = request.getSpecBuilder().getGroupsBuilder(0);
+        SbatchJob.keepRequest(group);
         if (!options.has("output")) {
             group.clearOutput();
             OutputFollower.requireFollowable(group.getCount(), "more need --output");

@@ -2,10 +2,12 @@ package io.surestate.cli.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.DeviceRequest;
 import io.surestate.api.v1.EnvVar;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ErrorDetail;
+import io.surestate.api.v1.GetStatusResponse;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Resources;
 import io.surestate.cli.CommandRun;
@@ -31,10 +33,41 @@ class JobOptionsTest {
         return CommandRun.of(Map.of("SSCTL_SERVER", cluster.address(), "DATA", "/d"), input, line.split(" ", -1));
     }
 
+    private void atLevel(int level) {
+        cluster.alsoInStatus = GetStatusResponse.newBuilder()
+                .setMeta(ClusterMeta.newBuilder().setFeatureLevel(level))
+                .build();
+    }
+
     private JobSpec submit(String input, String line) {
         CommandRun run = ssctl(input, line);
         assertThat(run.code()).as(run.err()).isZero();
         return cluster.submitted.get(cluster.submitted.size() - 1).getJob().getSpec();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "--memory auto --cpu 2 | {memory: auto, cpu: 2}",
+                "--memory 1Gi --cpu AUTO | {memory: 1Gi, cpu: auto}",
+                "--memory 8Gi --cpu 2 --auto-size memory,cpu | {memory: 8Gi, cpu: 2, auto: [memory, cpu]}"
+            })
+    void learnedAmountsMeanTheSameAsInAJobFile(String options, String resources) {
+        atLevel(8);
+        Resources fromFile = submit("{name: a, command: x, resources: " + resources + "}", "job submit -f -")
+                .getGroups(0)
+                .getResources();
+        assertThat(fromFile.getAutoList()).isNotEmpty();
+        assertThat(submit("", "job run " + options + " -- x").getGroups(0).getResources())
+                .isEqualTo(fromFile);
+    }
+
+    @Test
+    void anOldClusterWouldRunALearnedSizeWithoutALimit() {
+        atLevel(7);
+        assertThat(ssctl("", "job run --memory auto -- x").err()).contains("feature level 8");
+        assertThat(cluster.submitted).isEmpty();
     }
 
     @ParameterizedTest

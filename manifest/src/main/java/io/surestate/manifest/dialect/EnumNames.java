@@ -20,10 +20,11 @@ public final class EnumNames {
         return value.getName().startsWith(prefix) ? value.getName().substring(prefix.length()) : value.getName();
     }
 
-    /** The value with this short name; the unspecified one has none. */
+    /** The value with this short name, in either case; the unspecified one has none. */
     static Optional<EnumValueDescriptor> find(EnumDescriptor type, String shortName) {
         return type.getValues().stream()
-                .filter(value -> shortName(value).equals(shortName) && !shortName.equals(UNSPECIFIED))
+                .filter(value ->
+                        shortName(value).equalsIgnoreCase(shortName) && !shortName.equalsIgnoreCase(UNSPECIFIED))
                 .findFirst();
     }
 

@@ -6,9 +6,11 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Message;
 import io.surestate.api.limits.FileLimits;
+import io.surestate.api.v1.AutoSize;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobManifest;
 import io.surestate.api.v1.ResourceManifest;
+import io.surestate.api.v1.Resources;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.manifest.NearestKey;
 import java.util.ArrayList;
@@ -27,7 +29,11 @@ import java.util.TreeMap;
  */
 public final class ManifestReader {
     /** The keys that {@code job get} adds to a job. */
-    static final Set<String> JOB_ADDITIONS = Set.of("tasks", "pendingReason");
+    static final Set<String> JOB_ADDITIONS = Set.of("tasks", "pendingReason", "sizes");
+
+    /** The keys of a task's resources that take the word {@code auto}. */
+    private static final Map<String, AutoSize> LEARNED =
+            Map.of("memory", AutoSize.AUTO_SIZE_MEMORY, "cpu", AutoSize.AUTO_SIZE_CPU);
 
     private final Map<Descriptor, MessageSchema> shapes = new HashMap<>();
 
@@ -206,6 +212,10 @@ public final class ManifestReader {
             readList(tokens, path, into, entry);
         } else if (entry.isMessage()) {
             readMessage(tokens, path, into.getFieldBuilder(field), Set.of());
+        } else if (into instanceof Resources.Builder resources
+                && LEARNED.containsKey(entry.key())
+                && tokens.text().equalsIgnoreCase("auto")) {
+            resources.addAuto(LEARNED.get(entry.key()));
         } else {
             Object value = Scalars.read(tokens, path, field, entry.options().getUnit());
             if (entry.options().getNonzero() && value.equals(0L)) {

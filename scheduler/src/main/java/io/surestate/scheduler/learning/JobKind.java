@@ -45,6 +45,11 @@ public record JobKind(String tenant, long fingerprint) {
         return new JobKind(job.getTenant(), hash);
     }
 
+    /** Whether sbatch or srun submitted the job. */
+    public static boolean isSlurm(Job job) {
+        return value(job.getSpec().getAnnotationsList(), SLURM_NAME).isPresent();
+    }
+
     /** The kind of jobs with this value of the label. */
     public static JobKind named(String tenant, String name) {
         long hash = FNV_OFFSET;

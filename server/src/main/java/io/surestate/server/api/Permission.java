@@ -19,7 +19,7 @@ public enum Permission {
             Jobs/GetJob Jobs/ListJobs Jobs/ListJobEvents Accounting/ListLiveUsage Accounting/ListUsage
             Nodes/GetNode Nodes/ListNodes Nodes/ListTelemetry Nodes/ListRefusedAgents
             Ledger/ListAllocations Ledger/ListHolds Ledger/ListHistory
-            Scheduling/ListTenants Scheduling/ListReservations Scheduling/GetQueue Scheduling/ExplainJob
+            Scheduling/ListTenants Scheduling/ListReservations Scheduling/GetQueue Scheduling/ExplainJob Sizes/GetJobSizes
             Forecasts/GetForecast
             Configuration/GetResource Configuration/ListResources Configuration/DiffResources Secrets/ListSecrets
             Watch/WatchChanges ServerReflection/ServerReflectionInfo"""),

@@ -82,6 +82,9 @@ public final class FeatureLevels {
     /** Tenants can opt in to pre-allocation. */
     public static final int PREALLOCATION = 8;
 
+    /** Jobs and tenants can ask for learned sizes, and a job that fails with one is retried larger. */
+    public static final int AUTO_SIZE = 8;
+
     /** Highest level whose entries this build applies; of new clusters. */
     public static final int NEWEST = 8;
 

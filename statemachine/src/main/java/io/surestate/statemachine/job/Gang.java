@@ -14,6 +14,7 @@ import io.surestate.api.v1.TaskState;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.JobEntry;
+import java.util.Optional;
 
 /**
  * The gang lifecycle. The first task failure ends the attempt and stops the other tasks; once all have ended, the job
@@ -149,6 +150,12 @@ public final class Gang {
         RetryPolicy retry = job.getSpec().getRetry();
         FailureClass failure = denied ? FailureClass.DENIED : FailureClass.of(retry, task);
         JobEdit edit = new JobEdit(txn, job);
+        Optional<String> larger = SizingRetries.afterFailure(txn, edit, task, failure);
+        if (larger.isPresent()) {
+            edit.event(JobEventKind.JOB_EVENT_KIND_TASK_FAILED, task, Tasks.cut(ending(task) + "; " + larger.get()));
+            retryLarger(txn, edit, how + "; " + larger.get());
+            return;
+        }
         if (failure == FailureClass.IGNORED) {
             edit.status().setIgnoredFailures(job.getStatus().getIgnoredFailures() + 1);
         } else {
@@ -173,6 +180,12 @@ public final class Gang {
         }
         edit.commit();
         stop(txn, job.getUid(), how);
+    }
+
+    /** Ends an attempt for which a learned size may be to blame. */
+    static void retryLarger(StateTransaction txn, JobEdit edit, String reason) {
+        edit.status().setReason(Tasks.cut(reason));
+        stop(txn, edit.commit().getUid(), Tasks.cut(reason));
     }
 
     /** Why the job is not tried again; empty = it is. */

@@ -14,9 +14,12 @@ import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.List;
+import java.util.Optional;
 
 /** Applies what the leader's job controller found: due timers, resolved dependencies and array elements to create. */
 public final class ReconcileJobsHandler {
+    private static final String TIME_LIMIT = "time limit exceeded";
+
     private final Gang gang = new Gang();
     private final CancelJobHandler cancel = new CancelJobHandler();
 
@@ -37,7 +40,7 @@ public final class ReconcileJobsHandler {
     private void reconcile(StateTransaction txn, Job job, JobReconciliation found) {
         JobTimers timers = JobTimers.of(job, txn.state().meta());
         if (timers.timeLimit() <= txn.timeMillis()) {
-            expire(txn, job, EndCause.END_CAUSE_TIME_LIMIT, "time limit exceeded");
+            timeLimitReached(txn, job);
         } else if (timers.deadline() <= txn.timeMillis()) {
             expire(
                     txn,
@@ -62,6 +65,18 @@ public final class ReconcileJobsHandler {
             edit.status().setDeferred(job.getStatus().getDeferred() && timers.notBefore() > txn.timeMillis());
             edit.commit();
         }
+    }
+
+    private void timeLimitReached(StateTransaction txn, Job job) {
+        JobEdit edit = new JobEdit(txn, job);
+        Optional<String> larger = SizingRetries.restore(txn, edit).map(how -> TIME_LIMIT + "; " + how);
+        if (larger.isEmpty()) {
+            expire(txn, job, EndCause.END_CAUSE_TIME_LIMIT, TIME_LIMIT);
+            return;
+        }
+        edit.status().setPlannedStop(true);
+        edit.event(JobEventKind.JOB_EVENT_KIND_EXPIRED, larger.get());
+        Gang.retryLarger(txn, edit, larger.get());
     }
 
     private void expire(StateTransaction txn, Job job, EndCause cause, String reason) {

@@ -81,6 +81,9 @@ public final class TenantHandler {
         } else if (update.hasIdlePolicy()) {
             tenant.clearIdlePolicy();
         }
+        if (update.hasAutoSize()) {
+            tenant.clearAutoSize().addAllAutoSize(update.getAutoSize().getAmountsList());
+        }
         if (changesLimits(update)) {
             TenantLimits.Builder limits = tenant.getLimits().toBuilder();
             update.getInheritedLimitsList()
@@ -100,6 +103,9 @@ public final class TenantHandler {
     public static int levelFor(TenantUpdate update) {
         if (update.hasPreallocate()) {
             return FeatureLevels.PREALLOCATION;
+        }
+        if (update.hasAutoSize()) {
+            return FeatureLevels.AUTO_SIZE;
         }
         if (update.hasIdlePolicy()) {
             return FeatureLevels.IDLE_POLICY;

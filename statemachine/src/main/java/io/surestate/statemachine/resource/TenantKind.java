@@ -3,6 +3,7 @@ package io.surestate.statemachine.resource;
 import io.surestate.api.Destination;
 import io.surestate.api.Names;
 import io.surestate.api.Ranges;
+import io.surestate.api.TaskSizes;
 import io.surestate.api.limits.LedgerLimits;
 import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.ConfigResource.KindCase;
@@ -37,6 +38,7 @@ public final class TenantKind extends ResourceKind<Tenant> {
         long weight = tenant.getWeight() == 0 ? 1 : tenant.getWeight();
         require(Ranges.problem("weight", weight, 1, Long.MAX_VALUE));
         require(Destination.problem(tenant.getNetwork()));
+        require(TaskSizes.autoProblem("autoSize", tenant.getAutoSizeList()));
         return withoutEmptyParts(Tenant.newBuilder()
                 .setName(tenant.getName())
                 .setParent(tenant.getParent())
@@ -45,6 +47,7 @@ public final class TenantKind extends ResourceKind<Tenant> {
                 .setMax(quota("max", tenant.getMax()))
                 .setLimits(TenantLimitsAdmission.admit("limits", tenant.getLimits()))
                 .setIdlePolicy(idlePolicy(tenant.getIdlePolicy()))
+                .addAllAutoSize(TaskSizes.normalized(tenant.getAutoSizeList()))
                 .setNetwork(NetworkPolicy.newBuilder()
                         .setIsolate(tenant.getNetwork().getIsolate())
                         .addAllAllow(tenant.getNetwork().getAllowList()))

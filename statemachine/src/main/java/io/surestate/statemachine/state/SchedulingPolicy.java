@@ -1,12 +1,15 @@
 package io.surestate.statemachine.state;
 
 import io.surestate.api.v1.AdvanceReservation;
+import io.surestate.api.v1.AutoSize;
 import io.surestate.api.v1.ClusterSettings;
 import io.surestate.api.v1.ConfigResource.KindCase;
 import io.surestate.api.v1.IdlePolicy;
 import io.surestate.api.v1.Tenant;
 import io.surestate.api.v1.TenantLimits;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 
 /** The tenants and advance reservations of a state. */
@@ -21,13 +24,31 @@ public final class SchedulingPolicy {
         return Optional.ofNullable(table.of(KindCase.TENANT, Tenant.class).get(name));
     }
 
-    /** The limits in effect for a tenant: each is its own, or the nearest ancestor's, or that of the cluster's settings. */
-    public TenantLimits limits(String name) {
-        TenantLimits limits = TenantLimits.getDefaultInstance();
+    /** The tenant and its ancestors, the nearest first; empty if it was not created. */
+    public List<Tenant> ancestry(String name) {
+        List<Tenant> line = new ArrayList<>();
         for (Optional<Tenant> at = tenant(name);
                 at.isPresent();
                 at = tenant(at.get().getParent())) {
-            limits = overriding(at.get().getLimits(), limits);
+            line.add(at.get());
+        }
+        return line;
+    }
+
+    /** The amounts that are learned for a tenant's jobs: its own, or the nearest ancestor's. */
+    public List<AutoSize> autoSize(String name) {
+        return ancestry(name).stream()
+                .map(Tenant::getAutoSizeList)
+                .filter(amounts -> !amounts.isEmpty())
+                .findFirst()
+                .orElse(List.of());
+    }
+
+    /** The limits in effect for a tenant: each is its own, or the nearest ancestor's, or that of the cluster's settings. */
+    public TenantLimits limits(String name) {
+        TenantLimits limits = TenantLimits.getDefaultInstance();
+        for (Tenant tenant : ancestry(name)) {
+            limits = overriding(tenant.getLimits(), limits);
         }
         for (ClusterSettings settings :
                 table.of(KindCase.SETTINGS, ClusterSettings.class).values()) {

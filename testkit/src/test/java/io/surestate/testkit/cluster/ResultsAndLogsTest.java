@@ -2,6 +2,7 @@ package io.surestate.testkit.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.FetchFilesRequest;
@@ -71,6 +72,20 @@ class ResultsAndLogsTest {
         await().atMost(PATIENCE)
                 .untilAsserted(
                         () -> assertThat(home.resolve("followed")).content().contains(text));
+    }
+
+    @Test
+    void aTaskThatOutgrowsItsLearnedMemoryRunsAgainWithMore() throws IOException {
+        // Holds that many megabytes until they have been sampled.
+        Path hold = Files.writeString(home.resolve("hold.pl"), "vec($x, $ARGV[0] * 1e6, 8) = 1; sleep 12;");
+        ssctl().succeed("job run --name small --memory auto -- perl " + hold + " 10");
+        assertThat(ssctl().run("job wait small").err()).containsPattern("\nmemory +- +1Gi +\\S+Mi +\\d+Mi\n");
+        InProcessSsctl.Result large = ssctl().run("job run --name large --wait --memory auto -- perl " + hold + " 300");
+        assertThat(large.exitCode()).as(large.err()).isZero();
+        assumeTrue(ssctl().succeed("job events large").contains("out of memory"), "this agent cannot limit memory");
+        assertThat(ssctl().succeed("job get large"))
+                .contains("2, retried larger 1 time")
+                .doesNotContain("failed 1");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.surestate.cli.slurm.batch;
 
 import io.surestate.api.limits.JobLimits;
+import io.surestate.api.v1.AutoSize;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Label;
@@ -192,6 +193,9 @@ public final class SbatchJob {
                 .setMemoryBytes(Math.max(
                         MEMORY_MIN,
                         share.memoryBytes() > 0 ? share.memoryBytes() : defaultMemory(share, nodes.values())));
+        if (options.has("no-requeue")) {
+            keepRequest(group);
+        }
         share.gres().forEach(gres -> gres.addTo(group));
         options.get("licenses", (option, text) -> Gres.parse(option, text.replace('@', '.')))
                 .orElse(List.of())
@@ -199,6 +203,11 @@ public final class SbatchJob {
                         license -> new Gres("licenses", license.name(), Values.divideUp(license.count(), share.nodes()))
                                 .addTo(group));
         return group;
+    }
+
+    /** For a job that must not run twice, as one with a learned size may. */
+    public static void keepRequest(TaskGroup.Builder group) {
+        group.getResourcesBuilder().clearAuto().addAuto(AutoSize.AUTO_SIZE_NONE);
     }
 
     /** No more per CPU than the nodes have, so that the default never keeps a job from a node. */

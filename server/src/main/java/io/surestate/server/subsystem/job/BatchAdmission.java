@@ -7,6 +7,7 @@ import io.surestate.api.ElementName;
 import io.surestate.api.IndexSet;
 import io.surestate.api.LabelSelector;
 import io.surestate.api.Names;
+import io.surestate.api.TaskSizes;
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.ClusterMeta;
@@ -15,6 +16,7 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobArray;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.TaskGroup;
+import io.surestate.scheduler.sizing.AutoSizer;
 import io.surestate.server.api.Problems;
 import io.surestate.server.error.Refused;
 import io.surestate.server.subsystem.job.batch.JobResolver;
@@ -55,6 +57,12 @@ final class BatchAdmission {
             array(job);
         }
         spec.getGroupsList().forEach(BatchAdmission::group);
+        spec.getGroupsList().stream()
+                .filter(TaskSizes::wantsAuto)
+                .forEach(group -> AutoSizer.obstacle(spec, group).ifPresent(other -> {
+                    throw Problems.invalid("groups." + group.getName() + ".resources: auto beside " + other
+                            + " (expected: stated amounts, because such a job cannot be retried larger)");
+                }));
     }
 
     private static void instant(String field, long millis) {
@@ -157,6 +165,9 @@ final class BatchAdmission {
         }
         if (spec.hasClassification()) {
             return FeatureLevels.JOB_TYPES;
+        }
+        if (spec.getGroupsList().stream().anyMatch(TaskSizes::wantsAuto)) {
+            return FeatureLevels.AUTO_SIZE;
         }
         if (spec.getStopGraceMillis() != 0) {
             return FeatureLevels.STOP_GRACE;

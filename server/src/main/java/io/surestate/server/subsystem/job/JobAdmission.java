@@ -3,6 +3,7 @@ package io.surestate.server.subsystem.job;
 import io.surestate.api.GroupSize;
 import io.surestate.api.InitContainers;
 import io.surestate.api.Names;
+import io.surestate.api.TaskSizes;
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.CheckpointPolicy;
@@ -162,7 +163,10 @@ public final class JobAdmission {
             tasks += group.getCount();
         }
         Problems.range("tasks of all groups", tasks, 1, JobLimits.TASKS_PER_JOB_MAX);
-        return request.stream().map(JobAdmission::group).toList();
+        return request.stream()
+                .map(TaskSizes::asRequested)
+                .map(JobAdmission::group)
+                .toList();
     }
 
     private static TaskGroup group(TaskGroup request) {

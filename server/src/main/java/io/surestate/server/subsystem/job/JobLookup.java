@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /** Finds a job by any of its ids, live or finished. */
-final class JobLookup {
+public final class JobLookup {
     private static final int ARCHIVED_MAX = 100_000;
 
     private JobLookup() {}
@@ -26,9 +26,9 @@ final class JobLookup {
      *
      * @param live false = read from history
      */
-    record Found(Job job, List<Task> tasks, boolean live) {}
+    public record Found(Job job, List<Task> tasks, boolean live) {}
 
-    static Found find(StateView view, JobScope scope, String id) {
+    public static Found find(StateView view, JobScope scope, String id) {
         Job job = scope.require(view, id);
         return view.state()
                 .job(job.getUid())

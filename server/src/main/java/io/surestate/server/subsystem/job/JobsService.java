@@ -150,7 +150,9 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                                 outcome.getRejected().getMessage()))
                         .or(() -> BatchAdmission.refusal(view, admitted))
                         .or(() -> SecretAdmission.refusal(view.state(), admitted))
-                        .or(() -> request.getAllowFuture() ? Optional.empty() : feasibility.refusal(view, admitted)),
+                        .or(() -> request.getAllowFuture()
+                                ? Optional.empty()
+                                : feasibility.refusal(view.state(), admitted)),
                 done -> SubmitJobResponse.newBuilder()
                         // A job that is only validated has no uid.
                         .setJob(done.revision() == 0 ? admitted : done.outcome().getJob())

@@ -8,7 +8,6 @@ import io.surestate.api.v1.Tenant;
 import io.surestate.server.api.Problems;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.LinkedHashSet;
-import java.util.Optional;
 import java.util.Set;
 
 /** Decides at submission whether a job is isolated, so that all its tasks and attempts agree. Pure. */
@@ -19,11 +18,9 @@ final class NetworkAdmission {
     static Job admit(ClusterState state, Job job) {
         boolean isolate = job.getSpec().getNetwork().getIsolate();
         Set<String> allow = new LinkedHashSet<>(job.getSpec().getNetwork().getAllowList());
-        for (Optional<Tenant> at = state.policy().tenant(job.getTenant());
-                at.isPresent();
-                at = state.policy().tenant(at.get().getParent())) {
-            isolate |= at.get().getNetwork().getIsolate();
-            allow.addAll(at.get().getNetwork().getAllowList());
+        for (Tenant tenant : state.policy().ancestry(job.getTenant())) {
+            isolate |= tenant.getNetwork().getIsolate();
+            allow.addAll(tenant.getNetwork().getAllowList());
         }
         NetworkPolicy policy = NetworkPolicy.newBuilder()
                 .setIsolate(isolate)

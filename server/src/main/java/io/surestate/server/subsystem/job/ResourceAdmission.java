@@ -1,6 +1,7 @@
 package io.surestate.server.subsystem.job;
 
 import io.surestate.api.Names;
+import io.surestate.api.TaskSizes;
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.limits.LedgerLimits;
@@ -30,7 +31,10 @@ final class ResourceAdmission {
                 0,
                 LedgerLimits.CONSUMABLE_AMOUNT_MAX);
         Problems.range(field + ".storage (bytes)", request.getStorageBytes(), 0, LedgerLimits.CONSUMABLE_AMOUNT_MAX);
-        Resources.Builder form = request.toBuilder().clearCountables().clearDevices();
+        Problems.require(TaskSizes.autoProblem(field + ".auto", request.getAutoList()));
+        Resources.Builder form =
+                request.toBuilder().clearCountables().clearDevices().clearAuto();
+        form.addAllAuto(TaskSizes.normalized(request.getAutoList()));
         consumables(field + ".countables", request);
         request.getCountablesList().stream()
                 .sorted(Comparator.comparing(Countable::getName))

@@ -3,6 +3,7 @@ package io.surestate.server.subsystem.queue;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.UnknownFieldSet;
 import io.surestate.api.Names;
+import io.surestate.api.v1.AutoSizes;
 import io.surestate.api.v1.QueueSettings;
 import io.surestate.api.v1.Tenant;
 import io.surestate.api.v1.TenantLimits;
@@ -26,6 +27,7 @@ final class PolicyAdmission {
                 .setGuaranteed(requested.getGuaranteed())
                 .setMax(requested.getMax())
                 .setLimits(requested.getLimits())
+                .addAllAutoSize(requested.getAutoSize().getAmountsList())
                 .setIdlePolicy(requested.getIdlePolicy());
         Tenant admitted = Problems.admit(ResourceKinds.TENANT, whole.build());
         if (requested.hasWeight()) {
@@ -43,6 +45,9 @@ final class PolicyAdmission {
         }
         if (requested.hasIdlePolicy()) {
             update.setIdlePolicy(admitted.getIdlePolicy());
+        }
+        if (requested.hasAutoSize()) {
+            update.setAutoSize(AutoSizes.newBuilder().addAllAmounts(admitted.getAutoSizeList()));
         }
         inheritedLimits(requested.getInheritedLimitsList());
         return update.build();

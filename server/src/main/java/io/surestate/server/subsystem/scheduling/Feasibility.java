@@ -2,6 +2,7 @@ package io.surestate.server.subsystem.scheduling;
 
 import io.surestate.api.GroupSize;
 import io.surestate.api.Names;
+import io.surestate.api.TaskSizes;
 import io.surestate.api.v1.Countable;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Job;
@@ -15,7 +16,7 @@ import io.surestate.scheduler.fabric.Fabric;
 import io.surestate.scheduler.filter.NodeFilters;
 import io.surestate.scheduler.view.PlacementViews;
 import io.surestate.server.error.Refused;
-import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -52,24 +53,23 @@ public final class Feasibility {
     }
 
     /** Why the job can never run on what is registered; empty = it can, nothing is registered yet, or others place it. */
-    public Optional<Refused> refusal(StateView view, Job job) {
-        if (view.state().nodes().stream().noneMatch(NodeEntry::registered)
+    public Optional<Refused> refusal(ClusterState state, Job job) {
+        if (state.nodes().stream().noneMatch(NodeEntry::registered)
                 || !job.getSpec().getScheduler().equals(Names.SCHEDULER_DEFAULT)) {
             return Optional.empty();
         }
         JobSpec requested = needs(job.getSpec());
-        Optional<String> unknown = unknownLevel(view, requested);
+        Optional<String> unknown = unknownLevel(state, requested);
         if (unknown.isPresent()) {
             return Optional.of(Refused.of(ErrorCode.ERROR_CODE_UNSATISFIABLE, unknown.get()));
         }
-        List<JobSpec> variants = view.state().accelerators().alternatives(requested);
+        List<JobSpec> variants = state.accelerators().alternatives(requested);
         if (variants.isEmpty()) {
-            return Optional.of(Refused.of(
-                    ErrorCode.ERROR_CODE_UNSATISFIABLE,
-                    "job: " + UnitsReason.of(view.state().meta(), requested)));
+            return Optional.of(
+                    Refused.of(ErrorCode.ERROR_CODE_UNSATISFIABLE, "job: " + UnitsReason.of(state.meta(), requested)));
         }
         synchronized (lock) {
-            List<Countable> now = view.state().meta().getCountablesList();
+            List<Countable> now = state.meta().getCountablesList();
             if (!counted.equals(now)) {
                 feasible.clear();
                 counted = now;
@@ -78,8 +78,7 @@ public final class Feasibility {
                 return Optional.empty();
             }
             Schedule schedule = scheduler.place(
-                    PlacementViews.empty(view.state()),
-                    List.of(new PendingGang("job", 1, 1, variants, List.of(), true)));
+                    PlacementViews.empty(state), List.of(new PendingGang("job", 1, 1, variants, List.of(), true)));
             if (schedule.plan().getGangsCount() > 0) {
                 feasible.put(requested, true);
                 return Optional.empty();
@@ -93,7 +92,7 @@ public final class Feasibility {
     }
 
     /** Also checks preferred levels, so that a misspelt name is not silently ignored. */
-    private static Optional<String> unknownLevel(StateView view, JobSpec requested) {
+    private static Optional<String> unknownLevel(ClusterState state, JobSpec requested) {
         Set<String> wanted = new TreeSet<>();
         Stream.concat(
                         Stream.of(requested.getTopology()),
@@ -108,8 +107,7 @@ public final class Feasibility {
             return Optional.empty();
         }
         Set<String> named = new TreeSet<>();
-        view.state()
-                .nodes()
+        state.nodes()
                 .forEach(entry ->
                         entry.node().getSpec().getDomainsList().forEach(domain -> named.add(domain.getLevel())));
         return wanted.stream()
@@ -131,7 +129,7 @@ public final class Feasibility {
                     .clearTrusted()
                     .setName(group.getName())
                     .setCount(GroupSize.min(group))
-                    .setResources(group.getResources())
+                    .setResources(TaskSizes.asRequested(group).getResources())
                     .setTopology(group.getTopology()));
         }
         return needs.build();

@@ -1,0 +1,87 @@
+package io.surestate.scheduler.sizing;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.ToLongFunction;
+
+/** Statistics of the latest samples of one kind. Immutable. */
+final class SampleWindow {
+    /** The largest sample is an outlier if it is this many times the second largest. */
+    private static final int OUTLIER = 4;
+
+    private static final double NEARLY_ALL = 0.95;
+
+    private final List<SizeSample> inOrder;
+    private final List<SizeSample> byMemory;
+    private final long leastWaste;
+
+    /** @param inOrder not empty, the oldest first */
+    SampleWindow(List<SizeSample> inOrder) {
+        this.inOrder = inOrder;
+        this.byMemory = new ArrayList<>(inOrder);
+        byMemory.sort(Comparator.comparingLong(SizeSample::memoryBytes));
+        this.leastWaste = leastWaste(byMemory);
+    }
+
+    /** The first size with which these tasks would have held the least memory over time, retries included. */
+    private static long leastWaste(List<SizeSample> byMemory) {
+        long largest = byMemory.get(byMemory.size() - 1).memoryBytes();
+        double total = 0;
+        for (SizeSample sample : byMemory) {
+            total += sample.millis();
+        }
+        double retried = total;
+        double least = Double.MAX_VALUE;
+        long best = largest;
+        for (SizeSample sample : byMemory) {
+            retried -= sample.millis();
+            double held = sample.memoryBytes() * total + retried * MemorySteps.second(sample.memoryBytes(), largest);
+            if (held < least) {
+                least = held;
+                best = sample.memoryBytes();
+            }
+        }
+        return best;
+    }
+
+    int size() {
+        return inOrder.size();
+    }
+
+    long leastWaste() {
+        return leastWaste;
+    }
+
+    /** By nearest rank. */
+    long memory(double quantile) {
+        return byMemory.get(rank(quantile, size())).memoryBytes();
+    }
+
+    long largestOfLast(int count) {
+        long largest = 0;
+        for (SizeSample sample : inOrder.subList(Math.max(0, size() - count), size())) {
+            largest = Math.max(largest, sample.memoryBytes());
+        }
+        return largest;
+    }
+
+    /** The 95th percentile of the values above 0, without a single outlier; 0 if there are none. */
+    long nearlyAll(ToLongFunction<SizeSample> amount) {
+        long[] values = inOrder.stream()
+                .mapToLong(amount)
+                .filter(value -> value > 0)
+                .sorted()
+                .toArray();
+        if (values.length == 0) {
+            return 0;
+        }
+        int at = rank(NEARLY_ALL, values.length);
+        boolean outlier = at > 1 && at == values.length - 1 && values[at] > OUTLIER * values[at - 1];
+        return values[outlier ? at - 1 : at];
+    }
+
+    private static int rank(double quantile, int count) {
+        return Math.max(0, (int) Math.ceil(quantile * count) - 1);
+    }
+}

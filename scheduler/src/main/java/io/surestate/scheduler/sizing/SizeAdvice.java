@@ -1,0 +1,101 @@
+package io.surestate.scheduler.sizing;
+
+import io.surestate.api.TaskSizes;
+import io.surestate.api.limits.JobLimits;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.SizeReport;
+import io.surestate.api.v1.Task;
+import io.surestate.api.v1.TaskGroup;
+import io.surestate.api.v1.TaskSize;
+import io.surestate.scheduler.learning.JobKind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Recommends requests. Unlike a learned size, a request is not retried larger, so it has to suffice for nearly all jobs. Pure. */
+public final class SizeAdvice {
+    static final double HEADROOM = 1.15;
+
+    private static final double CPU_HEADROOM = 1.1;
+    private static final int CORE_MILLI = 1_000;
+    private static final int SHARE_STEP_MILLI = 50;
+
+    private SizeAdvice() {}
+
+    /** @param tasks of the job's current or last attempt */
+    public static List<SizeReport> report(SizeModel model, SizeLimits limits, Job job, List<Task> tasks) {
+        JobKind kind = JobKind.of(job);
+        Map<String, List<Task>> byGroup =
+                tasks.stream().collect(Collectors.groupingBy(Task::getGroup, TreeMap::new, Collectors.toList()));
+        List<SizeReport> reports = new ArrayList<>();
+        for (TaskGroup group : job.getSpec().getGroupsList()) {
+            TaskSize requested = TaskSizes.requested(group);
+            List<Task> own = byGroup.getOrDefault(group.getName(), List.of());
+            SizeReport.Builder report = SizeReport.newBuilder()
+                    .setGroup(group.getName())
+                    .setRequested(requested)
+                    .setGranted(TaskSizes.of(group.getResources()));
+            TaskSizes.used(group.getName(), own).ifPresent(report::setUsed);
+            SizeModel.History history = model.history(kind, group.getName(), requested.getMemoryBytes());
+            Optional<SampleWindow> earlier = history.comparable()
+                    .or(() -> Optional.of(history.samples())
+                            .filter(all -> !all.isEmpty())
+                            .map(SampleWindow::new));
+            report.setSamples(earlier.map(SampleWindow::size).orElse(0));
+            Optional<SampleWindow> itself =
+                    SizeSample.of(job, group, own).map(sample -> new SampleWindow(List.of(sample)));
+            List<SampleWindow> known =
+                    Stream.concat(earlier.stream(), itself.stream()).toList();
+            if (!known.isEmpty()) {
+                report.setRecommended(recommended(
+                        group,
+                        limits,
+                        amount -> known.stream()
+                                .mapToLong(window -> window.nearlyAll(amount))
+                                .max()
+                                .orElse(0)));
+            }
+            reports.add(report.build());
+        }
+        return reports;
+    }
+
+    /**
+     * CPU and share are 0 if they are unknown.
+     *
+     * @param needed the value of an amount that is to suffice
+     */
+    static TaskSize recommended(TaskGroup group, SizeLimits limits, ToLongFunction<ToLongFunction<SizeSample>> needed) {
+        TaskSize requested = TaskSizes.requested(group);
+        TaskSize.Builder size = TaskSize.newBuilder()
+                .setMemoryBytes(MemorySteps.roundUp((long) (HEADROOM * needed.applyAsLong(SizeSample::memoryBytes))))
+                .setCpuMillicores(cores(needed.applyAsLong(SizeSample::cpuMillicores), requested.getCpuMillicores()));
+        long use = needed.applyAsLong(SizeSample::deviceMilli);
+        long held = needed.applyAsLong(SizeSample::deviceMemoryBytes);
+        if (requested.getShareMilli() > 0 && use > 0 && held > 0) {
+            long capacity =
+                    limits.deviceMemoryBytes(group.getResources().getDevices(0).getKind());
+            long milli = capacity == 0
+                    ? TaskSizes.WHOLE_DEVICE_MILLI
+                    : Math.max(use, held * TaskSizes.WHOLE_DEVICE_MILLI / capacity);
+            size.setShareMilli(
+                    (int) Math.min(TaskSizes.WHOLE_DEVICE_MILLI, multiple(HEADROOM * milli, SHARE_STEP_MILLI)));
+        }
+        return size.build();
+    }
+
+    /** Whole cores, which are pinned. A task cannot use more than it requests, so nothing is known above that. */
+    private static long cores(long usedMillicores, long requested) {
+        long whole = multiple(CPU_HEADROOM * usedMillicores, CORE_MILLI);
+        return Math.min(whole, requested == 0 ? JobLimits.CPU_MILLICORES_MAX : requested);
+    }
+
+    private static long multiple(double value, int step) {
+        return (long) Math.ceil(value / step) * step;
+    }
+}
