@@ -33,7 +33,7 @@ public record NextflowTrace(Map<String, List<SizeSample>> processes, int skipped
     private static final Map<String, Long> MILLIS =
             Map.of("", 1L, "ms", 1L, "s", 1_000L, "m", 60_000L, "h", 3_600_000L, "d", 86_400_000L);
 
-    /** @throws TraceException a row is malformed, or no process has enough tasks */
+    /** Throws a {@link TraceException} if a row is malformed, or no process has enough tasks. */
     public static NextflowTrace read(Path file, TraceBounds bounds) throws IOException {
         Map<String, List<SizeSample>> processes = new TreeMap<>();
         int rows = 0;
