@@ -7,6 +7,7 @@ import io.surestate.api.IndexSet;
 import io.surestate.api.LabelSelector;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.JobType;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.RaiseFeatureLevel;
 import io.surestate.server.error.Refused;
@@ -54,6 +55,17 @@ class BatchAdmissionTest {
         assertThat(BatchAdmission.refusal(new BatchCluster(FeatureLevels.ATTESTATION - 1).view(), trusted))
                 .isPresent();
         assertThat(BatchAdmission.refusal(new BatchCluster(FeatureLevels.ATTESTATION).view(), trusted))
+                .isEmpty();
+    }
+
+    @Test
+    void aStatedInferenceNeedsItsFeatureLevel() {
+        Job valid = job(spec -> spec.setType(JobType.JOB_TYPE_INFERENCE));
+        Job inference = TypeAdmission.admit(valid.getSpec(), valid);
+
+        assertThat(BatchAdmission.refusal(new BatchCluster(FeatureLevels.JOB_TYPES - 1).view(), inference))
+                .isPresent();
+        assertThat(BatchAdmission.refusal(new BatchCluster(FeatureLevels.JOB_TYPES).view(), inference))
                 .isEmpty();
     }
 

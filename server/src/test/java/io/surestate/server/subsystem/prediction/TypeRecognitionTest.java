@@ -3,17 +3,26 @@ package io.surestate.server.subsystem.prediction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.JobTypes;
+import io.surestate.api.v1.Classification;
+import io.surestate.api.v1.ClusterSettings;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobType;
 import io.surestate.api.v1.TypeRules;
 import io.surestate.api.v1.TypeSource;
 import io.surestate.log.v1.Envelope;
+import io.surestate.log.v1.PutResources;
 import io.surestate.log.v1.SetRules;
+import io.surestate.log.v1.SubmitJob;
 import io.surestate.scheduler.classify.StatedTypes;
+import io.surestate.scheduler.classify.TypeClassifier;
+import io.surestate.server.ServerCore;
 import io.surestate.server.fixture.BatchCluster;
 import io.surestate.server.fixture.LoneServer;
 import io.surestate.server.subsystem.job.JobAdmission;
 import io.surestate.server.subsystem.job.TypeAdmission;
+import io.surestate.statemachine.resource.ResourceKinds;
+import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -48,12 +57,65 @@ class TypeRecognitionTest {
     }
 
     @Test
+    void aNewLeaderRecognizesFromHistoryAsTheOldOneDid() {
+        BatchCluster cluster = new BatchCluster();
+        ServerCore core = cluster.server.core();
+        HistoryFeed feed = new HistoryFeed(core.controllerContext(), core.finishedJobs(), core.historyReader());
+        TypeRecognition types = new TypeRecognition(feed.add(StatedTypes::new));
+        core.controllers().add(feed);
+        cluster.newLeader();
+        Job opaque = JobAdmission.admit(LoneServer.job("next", 1, 1_000), "default", "anonymous");
+        Supplier<Classification> answer =
+                () -> types.admit(cluster.server.state(), opaque).getSpec().getClassification();
+        assertThat(answer.get().getType()).isEqualTo(JobType.JOB_TYPE_BATCH);
+
+        // The kind changes overnight, so the order of history matters.
+        List<JobType> stated = List.of(
+                JobType.JOB_TYPE_HPC, JobType.JOB_TYPE_HPC, JobType.JOB_TYPE_INFERENCE, JobType.JOB_TYPE_INFERENCE);
+        for (int run = 0; run < stated.size(); run++) {
+            Job.Builder request = LoneServer.job("run-" + run, 1, 1_000).toBuilder();
+            request.getSpecBuilder().setType(stated.get(run));
+            cluster.run(
+                    Envelope.newBuilder().setSubmitJob(SubmitJob.newBuilder().setJob(admit(cluster, request.build()))));
+            cluster.cancel("run-" + run);
+        }
+        Classification learned = answer.get();
+        assertThat(learned.getType()).isEqualTo(JobType.JOB_TYPE_INFERENCE);
+
+        cluster.newLeader();
+        assertThat(answer.get().getType()).as("before it has read history").isEqualTo(JobType.JOB_TYPE_BATCH);
+        cluster.server.advance(10_000);
+        assertThat(answer.get()).isEqualTo(learned);
+    }
+
+    @Test
+    void theOperatorCanTurnRecognitionOff() {
+        BatchCluster cluster = new BatchCluster();
+        ClusterSettings off = ResourceKinds.SETTINGS.admit(
+                ClusterSettings.newBuilder().setRecognizeJobTypes(false).build());
+        cluster.run(Envelope.newBuilder()
+                .setPutResources(PutResources.newBuilder().addResources(ResourceKinds.SETTINGS.wrap(off))));
+        assertThat(admit(cluster, training(JobType.JOB_TYPE_UNSPECIFIED))
+                        .getSpec()
+                        .getClassification())
+                .isEqualTo(TypeClassifier.defaulted("recognition is off"));
+        assertThat(JobTypes.effective(
+                        admit(cluster, training(JobType.JOB_TYPE_INFERENCE)).getSpec()))
+                .isEqualTo(JobType.JOB_TYPE_INFERENCE);
+    }
+
+    @Test
     void belowLevelEightJobsAreStoredAsBefore() {
         BatchCluster cluster = new BatchCluster(7);
         for (JobType type : new JobType[] {JobType.JOB_TYPE_UNSPECIFIED, JobType.JOB_TYPE_HPC}) {
             assertThat(admit(cluster, training(type)))
                     .isEqualTo(JobAdmission.admit(training(type), "default", "anonymous"));
         }
+        assertThat(admit(cluster, training(JobType.JOB_TYPE_INFERENCE))
+                        .getSpec()
+                        .hasClassification())
+                .as("kept, for admission to refuse")
+                .isTrue();
     }
 
     @ParameterizedTest
