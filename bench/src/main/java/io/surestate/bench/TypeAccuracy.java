@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Classifies labelled public job files, which it reads from the user's clones. */
-@Command(name = "type-accuracy", description = "Precision and coverage of recognized job types on public job files.")
+@Command(name = "TypeAccuracy", description = "Precision and coverage of recognized job types on public job files.")
 final class TypeAccuracy implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();

@@ -7,6 +7,7 @@ import io.surestate.scheduler.classify.StatedTypes;
 import io.surestate.scheduler.classify.TypeClassifier;
 import io.surestate.scheduler.learning.JobKind;
 import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -15,7 +16,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** Measures the classifier in this process, after the worst history: every job states a type, and is of a new kind. */
-@Command(name = "type-cost", description = "Time and memory of recognizing job types after many finished jobs.")
+@Command(name = "TypeCost", description = "Time and memory of recognizing job types after many finished jobs.")
 final class TypeCost implements Callable<Integer> {
     private static final int CALLS = 3_000;
     private static final String SCRIPT = """
@@ -67,21 +68,27 @@ final class TypeCost implements Callable<Integer> {
 
     private static void measure(String what, Job job, StatedTypes history) {
         Histogram nanos = new Histogram(3);
+        // On a busy machine, elapsed time includes the time slices of other processes.
+        Histogram cpuNanos = new Histogram(3);
+        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
         String answer = "";
         // The first half warms up.
         for (int call = -CALLS; call < CALLS; call++) {
+            long cpuStart = threads.getCurrentThreadCpuTime();
             long start = System.nanoTime();
             answer = TypeScore.name(TypeClassifier.classify(job, history).getType());
             if (call >= 0) {
                 nanos.recordValue(System.nanoTime() - start);
+                cpuNanos.recordValue(threads.getCurrentThreadCpuTime() - cpuStart);
             }
         }
         System.out.printf(
                 Locale.ROOT,
-                "%-26s p50 %6.1f us, p99 %6.1f us: %s%n",
+                "%-26s p50 %6.1f us, p99 %6.1f us, p99 of CPU time %6.1f us: %s%n",
                 what,
                 nanos.getValueAtPercentile(50) / 1e3,
                 nanos.getValueAtPercentile(99) / 1e3,
+                cpuNanos.getValueAtPercentile(99) / 1e3,
                 answer);
     }
 
