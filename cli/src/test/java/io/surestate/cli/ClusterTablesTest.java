@@ -101,6 +101,18 @@ class ClusterTablesTest {
     }
 
     @Test
+    void listsTheRulesOfInferenceFromLevelEight() {
+        cluster.alsoInStatus = GetStatusResponse.newBuilder()
+                .setMeta(ClusterMeta.newBuilder().setFeatureLevel(7))
+                .build();
+        assertThat(run("rules", "list", "-o", "json").out()).contains("SERVICE").doesNotContain("INFERENCE");
+        cluster.alsoInStatus = GetStatusResponse.newBuilder()
+                .setMeta(ClusterMeta.newBuilder().setFeatureLevel(8))
+                .build();
+        assertThat(run("rules", "list", "-o", "json").out()).contains("INFERENCE");
+    }
+
+    @Test
     void saysWhatRulesCountForATypeOfJob() {
         cluster.alsoInStatus = GetStatusResponse.newBuilder()
                 .setMeta(ClusterMeta.newBuilder()

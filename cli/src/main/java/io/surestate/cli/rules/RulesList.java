@@ -1,6 +1,7 @@
 package io.surestate.cli.rules;
 
 import io.surestate.api.v1.ClusterGrpc;
+import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.GetStatusRequest;
 import io.surestate.api.v1.RuleWeight;
 import io.surestate.api.v1.TypeRules;
@@ -14,6 +15,7 @@ import io.surestate.cli.output.Resource;
 import io.surestate.cli.output.Table;
 import io.surestate.scheduler.rule.Rule;
 import io.surestate.scheduler.rule.Rules;
+import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -35,21 +37,20 @@ public final class RulesList extends ClusterCommand {
 
     @Override
     protected int execute(Session session) {
-        Rules rules = rules(session);
+        ClusterMeta meta = session.call(ClusterGrpc.getGetStatusMethod(), GetStatusRequest.getDefaultInstance())
+                .getMeta();
+        Rules rules = Rules.of(meta.getRulesList());
+        List<TypeName> types = Arrays.stream(TypeName.values())
+                .filter(type -> type != TypeName.INFERENCE || meta.getFeatureLevel() >= FeatureLevels.JOB_TYPES)
+                .toList();
         printer(output)
                 .many(
                         "rules",
-                        Arrays.stream(TypeName.values())
+                        types.stream()
                                 .map(type -> Resource.of(type.name(), all(rules, type)))
                                 .toList(),
-                        () -> table(rules));
+                        () -> table(rules, types));
         return ExitCode.DONE;
-    }
-
-    private Rules rules(Session session) {
-        return Rules.of(session.call(ClusterGrpc.getGetStatusMethod(), GetStatusRequest.getDefaultInstance())
-                .getMeta()
-                .getRulesList());
     }
 
     private static TypeRules all(Rules rules, TypeName type) {
@@ -62,14 +63,14 @@ public final class RulesList extends ClusterCommand {
         return all.build();
     }
 
-    private static String table(Rules rules) {
+    private static String table(Rules rules, List<TypeName> types) {
         List<String> heads = new ArrayList<>(List.of("RULE"));
-        Arrays.stream(TypeName.values()).map(TypeName::name).forEach(heads::add);
+        types.stream().map(TypeName::name).forEach(heads::add);
         heads.add("PREFERS");
         Table table = new Table(heads.toArray(String[]::new));
         for (Rule rule : Rule.values()) {
             List<String> cells = new ArrayList<>(List.of(rule.word()));
-            for (TypeName type : TypeName.values()) {
+            for (TypeName type : types) {
                 cells.add(Integer.toString(rules.of(type.type()).of(rule)));
             }
             cells.add(rule.meaning());
