@@ -24,7 +24,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** Measures the size model in this process, with every kind that it can hold full of samples. */
-@Command(name = "size-cost", description = "Time and memory of learning sizes from many finished jobs.")
+@Command(name = "SizeCost", description = "Time and memory of learning sizes from many finished jobs.")
 final class SizeCost implements Callable<Integer> {
     private static final int CALLS = 20_000;
 
