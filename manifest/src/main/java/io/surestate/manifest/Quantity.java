@@ -57,6 +57,8 @@ public final class Quantity {
             new Scale("kbps", 1_000L),
             new Scale("Kbps", 1_000L),
             new Scale("bps", 1));
+    private static final List<Scale> POWER =
+            List.of(new Scale("MW", 1_000_000L), new Scale("kW", 1_000L), new Scale("KW", 1_000L), new Scale("kw", 1_000L), new Scale("", 1), new Scale("w", 1), new Scale("W", 1));
     private static final List<Scale> DURATION = List.of(
             new Scale("d", 86_400_000L),
             new Scale("h", 3_600_000L),
@@ -99,6 +101,10 @@ public final class Quantity {
 
     public static long bitsPerSecond(String field, String text) {
         return scaled(field, text, BIT_RATE, BIT_RATE_EXPECTED);
+    }
+
+    public static long watts(String field, String text) {
+        return scaled(field, text, POWER, "whole watts such as 300W, 42.5kW or 1MW");
     }
 
     /** An integer, also as spreadsheets write it: {@code 4}, {@code 4.0} or {@code 4.00E+00}. */
@@ -163,6 +169,10 @@ public final class Quantity {
 
     public static String formatBitsPerSecond(long bits) {
         return largestExact(bits, BIT_RATE);
+    }
+
+    public static String formatWatts(long watts) {
+        return watts != 0 && watts % 1_000 == 0 ? largestExact(watts, POWER) : watts + "W";
     }
 
     public static String formatDuration(long millis) {

@@ -1,5 +1,6 @@
 package io.surestate.statemachine;
 
+import io.surestate.statemachine.ledger.AdjustPowerHandler;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.Outcome;
@@ -79,6 +80,7 @@ final class StandardHandlers implements CommandHandlers {
     private final RemoveNodeHandler removeNode = new RemoveNodeHandler();
     private final LabelNodeHandler labelNode = new LabelNodeHandler();
     private final RemediateNodeHandler remediateNode = new RemediateNodeHandler();
+    private final AdjustPowerHandler adjustPower = new AdjustPowerHandler();
     private final AttestNodeHandler attestNode = new AttestNodeHandler();
     private final FreezeHandler freeze = new FreezeHandler();
     private final SealRequestHandler sealRequest = new SealRequestHandler();
@@ -112,6 +114,7 @@ final class StandardHandlers implements CommandHandlers {
             case REMOVE_NODE -> removeNode.decide(txn, envelope.getRemoveNode());
             case LABEL_NODE -> labelNode.decide(txn, envelope.getLabelNode());
             case REMEDIATE_NODE -> remediateNode.decide(txn, envelope.getRemediateNode());
+            case ADJUST_POWER -> adjustPower.decide(txn, envelope.getAdjustPower());
             case ATTEST_NODE -> attestNode.decide(txn, envelope.getAttestNode());
             case FREEZE_CLUSTER -> freeze.freeze(txn, envelope.getFreezeCluster());
             case UNFREEZE_CLUSTER -> freeze.unfreeze(txn);

@@ -1,5 +1,6 @@
 package io.surestate.cli.job;
 
+import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.TaskSizes;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ExplainJobRequest;
@@ -38,7 +39,7 @@ record Submission(Job job, boolean defaultMemory) {
 
     private static final int EXPLAINED_MAX = 10;
 
-    /** Of trusted and isolated jobs, and of learned sizes. */
+    /** Of the fields in {@link #unsafeIfIgnored}. */
     private static final int LEVEL = 8;
 
     /** Returns the job as the server admitted it. */
@@ -85,6 +86,10 @@ record Submission(Job job, boolean defaultMemory) {
         }
         if (spec.hasNetwork()) {
             return Optional.of("ILLEGAL_STATE: network: set");
+        }
+        if (spec.getGroupsList().stream().map(TaskGroup::getResources)
+                .anyMatch(own -> own.hasPower() || own.getPooledMemoryBytes() + own.getPooledStorageBytes() > 0)) {
+            return Optional.of("ILLEGAL_STATE: resources: power or a pooled amount");
         }
         return spec.getGroupsList().stream()
                 .filter(TaskSizes::wantsAuto)

@@ -66,6 +66,7 @@ public final class JsonSchemas {
             case UNIT_INSTANT -> typed("string").put("format", "date-time");
             case UNIT_CPU, UNIT_SHARE -> typed("string").put("example", "500m");
             case UNIT_BYTES -> typed("string").put("example", "256Gi");
+            case UNIT_WATTS -> typed("string").put("example", "300W");
             case UNIT_BIT_RATE -> typed("string").put("example", "400Gbps");
             case UNIT_DURATION -> typed("string").put("example", "30s");
             case UNIT_UNSPECIFIED, UNRECOGNIZED ->

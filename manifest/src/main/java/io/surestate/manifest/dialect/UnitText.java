@@ -22,6 +22,7 @@ final class UnitText {
             case UNIT_CPU -> Quantity.cpuMillicores(field, text);
             case UNIT_BYTES -> Quantity.bytes(field, text);
             case UNIT_BIT_RATE -> Quantity.bitsPerSecond(field, text);
+            case UNIT_WATTS -> Quantity.watts(field, text);
             case UNIT_DURATION -> Quantity.durationMillis(field, text);
             case UNIT_SHARE -> Quantity.shareMilli(field, text);
             case UNIT_INSTANT -> instant(field, text);
@@ -34,6 +35,7 @@ final class UnitText {
             case UNIT_CPU, UNIT_SHARE -> Quantity.formatMilli(value);
             case UNIT_BYTES -> Quantity.formatBytes(value);
             case UNIT_BIT_RATE -> Quantity.formatBitsPerSecond(value);
+            case UNIT_WATTS -> Quantity.formatWatts(value);
             case UNIT_DURATION -> Quantity.formatDuration(value);
             case UNIT_INSTANT -> Instant.ofEpochMilli(value).toString();
             case UNIT_UNSPECIFIED, UNRECOGNIZED -> Long.toString(value);

@@ -85,6 +85,9 @@ public final class FeatureLevels {
     /** Jobs and tenants can ask for learned sizes, and a job that fails with one is retried larger. */
     public static final int AUTO_SIZE = 8;
 
+    /** Power budgets and fabric pools are amounts of the ledger, and allocations have power caps and pooled amounts. */
+    public static final int DOMAIN_AMOUNTS = 8;
+
     /** Highest level whose entries this build applies; of new clusters. */
     public static final int NEWEST = 8;
 

@@ -1,5 +1,8 @@
 package io.surestate.statemachine.job;
 
+import io.surestate.statemachine.state.DomainAmount;
+import java.util.List;
+import java.util.function.ToLongFunction;
 import io.surestate.api.GroupSize;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
@@ -55,7 +58,9 @@ final class SpareFailover {
             take(branch, open, allocation);
             NodeEntry node = branch.state().node(allocation.getNode()).orElseThrow();
             boolean ofCluster = branch.state().consumables().free().covers(ConsumableTable.of(allocation.getClaim()));
-            if (ofCluster && node.free().covers(Amounts.of(allocation.getClaim()))) {
+            if (ofCluster
+                    && fitsDomains(branch, allocation, DomainAmount::free)
+                    && node.free().covers(Amounts.of(allocation.getClaim()))) {
                 Allocation bound = branch.put(like(branch, allocation, open, open.getAttempt())
                         .setState(AllocationState.ALLOCATION_STATE_BOUND));
                 Tasks.allocate(branch, open, bound);
@@ -157,12 +162,16 @@ final class SpareFailover {
     private static boolean nominate(StateTransaction txn, JobEntry entry, Task task, Allocation like) {
         NodeEntry node = txn.state().node(like.getNode()).orElseThrow();
         boolean ofCluster = txn.state().consumables().nominable().covers(ConsumableTable.of(like.getClaim()));
-        if (node.cordoned() || !ofCluster || !node.nominable().covers(Amounts.of(like.getClaim()))) {
+        if (node.cordoned() || !ofCluster || !fitsDomains(txn, like, DomainAmount::nominable) || !node.nominable().covers(Amounts.of(like.getClaim()))) {
             return false;
         }
         int next = entry.job().getStatus().getAttempt() + 1;
         txn.put(like(txn, like, task, next).setState(AllocationState.ALLOCATION_STATE_NOMINATED));
         return true;
+    }
+
+    private static boolean fitsDomains(StateTransaction txn, Allocation like, ToLongFunction<DomainAmount> there) {
+        return txn.state().domains().lacking(txn.state(), List.of(like), there).isEmpty();
     }
 
     /** A new allocation for the task with the same node and claim. */

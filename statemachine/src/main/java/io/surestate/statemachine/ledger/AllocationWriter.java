@@ -1,5 +1,7 @@
 package io.surestate.statemachine.ledger;
 
+import io.surestate.api.v1.Resources;
+import io.surestate.statemachine.state.DomainAmount;
 import io.surestate.api.GroupSize;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
@@ -55,7 +57,7 @@ final class AllocationWriter {
                     .filter(node -> form.check(placement, node)
                             && takesSomething(placement)
                             && fits(placement.getClaim(), node))
-                    .ifPresent(node -> put(allocation(placement)
+                    .ifPresent(node -> put(node, Resources.getDefaultInstance(), allocation(placement)
                             .setTenant(commitContext.caller().tenant())
                             .setName(gang.getName())
                             .setOnLeaseEnd(LeaseEnd.LEASE_END_KEEP)));
@@ -92,7 +94,7 @@ final class AllocationWriter {
                                 ? claims.check(placement, group, node)
                                 : claims.check(placement, group.getResources(), node))
                         && fits(placement.getClaim(), node))
-                .ifPresent(node -> put(allocation(placement)
+                .ifPresent(node -> put(node, group.getResources(), allocation(placement)
                         .setTenant(job.getTenant())
                         .setSegmentPort(SegmentPorts.choose(txn, entry, node))
                         .setState(
@@ -172,7 +174,11 @@ final class AllocationWriter {
         return placement.hasTelemetry() ? allocation.setTelemetry(placement.getTelemetry()) : allocation;
     }
 
-    private void put(Allocation.Builder allocation) {
-        placed.add(txn.put(allocation));
+    private void put(NodeEntry node, Resources request, Allocation.Builder allocation) {
+        boolean nominated = state == AllocationState.ALLOCATION_STATE_NOMINATED;
+        if (!txn.hasLevel(FeatureLevels.DOMAIN_AMOUNTS)
+                || fit.ofDomains(txn.state(), node, request, allocation, nominated ? DomainAmount::nominable : DomainAmount::free)) {
+            placed.add(txn.put(allocation));
+        }
     }
 }

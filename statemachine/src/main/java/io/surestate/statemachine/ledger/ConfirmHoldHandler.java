@@ -1,5 +1,6 @@
 package io.surestate.statemachine.ledger;
 
+import io.surestate.statemachine.state.DomainAmount;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.ConflictKind;
@@ -127,6 +128,12 @@ public final class ConfirmHoldHandler {
         if (unhealthy.isPresent()) {
             conflicts.quarantined(allocation.getNode(), unhealthy.get().getOrdinal());
             return;
+        }
+        for (DomainAmount amount : txn.state().domains().of(node.node())) {
+            if (amount.need(node.node(), allocation) > 0 && (amount.excess() > 0 || amount.isStale())) {
+                conflicts.add(ConflictKind.CONFLICT_KIND_NODE, allocation.getNode(), amount.label(), "exceeded or stale", "one that admits starts");
+                return;
+            }
         }
         Placement placement = Placement.newBuilder()
                 .setNode(allocation.getNode())

@@ -1,5 +1,6 @@
 package io.surestate.statemachine.ledger;
 
+import io.surestate.statemachine.state.DomainAmount;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.HoldState;
 import io.surestate.api.v1.JobPhase;
@@ -35,6 +36,9 @@ public final class DerivedChanges {
         freed.addAll(awaitedNodes(txn));
         if (moreOfCluster(txn)) {
             txn.state().nominatedOfCluster().forEach(allocation -> freed.add(allocation.getNode()));
+        }
+        for (DomainAmount amount : txn.state().domains().all()) {
+            Nominations.chargedTo(txn.state(), amount).forEach(allocation -> freed.add(allocation.getNode()));
         }
         Nominations.settle(txn, freed);
         JobArrays.settle(txn);

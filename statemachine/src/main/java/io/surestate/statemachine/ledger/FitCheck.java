@@ -1,5 +1,13 @@
 package io.surestate.statemachine.ledger;
 
+import io.surestate.api.v1.ConflictKind;
+import io.surestate.api.v1.Node;
+import io.surestate.api.v1.Resources;
+import io.surestate.statemachine.state.DomainAmount;
+import io.surestate.statemachine.state.DomainTable;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.ToLongFunction;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.Claim;
@@ -55,6 +63,28 @@ final class FitCheck {
             }
         }
         return true;
+    }
+
+    /** Grants the allocation its power cap and pooled amounts, and makes the same check for budgets and fabric pools. */
+    boolean ofDomains(ClusterState state, NodeEntry entry, Resources request, Allocation.Builder allocation, ToLongFunction<DomainAmount> there) {
+        Node node = entry.node();
+        DomainTable domains = state.domains();
+        if (!DomainTable.grant(domains.of(node), node, request, allocation)) {
+            conflicts.add(ConflictKind.CONFLICT_KIND_CLAIM, node.getName(), "node", node.getName(), "a member of a fabric pool of each requested type");
+            return false;
+        }
+        if (domains.isEmpty()) {
+            return true;
+        }
+        Allocation granted = allocation.build();
+        Optional<DomainAmount> lacking = domains.lacking(state, List.of(granted), there);
+        lacking.ifPresent(amount -> conflicts.taken(
+                node.getName(),
+                amount.label(),
+                new Conflicts.Amount(amount.need(node, granted), there.applyAsLong(amount)),
+                Allocation.getDefaultInstance(),
+                state.revision()));
+        return lacking.isEmpty();
     }
 
     private boolean cores(Claim claim, NodeEntry node, Amounts there) {

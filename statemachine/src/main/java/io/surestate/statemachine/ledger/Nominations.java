@@ -1,5 +1,7 @@
 package io.surestate.statemachine.ledger;
 
+import io.surestate.statemachine.state.DomainAmount;
+import java.util.Optional;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.DeviceShare;
@@ -54,6 +56,24 @@ final class Nominations {
                     gangs(txn.state().nominatedOfCluster()).lastEntry().getValue();
             withdraw(txn, youngest, StoredText.CLUSTER_SHRANK.in(txn));
         }
+        for (Optional<DomainAmount> tight = tight(txn.state()); tight.isPresent(); tight = tight(txn.state())) {
+            Allocation youngest = gangs(chargedTo(txn.state(), tight.get())).lastEntry().getValue();
+            withdraw(txn, youngest, tight.get().label() + " no longer covers it");
+        }
+    }
+
+    private static Optional<DomainAmount> tight(ClusterState state) {
+        return state.domains().all().stream().filter(amount -> !amount.nominationsFit()).findFirst();
+    }
+
+    /** The nominations that take some of a budget or fabric pool. */
+    static List<Allocation> chargedTo(ClusterState state, DomainAmount amount) {
+        return amount.load().nominated() == 0
+                ? List.of()
+                : state.nodes().stream()
+                        .flatMap(node -> node.allocations().stream()
+                                .filter(allocation -> isNomination(allocation) && amount.charge(node.node(), allocation) > 0))
+                        .toList();
     }
 
     /** One member of each gang with a nomination on a node, the older gang first. */
@@ -85,7 +105,7 @@ final class Nominations {
         List<Allocation> gang = gangOf(txn.state(), member);
         for (Allocation nomination : gang) {
             NodeEntry node = txn.state().node(nomination.getNode()).orElseThrow();
-            if (isUnobtainable(node, nomination) || lacksVerdict(txn, node, nomination)) {
+            if (isUnobtainable(node, nomination) || isUnrated(txn.state(), node, nomination) || lacksVerdict(txn, node, nomination)) {
                 withdraw(txn, member, "node " + node.node().getName() + StoredText.NODE_UNUSABLE.in(txn));
                 return;
             }
@@ -120,6 +140,12 @@ final class Nominations {
         return !node.schedulable() || unhealthy;
     }
 
+    /** A budget was put over a node whose draw is unknown. */
+    private static boolean isUnrated(ClusterState state, NodeEntry node, Allocation nomination) {
+        return state.domains().all().stream()
+                .anyMatch(amount -> amount.isBudget() && amount.need(node.node(), nomination) == DomainAmount.UNKNOWN);
+    }
+
     private static boolean lacksVerdict(StateTransaction txn, NodeEntry node, Allocation nomination) {
         return txn.hasLevel(FeatureLevels.ATTESTATION)
                 && txn.state()
@@ -138,6 +164,7 @@ final class Nominations {
                 .map(nomination -> ConsumableTable.of(nomination.getClaim()))
                 .reduce(Amounts.NOTHING, Amounts::plus);
         return state.consumables().unoccupied().covers(ofCluster)
+                && state.domains().lacking(state, gang, DomainAmount::unoccupied).isEmpty()
                 && wanted.entrySet().stream()
                         .allMatch(entry -> state.node(entry.getKey())
                                 .orElseThrow()

@@ -12,9 +12,11 @@ public final class ResourceKinds {
     public static final ReservationKind RESERVATION = new ReservationKind();
     public static final SettingsKind SETTINGS = new SettingsKind();
     public static final SecretKind SECRET = new SecretKind();
+    public static final BudgetKind BUDGET = new BudgetKind();
+    public static final FabricPoolKind FABRIC_POOL = new FabricPoolKind();
 
     /** By name. */
-    public static final List<ResourceKind<?>> ALL = List.of(ATTESTATION, RESERVATION, SECRET, SETTINGS, TENANT, TOKEN);
+    public static final List<ResourceKind<?>> ALL = List.of(ATTESTATION, BUDGET, FABRIC_POOL, RESERVATION, SECRET, SETTINGS, TENANT, TOKEN);
 
     private ResourceKinds() {}
 

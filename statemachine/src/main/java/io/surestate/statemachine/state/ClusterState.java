@@ -25,7 +25,8 @@ public final class ClusterState {
             NodeTable.EMPTY,
             HoldTable.EMPTY,
             RequestTable.EMPTY,
-            ResourceTable.EMPTY);
+            ResourceTable.EMPTY,
+            DomainTable.EMPTY);
 
     private final long revision;
     private final long term;
@@ -35,6 +36,7 @@ public final class ClusterState {
     private final HoldTable holds;
     private final RequestTable requests;
     private final ResourceTable resources;
+    private final DomainTable domains;
 
     ClusterState(
             long revision,
@@ -44,7 +46,8 @@ public final class ClusterState {
             NodeTable nodes,
             HoldTable holds,
             RequestTable requests,
-            ResourceTable resources) {
+            ResourceTable resources,
+            DomainTable domains) {
         this.revision = revision;
         this.term = term;
         this.meta = meta;
@@ -53,6 +56,7 @@ public final class ClusterState {
         this.holds = holds;
         this.requests = requests;
         this.resources = resources;
+        this.domains = domains;
     }
 
     /** Before the first entry. */
@@ -82,6 +86,11 @@ public final class ClusterState {
     /** Totals and usage of cluster-wide consumable resources. */
     public ConsumableTable consumables() {
         return nodes.ofCluster();
+    }
+
+    /** Power budgets and fabric pools, with their use. */
+    public DomainTable domains() {
+        return domains;
     }
 
     /** Live allocations that use cluster-wide resources, by node, then by id. */
@@ -346,11 +355,12 @@ public final class ClusterState {
     /** The same state at a later revision. */
     public ClusterState at(long newRevision, long newTerm) {
         Invariants.check(newRevision > revision, "revisions grow: %d after %d", newRevision, revision);
-        return new ClusterState(newRevision, newTerm, meta, jobs, nodes, holds, requests, resources);
+        return new ClusterState(newRevision, newTerm, meta, jobs, nodes, holds, requests, resources, domains);
     }
 
     public ClusterState apply(Change change) {
-        return change.accept(new StateChange(this));
+        ClusterState after = change.accept(new StateChange(this));
+        return domains.follows(change) ? after.with(domains.after(change, this, after)) : after;
     }
 
     public ClusterState apply(List<Change> changes) {
@@ -379,26 +389,30 @@ public final class ClusterState {
 
     ClusterState with(ClusterMeta changed) {
         NodeTable counting = nodes.counting(changed.getCountablesList());
-        return new ClusterState(revision, term, changed, jobs, counting, holds, requests, resources);
+        return new ClusterState(revision, term, changed, jobs, counting, holds, requests, resources, domains);
+    }
+
+    private ClusterState with(DomainTable changed) {
+        return new ClusterState(revision, term, meta, jobs, nodes, holds, requests, resources, changed);
     }
 
     ClusterState with(JobTable changed) {
-        return new ClusterState(revision, term, meta, changed, nodes, holds, requests, resources);
+        return new ClusterState(revision, term, meta, changed, nodes, holds, requests, resources, domains);
     }
 
     ClusterState with(NodeTable changed) {
-        return new ClusterState(revision, term, meta, jobs, changed, holds, requests, resources);
+        return new ClusterState(revision, term, meta, jobs, changed, holds, requests, resources, domains);
     }
 
     ClusterState with(HoldTable changed) {
-        return new ClusterState(revision, term, meta, jobs, nodes, changed, requests, resources);
+        return new ClusterState(revision, term, meta, jobs, nodes, changed, requests, resources, domains);
     }
 
     ClusterState with(RequestTable changed) {
-        return new ClusterState(revision, term, meta, jobs, nodes, holds, changed, resources);
+        return new ClusterState(revision, term, meta, jobs, nodes, holds, changed, resources, domains);
     }
 
     ClusterState with(ResourceTable changed) {
-        return new ClusterState(revision, term, meta, jobs, nodes, holds, requests, changed);
+        return new ClusterState(revision, term, meta, jobs, nodes, holds, requests, changed, domains);
     }
 }

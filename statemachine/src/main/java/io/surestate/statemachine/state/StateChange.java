@@ -55,6 +55,9 @@ record StateChange(ClusterState state) implements Change.Visitor<ClusterState> {
                     .orElse(AllocationState.ALLOCATION_STATE_UNSPECIFIED);
             state.consumables().check(now, before);
         }
+        if (!state.domains().isEmpty()) {
+            state.domains().check(state, now);
+        }
         boolean newSpare = AllocationStates.isSpare(now)
                 && state.allocation(now.getNode(), now.getId())
                         .filter(AllocationStates::isSpare)

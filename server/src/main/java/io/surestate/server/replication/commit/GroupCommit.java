@@ -145,6 +145,7 @@ public final class GroupCommit {
                     REPORT_TASKS,
                     SUSPECT_NODE,
                     ATTEST_NODE,
+                    ADJUST_POWER,
                     CLEAR_NODE,
                     LOSE_NODE,
                     RECONCILE_JOBS,

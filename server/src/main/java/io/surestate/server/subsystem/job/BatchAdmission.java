@@ -155,6 +155,10 @@ final class BatchAdmission {
                                         + jobs.tenant())));
     }
 
+    static boolean usesFabricPool(TaskGroup group) {
+        return group.getResources().getPooledMemoryBytes() > 0 || group.getResources().getPooledStorageBytes() > 0;
+    }
+
     /** 0 = any. */
     private static int levelFor(JobSpec spec) {
         if (spec.getTrusted()) {
@@ -168,6 +172,9 @@ final class BatchAdmission {
         }
         if (spec.getGroupsList().stream().anyMatch(TaskSizes::wantsAuto)) {
             return FeatureLevels.AUTO_SIZE;
+        }
+        if (spec.getGroupsList().stream().anyMatch(group -> usesFabricPool(group) || group.getResources().hasPower())) {
+            return FeatureLevels.DOMAIN_AMOUNTS;
         }
         if (spec.getStopGraceMillis() != 0) {
             return FeatureLevels.STOP_GRACE;

@@ -66,6 +66,12 @@ public final class JobAdmission {
                 .addAllAnnotations(LabelAdmission.annotations(request.getAnnotationsList()))
                 .clearGroups()
                 .addAllGroups(groups(request.getGroupsList()));
+        if (request.getGroupsList().stream().anyMatch(BatchAdmission::usesFabricPool)) {
+            if (request.getOnLeaseEnd() == LeaseEnd.LEASE_END_STOP) {
+                throw Problems.invalid("onLeaseEnd: STOP (expected: KEEP, because only the node can detach pooled amounts)");
+            }
+            spec.setOnLeaseEnd(LeaseEnd.LEASE_END_KEEP);
+        }
         if (request.hasTimeLimitSignal()) {
             spec.setTimeLimitSignal(RuntimeEnvironmentAdmission.timeLimitSignal(request.getTimeLimitSignal()));
         }

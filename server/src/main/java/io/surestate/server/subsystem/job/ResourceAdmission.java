@@ -1,5 +1,6 @@
 package io.surestate.server.subsystem.job;
 
+import io.surestate.api.limits.BudgetLimits;
 import io.surestate.api.Names;
 import io.surestate.api.TaskSizes;
 import io.surestate.api.limits.ApiLimits;
@@ -31,6 +32,11 @@ final class ResourceAdmission {
                 0,
                 LedgerLimits.CONSUMABLE_AMOUNT_MAX);
         Problems.range(field + ".storage (bytes)", request.getStorageBytes(), 0, LedgerLimits.CONSUMABLE_AMOUNT_MAX);
+        Problems.range(field + ".pooledMemory (bytes)", request.getPooledMemoryBytes(), 0, JobLimits.MEMORY_BYTES_MAX);
+        Problems.range(field + ".pooledStorage (bytes)", request.getPooledStorageBytes(), 0, LedgerLimits.CONSUMABLE_AMOUNT_MAX);
+        long cap = request.getPower().getMaxWatts();
+        Problems.range(field + ".power.max (watts)", cap, 0, BudgetLimits.PART_WATTS_MAX);
+        Problems.range(field + ".power.min (watts)", request.getPower().getMinWatts(), 0, cap == 0 ? BudgetLimits.PART_WATTS_MAX : cap);
         Problems.require(TaskSizes.autoProblem(field + ".auto", request.getAutoList()));
         Resources.Builder form =
                 request.toBuilder().clearCountables().clearDevices().clearAuto();

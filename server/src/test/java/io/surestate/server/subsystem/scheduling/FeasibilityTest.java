@@ -25,7 +25,7 @@ class FeasibilityTest {
 
     private Optional<Refused> refusal(Job job) {
         return feasibility.refusal(
-                server.core().applyLoop().views().newest(), JobAdmission.admit(job, "default", "anonymous"));
+                server.core().applyLoop().views().newest().state(), JobAdmission.admit(job, "default", "anonymous"));
     }
 
     private void register(String node) {

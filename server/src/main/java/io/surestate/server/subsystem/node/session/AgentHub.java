@@ -287,6 +287,7 @@ public final class AgentHub implements Controller {
                 return;
             }
             telemetry.heard(session.node(), heartbeat.getTelemetry(), heartbeat.getUsageList());
+            telemetry.capsHeard(session.node(), heartbeat.getCapsList());
             telemetry.imagesHeard(session.node(), heartbeat.getImages());
         }
         beats.add(new Beat(session, heartbeat.getSequence()));

@@ -1,5 +1,6 @@
 package io.surestate.server.subsystem.node.session;
 
+import io.surestate.api.v1.PowerCap;
 import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.DesiredState;
 import io.surestate.api.v1.DesiredTask;
@@ -116,6 +117,7 @@ final class DesiredStateUpdates {
 
     /** Whether the ledger shows the task as the agent is to have it. */
     private static boolean runs(DesiredTask task) {
-        return task.getStarted() && !task.getStop();
+        PowerCap cap = task.getAllocation().getPowerCap();
+        return task.getStarted() && !task.getStop() && cap.getChargedWatts() == cap.getWatts();
     }
 }

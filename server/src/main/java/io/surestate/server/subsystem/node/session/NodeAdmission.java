@@ -1,5 +1,7 @@
 package io.surestate.server.subsystem.node.session;
 
+import io.surestate.api.limits.BudgetLimits;
+import java.util.stream.Stream;
 import io.surestate.api.ImageReference;
 import io.surestate.api.Names;
 import io.surestate.api.UsageRules;
@@ -98,6 +100,8 @@ final class NodeAdmission {
     }
 
     static void check(Heartbeat heartbeat) {
+        range("caps", heartbeat.getCapsCount(), AgentLimits.LISTED_TASKS_MAX);
+        heartbeat.getCapsList().forEach(cap -> length("caps.allocationId", cap.getAllocationId()));
         range("usage", heartbeat.getUsageCount(), AgentLimits.LISTED_TASKS_MAX);
         for (LiveUsage usage : heartbeat.getUsageList()) {
             length("usage.allocationId", usage.getAllocationId());
@@ -164,6 +168,10 @@ final class NodeAdmission {
         range("spec.nics", spec.getNicsCount(), NodeLimits.DEVICES_PER_NODE_MAX);
         range("spec.storage", spec.getStorageCount(), NodeLimits.DEVICES_PER_NODE_MAX);
         range("spec.links", spec.getLinksCount(), (long) NodeLimits.DEVICES_PER_NODE_MAX * ApiLimits.LABEL_CHARS_MAX);
+        Stream.concat(
+                        Stream.of(spec.getPower().getBaseWatts(), spec.getPower().getCpuMaxWatts(), spec.getPower().getCpuMinWatts()),
+                        spec.getDevicesList().stream().flatMap(device -> Stream.of(device.getMaxWatts(), device.getMinWatts())))
+                .forEach(watts -> range("spec.power (watts)", watts, BudgetLimits.PART_WATTS_MAX));
         range("spec.countables", spec.getCountablesCount(), JobLimits.ENV_PER_GROUP_MAX);
         range("spec.pcieSwitches", spec.getPcieSwitchesCount(), NodeLimits.DEVICES_PER_NODE_MAX);
         for (PcieSwitch one : spec.getPcieSwitchesList()) {

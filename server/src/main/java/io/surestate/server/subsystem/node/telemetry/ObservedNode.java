@@ -1,5 +1,7 @@
 package io.surestate.server.subsystem.node.telemetry;
 
+import io.surestate.api.v1.EnforcedCap;
+import java.util.OptionalLong;
 import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.LiveUsage;
 import io.surestate.api.v1.NodeImages;
@@ -24,6 +26,7 @@ final class ObservedNode {
     private NodePressure nodePressure = NodePressure.NONE;
     private long heardNanos;
     private Map<String, LiveUsage> usage = Map.of();
+    private Map<String, Long> caps = Map.of();
     private NodeImages images = NodeImages.getDefaultInstance();
 
     synchronized void heard(Telemetry telemetry, List<LiveUsage> tasks, long nanos) {
@@ -46,6 +49,19 @@ final class ObservedNode {
 
     synchronized void heard(NodeImages reported) {
         images = reported;
+    }
+
+    synchronized void capsHeard(List<EnforcedCap> enforced) {
+        caps = enforced.isEmpty()
+                ? Map.of()
+                : enforced.stream().collect(Collectors.toMap(EnforcedCap::getAllocationId, EnforcedCap::getRevision, Math::min));
+    }
+
+    synchronized OptionalLong enforcedCap(String allocationId, long nanos) {
+        Long revision = caps.get(allocationId);
+        return revision == null || nanos - heardNanos > AgentLimits.USAGE_AGE_MILLIS_MAX * NANOS_PER_MILLI
+                ? OptionalLong.empty()
+                : OptionalLong.of(revision);
     }
 
     synchronized NodeImages images() {

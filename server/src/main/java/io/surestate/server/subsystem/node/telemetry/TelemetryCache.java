@@ -1,5 +1,7 @@
 package io.surestate.server.subsystem.node.telemetry;
 
+import io.surestate.api.v1.EnforcedCap;
+import java.util.OptionalLong;
 import io.surestate.api.v1.ImagePull;
 import io.surestate.api.v1.LiveUsage;
 import io.surestate.api.v1.NodeImages;
@@ -43,6 +45,17 @@ public final class TelemetryCache implements NodeSignals {
 
     public void imagesHeard(String node, NodeImages images) {
         byNode.computeIfAbsent(node, first -> new ObservedNode()).heard(images);
+    }
+
+    /** Follows the telemetry of the same heartbeat. */
+    public void capsHeard(String node, List<EnforcedCap> caps) {
+        byNode.computeIfAbsent(node, first -> new ObservedNode()).capsHeard(caps);
+    }
+
+    /** The revision of a task's power cap that its agent enforces; empty = none, or not heard of lately. */
+    public OptionalLong enforcedCap(String node, String allocationId) {
+        ObservedNode observed = byNode.get(node);
+        return observed == null ? OptionalLong.empty() : observed.enforcedCap(allocationId, monotonicNanos.getAsLong());
     }
 
     /** The pulls in progress on a node. */
