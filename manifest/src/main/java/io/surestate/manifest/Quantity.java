@@ -57,8 +57,14 @@ public final class Quantity {
             new Scale("kbps", 1_000L),
             new Scale("Kbps", 1_000L),
             new Scale("bps", 1));
-    private static final List<Scale> POWER =
-            List.of(new Scale("MW", 1_000_000L), new Scale("kW", 1_000L), new Scale("KW", 1_000L), new Scale("kw", 1_000L), new Scale("", 1), new Scale("w", 1), new Scale("W", 1));
+    private static final List<Scale> POWER = List.of(
+            new Scale("MW", 1_000_000L),
+            new Scale("kW", 1_000L),
+            new Scale("KW", 1_000L),
+            new Scale("kw", 1_000L),
+            new Scale("", 1),
+            new Scale("w", 1),
+            new Scale("W", 1));
     private static final List<Scale> DURATION = List.of(
             new Scale("d", 86_400_000L),
             new Scale("h", 3_600_000L),

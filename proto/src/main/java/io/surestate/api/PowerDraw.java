@@ -36,7 +36,9 @@ public final class PowerDraw {
                 if (device.getOrdinal() != share.getOrdinal() || device.getParentPlusOne() != 0) {
                     continue;
                 }
-                if (share.getMilli() == WHOLE_MILLI && device.getMinWatts() > 0 && device.getMinWatts() < device.getMaxWatts()) {
+                if (share.getMilli() == WHOLE_MILLI
+                        && device.getMinWatts() > 0
+                        && device.getMinWatts() < device.getMaxWatts()) {
                     cappable.add(device);
                 } else {
                     // A task with a share can keep the whole device busy.
@@ -44,8 +46,10 @@ public final class PowerDraw {
                 }
             }
         }
-        long cores = node.getNumaList().stream().mapToLong(NumaNode::getCoreIdsCount).sum();
-        long milli = claim.getCoresList().stream().mapToLong(CoreShare::getMilli).sum();
+        long cores =
+                node.getNumaList().stream().mapToLong(NumaNode::getCoreIdsCount).sum();
+        long milli =
+                claim.getCoresList().stream().mapToLong(CoreShare::getMilli).sum();
         long range = node.getPower().getCpuMaxWatts() - cpuFloor(node.getPower());
         this.hasDevices = claim.getDevicesCount() > 0;
         this.uncappedDeviceWatts = uncapped;
@@ -60,19 +64,24 @@ public final class PowerDraw {
     /** What a rated node is charged at all times: its base load, the processors' minimum, and partitioned devices. */
     public static long idleWatts(NodeSpec node) {
         long partitioned = node.getDevicesList().stream()
-                .filter(device -> node.getDevicesList().stream().anyMatch(part -> part.getParentPlusOne() == device.getOrdinal() + 1))
+                .filter(device -> node.getDevicesList().stream()
+                        .anyMatch(part -> part.getParentPlusOne() == device.getOrdinal() + 1))
                 .mapToLong(Device::getMaxWatts)
                 .sum();
         return node.getPower().getBaseWatts() + cpuFloor(node.getPower()) + partitioned;
     }
 
     private static long cpuFloor(NodePower power) {
-        return power.getCpuMinWatts() == 0 ? power.getCpuMaxWatts() : Math.min(power.getCpuMinWatts(), power.getCpuMaxWatts());
+        return power.getCpuMinWatts() == 0
+                ? power.getCpuMaxWatts()
+                : Math.min(power.getCpuMinWatts(), power.getCpuMaxWatts());
     }
 
     /** The cap that limits nothing; 0 = nothing of the allocation can be capped. */
     public long highestCap() {
-        return hasDevices ? cappable.stream().mapToLong(Device::getMaxWatts).max().orElse(0) : cpuShareWatts;
+        return hasDevices
+                ? cappable.stream().mapToLong(Device::getMaxWatts).max().orElse(0)
+                : cpuShareWatts;
     }
 
     /** The cap of a job that no budget lowers. */

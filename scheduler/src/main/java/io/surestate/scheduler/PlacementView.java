@@ -3,10 +3,12 @@ package io.surestate.scheduler;
 import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.Telemetry;
 import io.surestate.scheduler.pool.ClusterConsumables;
+import io.surestate.scheduler.pool.DomainOffers;
 import io.surestate.scheduler.pool.NodeRow;
 import io.surestate.scheduler.rule.Rules;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -18,9 +20,15 @@ import java.util.function.Supplier;
  * @param consumables cluster-wide consumable resources
  * @param reserved available only to gangs that {@link PendingGang#mayUseReservation}
  * @param rules default placement rules per job type
+ * @param domains amounts that sets of nodes share; empty = they limit nothing
  */
 public record PlacementView(
-        long revision, List<NodeOffer> nodes, ClusterConsumables consumables, Reserved reserved, Rules rules) {
+        long revision,
+        List<NodeOffer> nodes,
+        ClusterConsumables consumables,
+        Reserved reserved,
+        Rules rules,
+        Optional<DomainOffers> domains) {
     /** The nodes and resources of a backfill reservation, by name. Immutable. */
     public record Reserved(Set<String> nodes, Set<String> consumables) {
         public static final Reserved NOTHING = new Reserved(Set.of(), Set.of());
@@ -33,6 +41,16 @@ public record PlacementView(
 
     public PlacementView {
         nodes = List.copyOf(nodes);
+    }
+
+    /** A view in which no budget or fabric pool limits anything. */
+    public PlacementView(
+            long revision, List<NodeOffer> nodes, ClusterConsumables consumables, Reserved reserved, Rules rules) {
+        this(revision, nodes, consumables, reserved, rules, Optional.empty());
+    }
+
+    public PlacementView withDomains(Optional<DomainOffers> offers) {
+        return new PlacementView(revision, nodes, consumables, reserved, rules, offers);
     }
 
     /** A view without a reservation or cluster-wide resources. */

@@ -16,6 +16,7 @@ import io.surestate.scheduler.placer.Placer;
 import io.surestate.scheduler.policy.Policy;
 import io.surestate.scheduler.policy.PolicyFactory;
 import io.surestate.scheduler.pool.ClusterConsumables;
+import io.surestate.scheduler.pool.Fit;
 import io.surestate.scheduler.pool.NodeRow;
 import io.surestate.scheduler.pool.NodeSet;
 import io.surestate.scheduler.pool.Pool;
@@ -90,6 +91,7 @@ final class PoolCache {
         all = NodeSet.range(0, pool.size());
         consumables = view.consumables();
         rules = view.rules();
+        pool.domains().show(view.domains());
         scopes.clear();
         if (moved || !added.isEmpty() || search.isEmpty()) {
             Policy learned = policy.orElseGet(() -> factory.create(pool, random));
@@ -158,6 +160,7 @@ final class PoolCache {
         for (GroupRequest group : gang.groups()) {
             policy.orElseThrow().observe(group.shape());
         }
+        pool.domains().withhold(scope.withheld());
         List<TaskPlacement> tasks = search.orElseThrow()
                 .find(gang, nodes(scope), consumables(scope))
                 .orElse(List.of());
@@ -167,10 +170,24 @@ final class PoolCache {
     }
 
     String reason(GangRequest gang, NodeScope scope) {
-        return search.orElseThrow().reason(gang, nodes(scope), consumables(scope));
+        pool.domains().withhold(scope.withheld());
+        return Optional.of(gang.smallest())
+                .filter(smallest -> smallest.groups().stream()
+                        .anyMatch(group -> pool.domains().limits(group.shape())))
+                .flatMap(smallest -> pool.domains().shortage(() -> trial(smallest, scope)))
+                .orElseGet(() -> search.orElseThrow().reason(gang, nodes(scope), consumables(scope)));
+    }
+
+    private List<Fit> trial(GangRequest gang, NodeScope scope) {
+        List<TaskPlacement> tasks = search.orElseThrow()
+                .find(gang, nodes(scope), consumables(scope))
+                .orElse(List.of());
+        undo(tasks, consumables);
+        return tasks.stream().map(task -> task.place().fit()).toList();
     }
 
     List<TaskPlacement> grow(GrowthRequest request, NodeScope scope) {
+        pool.domains().withhold(scope.withheld());
         GrowthRequest possible = request.upTo(consumables(scope).times(request.shape()));
         List<TaskPlacement> tasks = growth.orElseThrow().place(possible, nodes(scope));
         touch(tasks);

@@ -20,7 +20,11 @@ class ArchitectureTest {
     static final ArchRule PLACEMENT_AND_QUEUE_DO_NOT_NEED_THE_STATE_MACHINE = noClasses()
             .that()
             .resideOutsideOfPackages(
-                    "..scheduler.view", "..scheduler.cluster", "..scheduler.virtual", "..scheduler.forecast")
+                    "..scheduler.view",
+                    "..scheduler.cluster",
+                    "..scheduler.virtual",
+                    "..scheduler.forecast",
+                    "..scheduler.power")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(
@@ -28,5 +32,6 @@ class ArchitectureTest {
                     "..scheduler.view",
                     "..scheduler.cluster",
                     "..scheduler.virtual",
-                    "..scheduler.forecast");
+                    "..scheduler.forecast",
+                    "..scheduler.power");
 }

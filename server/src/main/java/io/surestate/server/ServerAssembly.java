@@ -32,6 +32,7 @@ import io.surestate.server.subsystem.job.JobSubsystem;
 import io.surestate.server.subsystem.ledger.LedgerSubsystem;
 import io.surestate.server.subsystem.monitoring.MonitoringSubsystem;
 import io.surestate.server.subsystem.node.NodeSubsystem;
+import io.surestate.server.subsystem.power.PowerSubsystem;
 import io.surestate.server.subsystem.prediction.ForecastSubsystem;
 import io.surestate.server.subsystem.prediction.PredictionSubsystem;
 import io.surestate.server.subsystem.queue.QueueSubsystem;
@@ -95,6 +96,7 @@ public final class ServerAssembly implements AutoCloseable {
                 new AttestationSubsystem(server, core.agents()),
                 new LedgerSubsystem(server),
                 new UsageSubsystem(server, core.agents().telemetry()),
+                new PowerSubsystem(server, core.agents().telemetry(), config.coolingUnits()),
                 new QueueSubsystem(server, core.scheduling(), prediction::classify),
                 new ResourceSubsystem(server, this::problem),
                 new SecretSubsystem(server, core.agents(), Optional.ofNullable(config.secretKeyFile())),

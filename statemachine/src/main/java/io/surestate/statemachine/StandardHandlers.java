@@ -1,6 +1,5 @@
 package io.surestate.statemachine;
 
-import io.surestate.statemachine.ledger.AdjustPowerHandler;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.Outcome;
@@ -21,6 +20,7 @@ import io.surestate.statemachine.job.ReconcileJobsHandler;
 import io.surestate.statemachine.job.ResizeJobHandler;
 import io.surestate.statemachine.job.SubmitJobHandler;
 import io.surestate.statemachine.job.UpdateJobHandler;
+import io.surestate.statemachine.ledger.AdjustPowerHandler;
 import io.surestate.statemachine.ledger.CommitPlanHandler;
 import io.surestate.statemachine.ledger.ConfirmHoldHandler;
 import io.surestate.statemachine.ledger.HoldPlanHandler;

@@ -1,6 +1,5 @@
 package io.surestate.cli.job;
 
-import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.TaskSizes;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ExplainJobRequest;
@@ -11,6 +10,7 @@ import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.RequestHeader;
 import io.surestate.api.v1.SchedulingGrpc;
 import io.surestate.api.v1.SubmitJobRequest;
+import io.surestate.api.v1.TaskGroup;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.CliException;
 import io.surestate.cli.ExitCode;
@@ -87,7 +87,8 @@ record Submission(Job job, boolean defaultMemory) {
         if (spec.hasNetwork()) {
             return Optional.of("ILLEGAL_STATE: network: set");
         }
-        if (spec.getGroupsList().stream().map(TaskGroup::getResources)
+        if (spec.getGroupsList().stream()
+                .map(TaskGroup::getResources)
                 .anyMatch(own -> own.hasPower() || own.getPooledMemoryBytes() + own.getPooledStorageBytes() > 0)) {
             return Optional.of("ILLEGAL_STATE: resources: power or a pooled amount");
         }

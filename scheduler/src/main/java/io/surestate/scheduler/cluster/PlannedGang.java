@@ -3,22 +3,15 @@ package io.surestate.scheduler.cluster;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.scheduler.queue.QueuedJob;
+import io.surestate.scheduler.view.DomainViews;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /** A job that a pass has placed and that is not committed yet. */
 record PlannedGang(QueuedJob job, GangPlacement placement) {
     /** With ids that no other allocation has. */
     List<Allocation> allocations(ClusterState state) {
-        return IntStream.range(0, placement.getPlacementsCount())
-                .mapToObj(i -> Allocation.newBuilder()
-                        .setId(placement.getJobUid() + "/" + i)
-                        .setNode(placement.getPlacements(i).getNode())
-                        .setClaim(state.consumables()
-                                .assigned(placement.getPlacements(i).getClaim()))
-                        .build())
-                .toList();
+        return DomainViews.allocations(state, placement);
     }
 
     GangPlacement withPrediction() {

@@ -129,6 +129,7 @@ final class UsageTracker {
         }
         if (recount
                 || !meta.getCountablesList().equals(state.meta().getCountablesList())
+                || !next.domains().definesSameAs(state.domains())
                 || !meta.getRulesList().equals(state.meta().getRulesList())
                 || !meta.getSettings().equals(state.meta().getSettings())
                 || !meta.getQueueSettings().equals(state.meta().getQueueSettings())
@@ -178,6 +179,9 @@ final class UsageTracker {
         }
         for (Allocation old : before.allocations()) {
             Optional<Allocation> current = after.allocation(old.getId());
+            if (current.isPresent() && !current.get().getPowerCap().equals(old.getPowerCap())) {
+                released();
+            }
             if (current.isEmpty() || current.get().getState() != old.getState()) {
                 released();
                 if (current.filter(UsageTracker::counts).isEmpty()) {

@@ -45,7 +45,7 @@ public record GangRequest(List<GroupRequest> groups, Topology topology, Arrangem
         return each(group -> group.withCount(group.count()));
     }
 
-    GangRequest smallest() {
+    public GangRequest smallest() {
         return each(group -> group.withCount(group.fewest()));
     }
 

@@ -1,6 +1,7 @@
 package io.surestate.scheduler.placer;
 
 import io.surestate.scheduler.policy.Policy;
+import io.surestate.scheduler.pool.DomainAccount;
 import io.surestate.scheduler.pool.NodeRow;
 import io.surestate.scheduler.pool.NodeSet;
 import io.surestate.scheduler.pool.Pool;
@@ -78,12 +79,48 @@ public final class Placer {
 
     /** Takes the best placements for up to {@code count} tasks of one shape, one at a time. */
     public List<ScoredPlacement> placeUpTo(Shape shape, int count) {
-        return take(count, () -> best(shape));
+        return pool.domains().limits(shape)
+                ? takeWithinDomains(shape, count, NodeSet.range(0, pool.size()))
+                : take(count, () -> best(shape));
     }
 
     /** As the other, among those nodes. */
     public List<ScoredPlacement> placeUpTo(Shape shape, int count, NodeSet within) {
-        return take(count, () -> best(shape, within));
+        return pool.domains().limits(shape)
+                ? takeWithinDomains(shape, count, within)
+                : take(count, () -> best(shape, within));
+    }
+
+    /** When a shared amount runs short, the nodes for which it does not suffice are left out. */
+    private List<ScoredPlacement> takeWithinDomains(Shape shape, int count, NodeSet within) {
+        List<ScoredPlacement> placements = new ArrayList<>();
+        DomainAccount domains = pool.domains();
+        NodeSet open = within;
+        while (placements.size() < count) {
+            Optional<ScoredPlacement> next = best(shape, open).map(found -> charged(shape, found));
+            if (next.isEmpty()) {
+                break;
+            }
+            Optional<String> lacking = domains.lacking(next.get().fit());
+            if (lacking.isEmpty()) {
+                pool.take(next.get().node(), next.get().fit());
+                placements.add(next.get());
+            } else {
+                open = open.filter(node -> node != next.get().node()
+                        && (!domains.concerns(lacking.get(), pool.node(node))
+                                || on(shape, node)
+                                        .filter(found -> domains.lacking(
+                                                        charged(shape, found).fit())
+                                                .isEmpty())
+                                        .isPresent()));
+            }
+        }
+        return placements;
+    }
+
+    private ScoredPlacement charged(Shape shape, ScoredPlacement found) {
+        return new ScoredPlacement(
+                found.node(), pool.domains().charged(pool.node(found.node()), shape, found.fit()), found.score());
     }
 
     private List<ScoredPlacement> take(int count, Supplier<Optional<ScoredPlacement>> best) {

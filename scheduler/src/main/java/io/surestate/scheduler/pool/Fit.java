@@ -2,6 +2,7 @@ package io.surestate.scheduler.pool;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 
 /**
  * What exactly one task takes on one node: shares of cores, memory, shares of devices by their position in the row, shares of consumables. Immutable. Of a node
@@ -15,6 +16,7 @@ public final class Fit {
     private final int[] devicePositions;
     private final int[] deviceMilli;
     private final List<ConsumableShare> named;
+    private final Map<String, Long> needs;
 
     Fit(CoreShares cores, long memoryBytes, int[] devicePositions, int[] deviceMilli, List<ConsumableShare> named) {
         this.cpuMilli = cores.cpuMilli();
@@ -24,6 +26,27 @@ public final class Fit {
         this.devicePositions = devicePositions.clone();
         this.deviceMilli = deviceMilli.clone();
         this.named = named;
+        this.needs = Map.of();
+    }
+
+    private Fit(Fit same, Map<String, Long> needs) {
+        this.cpuMilli = same.cpuMilli;
+        this.coreIds = same.coreIds;
+        this.coreMilli = same.coreMilli;
+        this.memoryBytes = same.memoryBytes;
+        this.devicePositions = same.devicePositions;
+        this.deviceMilli = same.deviceMilli;
+        this.named = same.named;
+        this.needs = needs;
+    }
+
+    Fit needing(Map<String, Long> ofDomains) {
+        return new Fit(this, ofDomains);
+    }
+
+    /** What it takes of the {@link DomainOffers}, by label. */
+    Map<String, Long> needs() {
+        return needs;
     }
 
     /** All cores together, in millicores. */

@@ -20,6 +20,7 @@ public final class Pool {
 
     private final List<NodeRow> nodes = new ArrayList<>();
     private final int[] changes = new int[CHANGES_KEPT];
+    private final DomainAccount domains = new DomainAccount();
     private long[] versions;
     private long changed;
     private long structure;
@@ -47,6 +48,10 @@ public final class Pool {
 
     public NodeRow node(int index) {
         return nodes.get(index);
+    }
+
+    public DomainAccount domains() {
+        return domains;
     }
 
     /** The index of the node of that name, or empty. */
@@ -120,12 +125,14 @@ public final class Pool {
     /** Takes what the fit names; refuses, changing nothing, what is not free. */
     public void take(int node, Fit fit) {
         nodes.get(node).take(fit);
+        domains.add(fit, 1);
         touch(node);
     }
 
     /** Gives back what the fit names: the exact undo of {@link #take}. */
     public void release(int node, Fit fit) {
         nodes.get(node).release(fit);
+        domains.add(fit, -1);
         touch(node);
     }
 

@@ -26,6 +26,7 @@ public final class Shape {
     private final ExtendedRequirements others;
     private final TaskFilter[] filters;
     private final Weights pressureWeights;
+    private final Resources ofDomains;
     private final long deviceMilli;
     private final int deviceCount;
     private final int hash;
@@ -42,7 +43,7 @@ public final class Shape {
 
     /** As the other, with what is asked for beside these. */
     public Shape(long cpuMilli, long memoryBytes, List<DeviceRequirement> devices, ExtendedRequirements others) {
-        this(cpuMilli, memoryBytes, devices, others, STANDARD);
+        this(cpuMilli, memoryBytes, devices, others, STANDARD, Resources.getDefaultInstance());
     }
 
     private Shape(
@@ -50,7 +51,8 @@ public final class Shape {
             long memoryBytes,
             List<DeviceRequirement> devices,
             ExtendedRequirements others,
-            Weights pressureWeights) {
+            Weights pressureWeights,
+            Resources ofDomains) {
         if (cpuMilli < 0) {
             throw new IllegalArgumentException(Names.message("cpuMilli", Long.toString(cpuMilli), "at least 0"));
         }
@@ -63,6 +65,7 @@ public final class Shape {
         this.others = others;
         this.filters = others.filters().toArray(new TaskFilter[0]);
         this.pressureWeights = pressureWeights;
+        this.ofDomains = ofDomains;
         this.deviceMilli =
                 devices.stream().mapToLong(DeviceRequirement::totalMilli).sum();
         this.deviceCount = devices.stream().mapToInt(DeviceRequirement::count).sum();
@@ -95,7 +98,24 @@ public final class Shape {
                 requested.getCpuMillicores(),
                 requested.getMemoryBytes(),
                 requests,
-                others.equals(ExtendedRequirements.NONE) ? ExtendedRequirements.NONE : others);
+                others.equals(ExtendedRequirements.NONE) ? ExtendedRequirements.NONE : others,
+                STANDARD,
+                ofDomains(requested));
+    }
+
+    private static Resources ofDomains(Resources requested) {
+        return !requested.hasPower() && requested.getPooledMemoryBytes() == 0 && requested.getPooledStorageBytes() == 0
+                ? Resources.getDefaultInstance()
+                : Resources.newBuilder()
+                        .setPower(requested.getPower())
+                        .setPooledMemoryBytes(requested.getPooledMemoryBytes())
+                        .setPooledStorageBytes(requested.getPooledStorageBytes())
+                        .build();
+    }
+
+    /** The power cap and the pooled amounts of the request. */
+    Resources ofDomains() {
+        return ofDomains;
     }
 
     private static List<Countable> consumables(Resources requested, Predicate<Countable> wanted) {
@@ -118,7 +138,7 @@ public final class Shape {
         Weights ofPressure = weights.ofPressure();
         return ofPressure.equals(pressureWeights)
                 ? this
-                : new Shape(cpuMilli, memoryBytes, devices, others, ofPressure);
+                : new Shape(cpuMilli, memoryBytes, devices, others, ofPressure, ofDomains);
     }
 
     /** The weights of node pressure signals. */
@@ -179,6 +199,7 @@ public final class Shape {
                         && memoryBytes == that.memoryBytes
                         && devices.equals(that.devices)
                         && others.equals(that.others)
+                        && ofDomains.equals(that.ofDomains)
                         && pressureWeights.equals(that.pressureWeights));
     }
 

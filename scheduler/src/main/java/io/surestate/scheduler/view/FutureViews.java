@@ -61,7 +61,15 @@ public final class FutureViews {
         byNode.forEach((node, ids) ->
                 Optional.ofNullable(positions.get(node)).ifPresent(at -> offers.set(at, offer(nodes.get(at), ids))));
         return new PlacementView(
-                state.revision(), offers, consumables(byNode), Reserved.NOTHING, PlacementViews.rules(state));
+                state.revision(),
+                offers,
+                consumables(byNode),
+                Reserved.NOTHING,
+                PlacementViews.rules(state),
+                DomainViews.after(
+                        state,
+                        ended,
+                        planned.values().stream().flatMap(List::stream).toList()));
     }
 
     private NodeOffer offer(NodeEntry entry, Set<String> ended) {

@@ -16,6 +16,7 @@ import io.surestate.scheduler.rule.Rule;
 import io.surestate.scheduler.rule.Rules;
 import io.surestate.statemachine.state.Amounts;
 import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.DomainAmount;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.NodeUsage;
@@ -56,7 +57,12 @@ public final class PlacementViews {
     /** As {@link #of}, for a caller that caches the {@link #offer} of each node. */
     public static PlacementView ofOffers(ClusterState state, List<NodeOffer> offers, Reserved reserved) {
         return new PlacementView(
-                state.revision(), offers, consumables(state, state.consumables().free()), reserved, rules(state));
+                state.revision(),
+                offers,
+                consumables(state, state.consumables().free()),
+                reserved,
+                rules(state),
+                DomainViews.of(state, DomainAmount::free));
     }
 
     /** All registered nodes as if empty and ready; excludes planned nodes. */
@@ -69,7 +75,8 @@ public final class PlacementViews {
                         .toList(),
                 consumables(state, state.consumables().capacity()),
                 Reserved.NOTHING,
-                rules(state));
+                rules(state),
+                DomainViews.ofHardware(state));
     }
 
     /**
@@ -128,7 +135,8 @@ public final class PlacementViews {
                 nodes.filter(NodeEntry::schedulable).map(offer).toList(),
                 consumables(state, consumables),
                 Reserved.NOTHING,
-                rules(state));
+                rules(state),
+                DomainViews.of(state, amount -> amount.beside(0)));
     }
 
     /** Services and named allocations may never end. */
@@ -176,7 +184,11 @@ public final class PlacementViews {
                                         .flatMap(List::stream)
                                         .toList())),
                 reserved,
-                rules(state));
+                rules(state),
+                DomainViews.after(
+                        state,
+                        allocations.values().stream().flatMap(List::stream).toList(),
+                        List.of()));
     }
 
     /**

@@ -9,6 +9,7 @@ import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.manifest.Quantity;
 import io.surestate.manifest.config.NotEmpty;
 import io.surestate.server.access.auth.AuthConfig;
+import io.surestate.server.redfish.CoolingUnitConfig;
 import io.surestate.server.replication.log.Voter;
 import io.surestate.server.subsystem.backup.BackupConfig;
 import io.surestate.tls.TlsFiles;
@@ -52,6 +53,7 @@ import org.jspecify.annotations.Nullable;
  * @param auth Authentication and roles; needs {@code tls}. Default: every caller may do everything.
  * @param secretKeyFile File with the keys that encrypt secrets, the same on all servers and outside {@code dataDir}. A
  *     relative path starts at this file's directory; a changed file is reloaded. Default: none, so no secrets.
+ * @param coolingUnits Cooling units that power budgets can name, the same on all servers. Default: none.
  */
 public record ServerConfig(
         String clusterId,
@@ -76,7 +78,8 @@ public record ServerConfig(
         @JsonInclude(JsonInclude.Include.NON_NULL) @NotEmpty @Nullable
         AuthConfig auth,
 
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Path secretKeyFile) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Path secretKeyFile,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<CoolingUnitConfig> coolingUnits) {
     private static final String HTTP_DEFAULT = "127.0.0.1:7302";
     public static final Duration ELECTION_TIMEOUT_DEFAULT = Duration.ofSeconds(1);
 
@@ -127,7 +130,8 @@ public record ServerConfig(
             @Nullable BackupConfig backup,
             @Nullable TlsFiles tls,
             @Nullable AuthConfig auth,
-            @Nullable Path secretKeyFile) {
+            @Nullable Path secretKeyFile,
+            @Nullable List<CoolingUnitConfig> coolingUnits) {
         this.clusterId = clusterId == null ? "" : clusterId;
         this.serverId = serverId == null ? "" : serverId;
         this.servers = servers == null ? List.of() : List.copyOf(servers);
@@ -146,6 +150,7 @@ public record ServerConfig(
         this.tls = tls;
         this.auth = auth;
         this.secretKeyFile = secretKeyFile;
+        this.coolingUnits = coolingUnits == null ? List.of() : List.copyOf(coolingUnits);
         check();
     }
 
@@ -173,6 +178,9 @@ public record ServerConfig(
                 && secretKeyFile.normalize().startsWith(dataDir.toAbsolutePath().normalize())) {
             throw new IllegalArgumentException(Names.message(
                     "secretKeyFile", secretKeyFile.toString(), "outside dataDir, which holds what it encrypts"));
+        }
+        if (coolingUnits.stream().map(CoolingUnitConfig::name).distinct().count() != coolingUnits.size()) {
+            throw new IllegalArgumentException("coolingUnits.name: given twice (expected: each name once)");
         }
         hostPort("http", http);
         range("electionTimeout", electionTimeout, 100, 60_000);
@@ -268,7 +276,8 @@ public record ServerConfig(
                 backup,
                 files,
                 auth,
-                keyFile);
+                keyFile,
+                coolingUnits);
     }
 
     public long logSegmentBytes() {

@@ -23,6 +23,12 @@ public enum Metric {
             Type.GAUGE,
             "replica_verified_timestamp_seconds",
             "Time at which a majority last had the same state as this server; 0 = not since its start"),
+    BUDGET_LIMIT(Type.GAUGE, "budget_limit_watts", "Limit in effect of a power budget", "budget"),
+    BUDGET_CHARGED(
+            Type.GAUGE,
+            "budget_charged_watts",
+            "Reserved power, base loads and caps that a power budget is charged",
+            "budget"),
     REVISION(Type.GAUGE, "revision", "Newest applied log index"),
     APPLY_BACKLOG(Type.GAUGE, "apply_backlog", "Committed entries not applied yet"),
     COMMANDS_PENDING(Type.GAUGE, "commands_pending", "Commands accepted and not answered"),

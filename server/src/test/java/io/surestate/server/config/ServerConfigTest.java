@@ -57,6 +57,7 @@ public class ServerConfigTest {
                 null,
                 null,
                 null,
+                null,
                 null);
     }
 
@@ -140,6 +141,7 @@ public class ServerConfigTest {
                 null,
                 null,
                 0,
+                null,
                 null,
                 null,
                 null,

@@ -1,8 +1,5 @@
 package io.surestate.statemachine.job;
 
-import io.surestate.statemachine.state.DomainAmount;
-import java.util.List;
-import java.util.function.ToLongFunction;
 import io.surestate.api.GroupSize;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
@@ -17,11 +14,14 @@ import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.decision.StoredText;
 import io.surestate.statemachine.state.Amounts;
 import io.surestate.statemachine.state.ConsumableTable;
+import io.surestate.statemachine.state.DomainAmount;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.Verdicts;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 
 /**
  * Fails tasks over to spares, atomically with the command that reports their loss. In a gang that keeps running, the
@@ -162,7 +162,10 @@ final class SpareFailover {
     private static boolean nominate(StateTransaction txn, JobEntry entry, Task task, Allocation like) {
         NodeEntry node = txn.state().node(like.getNode()).orElseThrow();
         boolean ofCluster = txn.state().consumables().nominable().covers(ConsumableTable.of(like.getClaim()));
-        if (node.cordoned() || !ofCluster || !fitsDomains(txn, like, DomainAmount::nominable) || !node.nominable().covers(Amounts.of(like.getClaim()))) {
+        if (node.cordoned()
+                || !ofCluster
+                || !fitsDomains(txn, like, DomainAmount::nominable)
+                || !node.nominable().covers(Amounts.of(like.getClaim()))) {
             return false;
         }
         int next = entry.job().getStatus().getAttempt() + 1;

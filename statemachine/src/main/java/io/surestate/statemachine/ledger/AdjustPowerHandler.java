@@ -28,10 +28,11 @@ public final class AdjustPowerHandler {
             return Outcomes.needsLevel(txn.state().meta(), FeatureLevels.DOMAIN_AMOUNTS);
         }
         command.getCoolingList().forEach(change -> cooling(txn, change));
-        command.getCapsList().forEach(change -> txn.state()
-                .allocation(change.getNode(), change.getAllocationId())
-                .filter(allocation -> allocation.getPowerCap().getRevision() == change.getSeenRevision())
-                .ifPresent(allocation -> cap(txn, allocation, change)));
+        command.getCapsList()
+                .forEach(change -> txn.state()
+                        .allocation(change.getNode(), change.getAllocationId())
+                        .filter(allocation -> allocation.getPowerCap().getRevision() == change.getSeenRevision())
+                        .ifPresent(allocation -> cap(txn, allocation, change)));
         command.getEvictionsList().forEach(eviction -> evict(txn, eviction));
         return Outcomes.accepted();
     }
@@ -40,7 +41,9 @@ public final class AdjustPowerHandler {
         Optional.ofNullable(ResourceKinds.BUDGET.in(txn.state()).get(change.getBudget()))
                 .filter(budget -> !budget.getCoolingUnit().isEmpty())
                 .ifPresent(budget -> txn.add(ResourceKinds.BUDGET.change(budget.toBuilder()
-                        .setStatus(BudgetStatus.newBuilder().setCooling(change.getState()).setReason(change.getReason()))
+                        .setStatus(BudgetStatus.newBuilder()
+                                .setCooling(change.getState())
+                                .setReason(change.getReason()))
                         .setRevision(txn.index())
                         .build())));
     }
@@ -60,7 +63,9 @@ public final class AdjustPowerHandler {
                 .setChargedWatts(charged)
                 .setRevision(ordered ? txn.index() : old.getRevision());
         boolean exceeds = ordered
-                && txn.state().domains().of(node).stream().anyMatch(amount -> amount.charge(node, after.build()) - amount.charge(node, before) > amount.free());
+                && txn.state().domains().of(node).stream()
+                        .anyMatch(amount ->
+                                amount.charge(node, after.build()) - amount.charge(node, before) > amount.free());
         if (change.getWatts() > 0 && !exceeds) {
             txn.put(after);
         }
@@ -75,7 +80,10 @@ public final class AdjustPowerHandler {
                         .filter(allocation -> allocation.getState() == AllocationState.ALLOCATION_STATE_BOUND)
                         .isPresent())
                 .filter(task -> budget.filter(amount -> amount.excess() > 0
-                                && amount.hasMember(txn.state().node(task.getNode()).orElseThrow().node()))
+                                && amount.hasMember(txn.state()
+                                        .node(task.getNode())
+                                        .orElseThrow()
+                                        .node()))
                         .isPresent())
                 .toList();
         if (!tasks.isEmpty()) {

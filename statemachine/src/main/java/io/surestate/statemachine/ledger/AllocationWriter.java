@@ -1,7 +1,5 @@
 package io.surestate.statemachine.ledger;
 
-import io.surestate.api.v1.Resources;
-import io.surestate.statemachine.state.DomainAmount;
 import io.surestate.api.GroupSize;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
@@ -12,6 +10,7 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.LeaseEnd;
 import io.surestate.api.v1.Placement;
+import io.surestate.api.v1.Resources;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.TaskRef;
@@ -20,6 +19,7 @@ import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.job.LeaseExpiryPolicy;
 import io.surestate.statemachine.state.Amounts;
 import io.surestate.statemachine.state.ConsumableTable;
+import io.surestate.statemachine.state.DomainAmount;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.ArrayList;
@@ -57,10 +57,13 @@ final class AllocationWriter {
                     .filter(node -> form.check(placement, node)
                             && takesSomething(placement)
                             && fits(placement.getClaim(), node))
-                    .ifPresent(node -> put(node, Resources.getDefaultInstance(), allocation(placement)
-                            .setTenant(commitContext.caller().tenant())
-                            .setName(gang.getName())
-                            .setOnLeaseEnd(LeaseEnd.LEASE_END_KEEP)));
+                    .ifPresent(node -> put(
+                            node,
+                            Resources.getDefaultInstance(),
+                            allocation(placement)
+                                    .setTenant(commitContext.caller().tenant())
+                                    .setName(gang.getName())
+                                    .setOnLeaseEnd(LeaseEnd.LEASE_END_KEEP)));
         }
         conflicts.aboutTheGang();
         return placed;
@@ -94,19 +97,22 @@ final class AllocationWriter {
                                 ? claims.check(placement, group, node)
                                 : claims.check(placement, group.getResources(), node))
                         && fits(placement.getClaim(), node))
-                .ifPresent(node -> put(node, group.getResources(), allocation(placement)
-                        .setTenant(job.getTenant())
-                        .setSegmentPort(SegmentPorts.choose(txn, entry, node))
-                        .setState(
-                                spare && state == AllocationState.ALLOCATION_STATE_BOUND
-                                        ? AllocationState.ALLOCATION_STATE_HELD
-                                        : state)
-                        .setTask(TaskRef.newBuilder()
-                                .setJobUid(job.getUid())
-                                .setGroup(group.getName())
-                                .setIndex(placement.getIndex())
-                                .setAttempt(attempt))
-                        .setOnLeaseEnd(LeaseExpiryPolicy.effective(job.getSpec()))));
+                .ifPresent(node -> put(
+                        node,
+                        group.getResources(),
+                        allocation(placement)
+                                .setTenant(job.getTenant())
+                                .setSegmentPort(SegmentPorts.choose(txn, entry, node))
+                                .setState(
+                                        spare && state == AllocationState.ALLOCATION_STATE_BOUND
+                                                ? AllocationState.ALLOCATION_STATE_HELD
+                                                : state)
+                                .setTask(TaskRef.newBuilder()
+                                        .setJobUid(job.getUid())
+                                        .setGroup(group.getName())
+                                        .setIndex(placement.getIndex())
+                                        .setAttempt(attempt))
+                                .setOnLeaseEnd(LeaseExpiryPolicy.effective(job.getSpec()))));
     }
 
     private Placement assigned(Placement placement) {
@@ -177,7 +183,12 @@ final class AllocationWriter {
     private void put(NodeEntry node, Resources request, Allocation.Builder allocation) {
         boolean nominated = state == AllocationState.ALLOCATION_STATE_NOMINATED;
         if (!txn.hasLevel(FeatureLevels.DOMAIN_AMOUNTS)
-                || fit.ofDomains(txn.state(), node, request, allocation, nominated ? DomainAmount::nominable : DomainAmount::free)) {
+                || fit.ofDomains(
+                        txn.state(),
+                        node,
+                        request,
+                        allocation,
+                        nominated ? DomainAmount::nominable : DomainAmount::free)) {
             placed.add(txn.put(allocation));
         }
     }

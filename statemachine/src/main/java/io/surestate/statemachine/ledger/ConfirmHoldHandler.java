@@ -1,6 +1,5 @@
 package io.surestate.statemachine.ledger;
 
-import io.surestate.statemachine.state.DomainAmount;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.ConflictKind;
@@ -21,6 +20,7 @@ import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.decision.StoredText;
 import io.surestate.statemachine.job.JobAllocations;
+import io.surestate.statemachine.state.DomainAmount;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.ArrayList;
@@ -131,7 +131,12 @@ public final class ConfirmHoldHandler {
         }
         for (DomainAmount amount : txn.state().domains().of(node.node())) {
             if (amount.need(node.node(), allocation) > 0 && (amount.excess() > 0 || amount.isStale())) {
-                conflicts.add(ConflictKind.CONFLICT_KIND_NODE, allocation.getNode(), amount.label(), "exceeded or stale", "one that admits starts");
+                conflicts.add(
+                        ConflictKind.CONFLICT_KIND_NODE,
+                        allocation.getNode(),
+                        amount.label(),
+                        "exceeded or stale",
+                        "one that admits starts");
                 return;
             }
         }

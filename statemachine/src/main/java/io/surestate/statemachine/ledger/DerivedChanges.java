@@ -1,6 +1,5 @@
 package io.surestate.statemachine.ledger;
 
-import io.surestate.statemachine.state.DomainAmount;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.HoldState;
 import io.surestate.api.v1.JobPhase;
@@ -11,6 +10,7 @@ import io.surestate.statemachine.node.NodeConditions;
 import io.surestate.statemachine.state.AllocationStates;
 import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.ConsumableTable;
+import io.surestate.statemachine.state.DomainAmount;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.Set;
 import java.util.TreeSet;

@@ -1,27 +1,27 @@
 package io.surestate.statemachine.ledger;
 
-import io.surestate.api.v1.ConflictKind;
-import io.surestate.api.v1.Node;
-import io.surestate.api.v1.Resources;
-import io.surestate.statemachine.state.DomainAmount;
-import io.surestate.statemachine.state.DomainTable;
-import java.util.List;
-import java.util.Optional;
-import java.util.function.ToLongFunction;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.Claim;
+import io.surestate.api.v1.ConflictKind;
 import io.surestate.api.v1.CoreShare;
 import io.surestate.api.v1.Countable;
 import io.surestate.api.v1.DeviceShare;
+import io.surestate.api.v1.Node;
+import io.surestate.api.v1.Resources;
 import io.surestate.statemachine.state.Amounts;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.ConsumableAmounts;
+import io.surestate.statemachine.state.DomainAmount;
+import io.surestate.statemachine.state.DomainTable;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 
 /** Checks that a claim fits into the available resources, and names the current holder if it does not. */
 final class FitCheck {
@@ -66,11 +66,21 @@ final class FitCheck {
     }
 
     /** Grants the allocation its power cap and pooled amounts, and makes the same check for budgets and fabric pools. */
-    boolean ofDomains(ClusterState state, NodeEntry entry, Resources request, Allocation.Builder allocation, ToLongFunction<DomainAmount> there) {
+    boolean ofDomains(
+            ClusterState state,
+            NodeEntry entry,
+            Resources request,
+            Allocation.Builder allocation,
+            ToLongFunction<DomainAmount> there) {
         Node node = entry.node();
         DomainTable domains = state.domains();
         if (!DomainTable.grant(domains.of(node), node, request, allocation)) {
-            conflicts.add(ConflictKind.CONFLICT_KIND_CLAIM, node.getName(), "node", node.getName(), "a member of a fabric pool of each requested type");
+            conflicts.add(
+                    ConflictKind.CONFLICT_KIND_CLAIM,
+                    node.getName(),
+                    "node",
+                    node.getName(),
+                    "a member of a fabric pool of each requested type");
             return false;
         }
         if (domains.isEmpty()) {

@@ -1,7 +1,5 @@
 package io.surestate.statemachine.ledger;
 
-import io.surestate.statemachine.state.DomainAmount;
-import java.util.Optional;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.DeviceShare;
@@ -13,12 +11,14 @@ import io.surestate.statemachine.job.JobAllocations;
 import io.surestate.statemachine.state.Amounts;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.ConsumableTable;
+import io.surestate.statemachine.state.DomainAmount;
 import io.surestate.statemachine.state.Ids;
 import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.Verdicts;
 import java.util.Collection;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -57,13 +57,16 @@ final class Nominations {
             withdraw(txn, youngest, StoredText.CLUSTER_SHRANK.in(txn));
         }
         for (Optional<DomainAmount> tight = tight(txn.state()); tight.isPresent(); tight = tight(txn.state())) {
-            Allocation youngest = gangs(chargedTo(txn.state(), tight.get())).lastEntry().getValue();
+            Allocation youngest =
+                    gangs(chargedTo(txn.state(), tight.get())).lastEntry().getValue();
             withdraw(txn, youngest, tight.get().label() + " no longer covers it");
         }
     }
 
     private static Optional<DomainAmount> tight(ClusterState state) {
-        return state.domains().all().stream().filter(amount -> !amount.nominationsFit()).findFirst();
+        return state.domains().all().stream()
+                .filter(amount -> !amount.nominationsFit())
+                .findFirst();
     }
 
     /** The nominations that take some of a budget or fabric pool. */
@@ -72,7 +75,8 @@ final class Nominations {
                 ? List.of()
                 : state.nodes().stream()
                         .flatMap(node -> node.allocations().stream()
-                                .filter(allocation -> isNomination(allocation) && amount.charge(node.node(), allocation) > 0))
+                                .filter(allocation ->
+                                        isNomination(allocation) && amount.charge(node.node(), allocation) > 0))
                         .toList();
     }
 
@@ -105,7 +109,9 @@ final class Nominations {
         List<Allocation> gang = gangOf(txn.state(), member);
         for (Allocation nomination : gang) {
             NodeEntry node = txn.state().node(nomination.getNode()).orElseThrow();
-            if (isUnobtainable(node, nomination) || isUnrated(txn.state(), node, nomination) || lacksVerdict(txn, node, nomination)) {
+            if (isUnobtainable(node, nomination)
+                    || isUnrated(txn.state(), node, nomination)
+                    || lacksVerdict(txn, node, nomination)) {
                 withdraw(txn, member, "node " + node.node().getName() + StoredText.NODE_UNUSABLE.in(txn));
                 return;
             }
@@ -164,7 +170,9 @@ final class Nominations {
                 .map(nomination -> ConsumableTable.of(nomination.getClaim()))
                 .reduce(Amounts.NOTHING, Amounts::plus);
         return state.consumables().unoccupied().covers(ofCluster)
-                && state.domains().lacking(state, gang, DomainAmount::unoccupied).isEmpty()
+                && state.domains()
+                        .lacking(state, gang, DomainAmount::unoccupied)
+                        .isEmpty()
                 && wanted.entrySet().stream()
                         .allMatch(entry -> state.node(entry.getKey())
                                 .orElseThrow()

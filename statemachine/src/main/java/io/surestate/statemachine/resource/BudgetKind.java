@@ -39,7 +39,8 @@ public final class BudgetKind extends ResourceKind<PowerBudget> {
 
     /** Applying a file again does not end an emergency. */
     @Override
-    protected PowerBudget merge(StateTransaction txn, Caller caller, Optional<PowerBudget> before, PowerBudget admitted) {
+    protected PowerBudget merge(
+            StateTransaction txn, Caller caller, Optional<PowerBudget> before, PowerBudget admitted) {
         return before.filter(old -> old.hasStatus() && old.getCoolingUnit().equals(admitted.getCoolingUnit()))
                 .map(old -> admitted.toBuilder().setStatus(old.getStatus()).build())
                 .orElse(admitted);
@@ -48,12 +49,14 @@ public final class BudgetKind extends ResourceKind<PowerBudget> {
     @Override
     public Optional<PowerBudget> visible(ClusterState state, PowerBudget budget, String tenant) {
         PowerBudget.Builder shown = budget.toBuilder();
-        state.domains().get(DomainAmount.budgetLabel(budget.getName())).ifPresent(amount -> shown.getStatusBuilder()
-                .setChargedWatts(amount.total() + amount.excess())
-                .setFreeWatts(amount.free())
-                .setExcessWatts(Math.max(0, amount.excess()))
-                .setNodes(amount.load().nodes())
-                .setUnratedNodes(amount.load().unrated()));
+        state.domains()
+                .get(DomainAmount.budgetLabel(budget.getName()))
+                .ifPresent(amount -> shown.getStatusBuilder()
+                        .setChargedWatts(amount.total() + amount.excess())
+                        .setFreeWatts(amount.free())
+                        .setExcessWatts(Math.max(0, amount.excess()))
+                        .setNodes(amount.load().nodes())
+                        .setUnratedNodes(amount.load().unrated()));
         return Optional.of(shown.build());
     }
 }

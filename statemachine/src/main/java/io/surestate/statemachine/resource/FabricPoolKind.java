@@ -19,13 +19,19 @@ import java.util.Optional;
 /** Pools of memory or storage on a fabric. One that is in use cannot be deleted or change its type. */
 public final class FabricPoolKind extends ResourceKind<FabricPool> {
     FabricPoolKind() {
-        super(KindCase.FABRICPOOL, FabricPool.class, FabricPool.parser(), FabricPool::getName, BudgetLimits.FABRIC_POOLS_MAX);
+        super(
+                KindCase.FABRICPOOL,
+                FabricPool.class,
+                FabricPool.parser(),
+                FabricPool::getName,
+                BudgetLimits.FABRIC_POOLS_MAX);
     }
 
     @Override
     public FabricPool admit(FabricPool pool) {
         require(Names.subdomainProblem("name", pool.getName()));
-        if (pool.getType() == FabricPoolType.FABRIC_POOL_TYPE_UNSPECIFIED || pool.getType() == FabricPoolType.UNRECOGNIZED) {
+        if (pool.getType() == FabricPoolType.FABRIC_POOL_TYPE_UNSPECIFIED
+                || pool.getType() == FabricPoolType.UNRECOGNIZED) {
             throw new InvalidResourceException("type: absent or unknown (expected: MEMORY or STORAGE)");
         }
         require(Ranges.problem("capacity (bytes)", pool.getCapacityBytes(), 1, LedgerLimits.CONSUMABLE_AMOUNT_MAX));
@@ -62,10 +68,12 @@ public final class FabricPoolKind extends ResourceKind<FabricPool> {
     @Override
     public Optional<FabricPool> visible(ClusterState state, FabricPool pool, String tenant) {
         FabricPool.Builder shown = pool.toBuilder();
-        state.domains().get(DomainAmount.poolLabel(pool.getName())).ifPresent(amount -> shown.getStatusBuilder()
-                .setAllocatedBytes(amount.total() + amount.excess())
-                .setFreeBytes(amount.free())
-                .setNodes(amount.load().nodes()));
+        state.domains()
+                .get(DomainAmount.poolLabel(pool.getName()))
+                .ifPresent(amount -> shown.getStatusBuilder()
+                        .setAllocatedBytes(amount.total() + amount.excess())
+                        .setFreeBytes(amount.free())
+                        .setNodes(amount.load().nodes()));
         return Optional.of(shown.build());
     }
 }

@@ -19,7 +19,10 @@ final class MembersAdmission {
         for (Domain domain : members.getDomainList()) {
             ResourceKind.require(Names.labelProblem("domain", domain.getLevel()));
             ResourceKind.require(Ranges.problem(
-                    "domain." + domain.getLevel() + " (characters)", domain.getName().length(), 1, ApiLimits.NAME_CHARS_MAX));
+                    "domain." + domain.getLevel() + " (characters)",
+                    domain.getName().length(),
+                    1,
+                    ApiLimits.NAME_CHARS_MAX));
             admitted.addDomainBuilder().setLevel(domain.getLevel()).setName(domain.getName());
         }
         return admitted.build();

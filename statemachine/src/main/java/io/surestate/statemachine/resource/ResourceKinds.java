@@ -16,7 +16,8 @@ public final class ResourceKinds {
     public static final FabricPoolKind FABRIC_POOL = new FabricPoolKind();
 
     /** By name. */
-    public static final List<ResourceKind<?>> ALL = List.of(ATTESTATION, BUDGET, FABRIC_POOL, RESERVATION, SECRET, SETTINGS, TENANT, TOKEN);
+    public static final List<ResourceKind<?>> ALL =
+            List.of(ATTESTATION, BUDGET, FABRIC_POOL, RESERVATION, SECRET, SETTINGS, TENANT, TOKEN);
 
     private ResourceKinds() {}
 

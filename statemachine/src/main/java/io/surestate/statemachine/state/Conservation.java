@@ -40,7 +40,10 @@ public final class Conservation {
         state.jobs().forEach(job -> jobProblems(state, job, found));
         state.holds().forEach(hold -> holdProblems(state, hold, found));
         countProblems(state, found);
-        expect(found, state.domains().equals(DomainTable.of(state.resources(), state.nodes())), "use of budgets and fabric pools");
+        expect(
+                found,
+                state.domains().equals(DomainTable.of(state.resources(), state.nodes())),
+                "use of budgets and fabric pools");
         found.addAll(new ConsumableAudit(state.nodes().stream()
                         .flatMap(node -> node.allocations().stream())
                         .toList())

@@ -84,7 +84,9 @@ public record DomainAmount(String label, Message object, List<Domain> domains, L
     }
 
     DomainAmount plus(Load more, int sign) {
-        return more.equals(Load.NONE) ? this : new DomainAmount(label, object, domains, selector, load.plus(more, sign));
+        return more.equals(Load.NONE)
+                ? this
+                : new DomainAmount(label, object, domains, selector, load.plus(more, sign));
     }
 
     /** What a node and its allocations take. */
@@ -94,7 +96,13 @@ public record DomainAmount(String label, Message object, List<Domain> domains, L
         if (hasMember(node)) {
             boolean rated = PowerDraw.isRated(node.getSpec());
             sum = object instanceof PowerBudget budget
-                    ? new Load(rated ? PowerDraw.idleWatts(node.getSpec()) : budget.getUnratedNodeWatts(), 0, 0, 0, 1, rated ? 0 : 1)
+                    ? new Load(
+                            rated ? PowerDraw.idleWatts(node.getSpec()) : budget.getUnratedNodeWatts(),
+                            0,
+                            0,
+                            0,
+                            1,
+                            rated ? 0 : 1)
                     : new Load(0, 0, 0, 0, 1, 0);
         } else if (isBudget()) {
             return sum;
@@ -153,7 +161,8 @@ public record DomainAmount(String label, Message object, List<Domain> domains, L
     }
 
     public boolean isStale() {
-        return object instanceof PowerBudget budget && budget.getStatus().getCooling() == CoolingState.COOLING_STATE_STALE;
+        return object instanceof PowerBudget budget
+                && budget.getStatus().getCooling() == CoolingState.COOLING_STATE_STALE;
     }
 
     /** What is left beside allocations that take this much. */

@@ -49,7 +49,8 @@ public record DomainTable(TreePMap<String, DomainAmount> byLabel) {
             return with(put.object(), after.nodes());
         }
         if (change instanceof Change.ResourceDeleted deleted && isAmount(deleted.kind())) {
-            return new DomainTable(byLabel.minus(DomainAmount.of(deleted.object()).label()));
+            return new DomainTable(
+                    byLabel.minus(DomainAmount.of(deleted.object()).label()));
         }
         if (change instanceof Change.AllocationPut put) {
             return allocationChanged(put.allocation(), before, after);
@@ -87,7 +88,8 @@ public record DomainTable(TreePMap<String, DomainAmount> byLabel) {
         return changed(before.node(name), after.node(name), DomainAmount::loadOf);
     }
 
-    private <T> DomainTable changed(Optional<T> before, Optional<T> after, BiFunction<DomainAmount, T, DomainAmount.Load> load) {
+    private <T> DomainTable changed(
+            Optional<T> before, Optional<T> after, BiFunction<DomainAmount, T, DomainAmount.Load> load) {
         TreePMap<String, DomainAmount> changed = byLabel;
         for (DomainAmount amount : byLabel.values()) {
             DomainAmount.Load was = before.map(old -> load.apply(amount, old)).orElse(DomainAmount.Load.NONE);
@@ -123,26 +125,36 @@ public record DomainTable(TreePMap<String, DomainAmount> byLabel) {
      * @param ofNode what {@link #of} gives
      * @return false if the node has no pool of a requested type
      */
-    public static boolean grant(List<DomainAmount> ofNode, Node node, Resources request, Allocation.Builder allocation) {
+    public static boolean grant(
+            List<DomainAmount> ofNode, Node node, Resources request, Allocation.Builder allocation) {
         boolean budgeted = ofNode.stream().anyMatch(DomainAmount::isBudget);
         if (budgeted || request.getPower().getMaxWatts() > 0) {
             PowerDraw draw = new PowerDraw(node.getSpec(), allocation.getClaim());
             long watts = budgeted ? draw.floor(request.getPower()) : draw.cap(request.getPower());
             if (watts > 0) {
-                allocation.getPowerCapBuilder().setWatts(watts).setChargedWatts(watts).setRevision(allocation.getEpoch());
+                allocation
+                        .getPowerCapBuilder()
+                        .setWatts(watts)
+                        .setChargedWatts(watts)
+                        .setRevision(allocation.getEpoch());
             }
         }
         return pooled(ofNode, FabricPoolType.FABRIC_POOL_TYPE_MEMORY, request.getPooledMemoryBytes(), allocation)
                 && pooled(ofNode, FabricPoolType.FABRIC_POOL_TYPE_STORAGE, request.getPooledStorageBytes(), allocation);
     }
 
-    private static boolean pooled(List<DomainAmount> ofNode, FabricPoolType type, long bytes, Allocation.Builder allocation) {
+    private static boolean pooled(
+            List<DomainAmount> ofNode, FabricPoolType type, long bytes, Allocation.Builder allocation) {
         if (bytes == 0) {
             return true;
         }
         for (DomainAmount amount : ofNode) {
             if (amount.object() instanceof FabricPool pool && pool.getType() == type) {
-                allocation.addPooledBuilder().setPool(pool.getName()).setType(type).setBytes(bytes);
+                allocation
+                        .addPooledBuilder()
+                        .setPool(pool.getName())
+                        .setType(type)
+                        .setBytes(bytes);
                 return true;
             }
         }
@@ -166,7 +178,8 @@ public record DomainTable(TreePMap<String, DomainAmount> byLabel) {
     }
 
     /** The first amount of which less is available than these allocations need. */
-    public Optional<DomainAmount> lacking(ClusterState state, Collection<Allocation> allocations, ToLongFunction<DomainAmount> available) {
+    public Optional<DomainAmount> lacking(
+            ClusterState state, Collection<Allocation> allocations, ToLongFunction<DomainAmount> available) {
         if (byLabel.isEmpty()) {
             return Optional.empty();
         }
@@ -182,10 +195,17 @@ public record DomainTable(TreePMap<String, DomainAmount> byLabel) {
         Optional<Allocation> before = state.allocation(now.getNode(), now.getId());
         boolean nominated = now.getState() == AllocationState.ALLOCATION_STATE_NOMINATED;
         boolean bound = !nominated
-                && before.filter(old -> old.getState() == AllocationState.ALLOCATION_STATE_NOMINATED).isPresent();
+                && before.filter(old -> old.getState() == AllocationState.ALLOCATION_STATE_NOMINATED)
+                        .isPresent();
         if (before.isEmpty() || bound) {
             Invariants.check(
-                    lacking(state, List.of(now), bound ? DomainAmount::unoccupied : nominated ? DomainAmount::nominable : DomainAmount::free).isEmpty(),
+                    lacking(
+                                    state,
+                                    List.of(now),
+                                    bound
+                                            ? DomainAmount::unoccupied
+                                            : nominated ? DomainAmount::nominable : DomainAmount::free)
+                            .isEmpty(),
                     "no budget or fabric pool is exceeded: %s",
                     now.getId());
         }
@@ -196,8 +216,9 @@ public record DomainTable(TreePMap<String, DomainAmount> byLabel) {
     public boolean definesSameAs(DomainTable other) {
         return byLabel == other.byLabel
                 || (byLabel.size() == other.byLabel.size()
-                        && all().stream().allMatch(amount -> other.get(amount.label())
-                                .filter(same -> same.object() == amount.object())
-                                .isPresent()));
+                        && all().stream()
+                                .allMatch(amount -> other.get(amount.label())
+                                        .filter(same -> same.object() == amount.object())
+                                        .isPresent()));
     }
 }

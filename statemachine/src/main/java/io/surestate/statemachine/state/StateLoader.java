@@ -64,6 +64,15 @@ public final class StateLoader {
             table = table.with(JobEntry.loaded(job, tasks.getOrDefault(job.getUid(), List.of()))
                     .withSpares(spares.getOrDefault(job.getUid(), 0)));
         }
-        return new ClusterState(revision, term, meta, table, nodes, holds, RequestTable.of(outcomes), resources, DomainTable.of(resources, nodes.byName().values()));
+        return new ClusterState(
+                revision,
+                term,
+                meta,
+                table,
+                nodes,
+                holds,
+                RequestTable.of(outcomes),
+                resources,
+                DomainTable.of(resources, nodes.byName().values()));
     }
 }

@@ -173,7 +173,8 @@ public record ClusterLayout(
                 BackupConfig.NONE,
                 security.isPresent() ? tls(server) : null,
                 security.map(Security::auth).orElse(null),
-                Files.exists(secretKeyFile()) ? secretKeyFile() : null);
+                Files.exists(secretKeyFile()) ? secretKeyFile() : null,
+                null);
     }
 
     /** Servers that start after a test has written it use it. */

@@ -156,7 +156,8 @@ final class BatchAdmission {
     }
 
     static boolean usesFabricPool(TaskGroup group) {
-        return group.getResources().getPooledMemoryBytes() > 0 || group.getResources().getPooledStorageBytes() > 0;
+        return group.getResources().getPooledMemoryBytes() > 0
+                || group.getResources().getPooledStorageBytes() > 0;
     }
 
     /** 0 = any. */
@@ -173,7 +174,8 @@ final class BatchAdmission {
         if (spec.getGroupsList().stream().anyMatch(TaskSizes::wantsAuto)) {
             return FeatureLevels.AUTO_SIZE;
         }
-        if (spec.getGroupsList().stream().anyMatch(group -> usesFabricPool(group) || group.getResources().hasPower())) {
+        if (spec.getGroupsList().stream()
+                .anyMatch(group -> usesFabricPool(group) || group.getResources().hasPower())) {
             return FeatureLevels.DOMAIN_AMOUNTS;
         }
         if (spec.getStopGraceMillis() != 0) {

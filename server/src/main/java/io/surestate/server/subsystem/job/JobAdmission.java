@@ -68,7 +68,8 @@ public final class JobAdmission {
                 .addAllGroups(groups(request.getGroupsList()));
         if (request.getGroupsList().stream().anyMatch(BatchAdmission::usesFabricPool)) {
             if (request.getOnLeaseEnd() == LeaseEnd.LEASE_END_STOP) {
-                throw Problems.invalid("onLeaseEnd: STOP (expected: KEEP, because only the node can detach pooled amounts)");
+                throw Problems.invalid(
+                        "onLeaseEnd: STOP (expected: KEEP, because only the node can detach pooled amounts)");
             }
             spec.setOnLeaseEnd(LeaseEnd.LEASE_END_KEEP);
         }

@@ -1,9 +1,9 @@
 package io.surestate.server.subsystem.job;
 
-import io.surestate.api.limits.BudgetLimits;
 import io.surestate.api.Names;
 import io.surestate.api.TaskSizes;
 import io.surestate.api.limits.ApiLimits;
+import io.surestate.api.limits.BudgetLimits;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.limits.LedgerLimits;
 import io.surestate.api.v1.Countable;
@@ -33,10 +33,18 @@ final class ResourceAdmission {
                 LedgerLimits.CONSUMABLE_AMOUNT_MAX);
         Problems.range(field + ".storage (bytes)", request.getStorageBytes(), 0, LedgerLimits.CONSUMABLE_AMOUNT_MAX);
         Problems.range(field + ".pooledMemory (bytes)", request.getPooledMemoryBytes(), 0, JobLimits.MEMORY_BYTES_MAX);
-        Problems.range(field + ".pooledStorage (bytes)", request.getPooledStorageBytes(), 0, LedgerLimits.CONSUMABLE_AMOUNT_MAX);
+        Problems.range(
+                field + ".pooledStorage (bytes)",
+                request.getPooledStorageBytes(),
+                0,
+                LedgerLimits.CONSUMABLE_AMOUNT_MAX);
         long cap = request.getPower().getMaxWatts();
         Problems.range(field + ".power.max (watts)", cap, 0, BudgetLimits.PART_WATTS_MAX);
-        Problems.range(field + ".power.min (watts)", request.getPower().getMinWatts(), 0, cap == 0 ? BudgetLimits.PART_WATTS_MAX : cap);
+        Problems.range(
+                field + ".power.min (watts)",
+                request.getPower().getMinWatts(),
+                0,
+                cap == 0 ? BudgetLimits.PART_WATTS_MAX : cap);
         Problems.require(TaskSizes.autoProblem(field + ".auto", request.getAutoList()));
         Resources.Builder form =
                 request.toBuilder().clearCountables().clearDevices().clearAuto();

@@ -228,7 +228,8 @@ public final class MigrationLoop implements Controller {
                         .toList(),
                 placementView.consumables(),
                 placementView.reserved(),
-                placementView.rules());
+                placementView.rules(),
+                placementView.domains());
     }
 
     private void propose(StateView view, MigrationCandidate gang, GangPlacement move) {

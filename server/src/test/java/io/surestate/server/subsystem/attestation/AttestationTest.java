@@ -224,7 +224,8 @@ class AttestationTest {
                         .reason(cluster.view(), job)
                         .orElseThrow())
                 .contains("no suitable node has a valid attestation verdict");
-        assertThat(new Feasibility(PoolScheduler.probing()).refusal(cluster.view().state(), job))
+        assertThat(new Feasibility(PoolScheduler.probing())
+                        .refusal(cluster.view().state(), job))
                 .isEmpty();
 
         attested("b");

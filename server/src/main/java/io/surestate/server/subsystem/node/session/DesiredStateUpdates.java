@@ -1,9 +1,9 @@
 package io.surestate.server.subsystem.node.session;
 
-import io.surestate.api.v1.PowerCap;
 import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.DesiredState;
 import io.surestate.api.v1.DesiredTask;
+import io.surestate.api.v1.PowerCap;
 import io.surestate.server.replication.apply.Views;
 import io.surestate.statemachine.StateView;
 import java.util.HashMap;

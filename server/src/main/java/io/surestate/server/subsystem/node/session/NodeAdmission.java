@@ -1,12 +1,11 @@
 package io.surestate.server.subsystem.node.session;
 
-import io.surestate.api.limits.BudgetLimits;
-import java.util.stream.Stream;
 import io.surestate.api.ImageReference;
 import io.surestate.api.Names;
 import io.surestate.api.UsageRules;
 import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.limits.ApiLimits;
+import io.surestate.api.limits.BudgetLimits;
 import io.surestate.api.limits.FileLimits;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.limits.NodeLimits;
@@ -37,6 +36,7 @@ import io.surestate.server.api.Problems;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Validates an agent's messages before any of it is proposed. Pure; refuses with the field, the value and what is
@@ -169,8 +169,12 @@ final class NodeAdmission {
         range("spec.storage", spec.getStorageCount(), NodeLimits.DEVICES_PER_NODE_MAX);
         range("spec.links", spec.getLinksCount(), (long) NodeLimits.DEVICES_PER_NODE_MAX * ApiLimits.LABEL_CHARS_MAX);
         Stream.concat(
-                        Stream.of(spec.getPower().getBaseWatts(), spec.getPower().getCpuMaxWatts(), spec.getPower().getCpuMinWatts()),
-                        spec.getDevicesList().stream().flatMap(device -> Stream.of(device.getMaxWatts(), device.getMinWatts())))
+                        Stream.of(
+                                spec.getPower().getBaseWatts(),
+                                spec.getPower().getCpuMaxWatts(),
+                                spec.getPower().getCpuMinWatts()),
+                        spec.getDevicesList().stream()
+                                .flatMap(device -> Stream.of(device.getMaxWatts(), device.getMinWatts())))
                 .forEach(watts -> range("spec.power (watts)", watts, BudgetLimits.PART_WATTS_MAX));
         range("spec.countables", spec.getCountablesCount(), JobLimits.ENV_PER_GROUP_MAX);
         range("spec.pcieSwitches", spec.getPcieSwitchesCount(), NodeLimits.DEVICES_PER_NODE_MAX);

@@ -1,8 +1,7 @@
 package io.surestate.server.subsystem.node.telemetry;
 
-import io.surestate.api.v1.EnforcedCap;
-import java.util.OptionalLong;
 import io.surestate.api.limits.AgentLimits;
+import io.surestate.api.v1.EnforcedCap;
 import io.surestate.api.v1.LiveUsage;
 import io.surestate.api.v1.NodeImages;
 import io.surestate.api.v1.NodeTelemetry;
@@ -11,6 +10,7 @@ import io.surestate.scheduler.rule.Rule;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -54,7 +54,8 @@ final class ObservedNode {
     synchronized void capsHeard(List<EnforcedCap> enforced) {
         caps = enforced.isEmpty()
                 ? Map.of()
-                : enforced.stream().collect(Collectors.toMap(EnforcedCap::getAllocationId, EnforcedCap::getRevision, Math::min));
+                : enforced.stream()
+                        .collect(Collectors.toMap(EnforcedCap::getAllocationId, EnforcedCap::getRevision, Math::min));
     }
 
     synchronized OptionalLong enforcedCap(String allocationId, long nanos) {

@@ -1,7 +1,6 @@
 package io.surestate.server.subsystem.node.telemetry;
 
 import io.surestate.api.v1.EnforcedCap;
-import java.util.OptionalLong;
 import io.surestate.api.v1.ImagePull;
 import io.surestate.api.v1.LiveUsage;
 import io.surestate.api.v1.NodeImages;
@@ -15,6 +14,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.LongSupplier;

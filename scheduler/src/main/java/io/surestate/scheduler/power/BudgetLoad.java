@@ -1,0 +1,81 @@
+package io.surestate.scheduler.power;
+
+import io.surestate.api.v1.AllocationState;
+import io.surestate.api.v1.JobPhase;
+import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.DomainAmount;
+import io.surestate.statemachine.state.JobEntry;
+import io.surestate.statemachine.state.NodeEntry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/** What a budget would be charged at each level of caps, once what is being released has ended. Immutable. */
+final class BudgetLoad {
+    private final DomainAmount budget;
+    private final List<CappedTask> tasks;
+    private final long fixedWatts;
+
+    BudgetLoad(DomainAmount budget, List<CappedTask> tasks) {
+        this.budget = budget;
+        this.tasks = tasks;
+        this.fixedWatts = budget.load().active()
+                - tasks.stream().mapToLong(CappedTask::wattsNow).sum();
+    }
+
+    DomainAmount budget() {
+        return budget;
+    }
+
+    long wattsAt(int level) {
+        return fixedWatts
+                + tasks.stream().mapToLong(task -> task.wattsAt(level)).sum();
+    }
+
+    /** The highest level that leaves these watts free, else the lowest. */
+    int level(long freeWatts) {
+        int fits = 0;
+        int tooHigh = CappedTask.LEVELS + 1;
+        while (tooHigh - fits > 1) {
+            int middle = (fits + tooHigh) / 2;
+            if (wattsAt(middle) + budget.load().nominated() + freeWatts <= budget.allocatable()) {
+                fits = middle;
+            } else {
+                tooHigh = middle;
+            }
+        }
+        return fits;
+    }
+
+    /** The movable jobs that have to leave although all caps are at their floors, the youngest first. */
+    List<String> jobsToMove(ClusterState state) {
+        long excess = wattsAt(0) - budget.allocatable();
+        if (excess <= 0) {
+            return List.of();
+        }
+        NavigableMap<String, Long> byJob = new TreeMap<>();
+        for (NodeEntry node : state.nodes()) {
+            node.allocations().stream()
+                    .filter(allocation -> allocation.getState() == AllocationState.ALLOCATION_STATE_BOUND)
+                    .forEach(allocation -> byJob.merge(
+                            allocation.getTask().getJobUid(), budget.charge(node.node(), allocation), Long::sum));
+        }
+        tasks.forEach(task ->
+                byJob.merge(task.allocation().getTask().getJobUid(), task.wattsAt(0) - task.wattsNow(), Long::sum));
+        List<String> moving = new ArrayList<>();
+        for (Map.Entry<String, Long> job : byJob.descendingMap().entrySet()) {
+            boolean movable = state.job(job.getKey())
+                    .map(JobEntry::job)
+                    .filter(live ->
+                            live.getSpec().getMovable() && live.getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING)
+                    .isPresent();
+            if (movable && excess > 0 && job.getValue() > 0) {
+                moving.add(job.getKey());
+                excess -= job.getValue();
+            }
+        }
+        return moving;
+    }
+}

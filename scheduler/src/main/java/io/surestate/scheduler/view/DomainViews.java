@@ -1,0 +1,148 @@
+package io.surestate.scheduler.view;
+
+import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.AllocationState;
+import io.surestate.api.v1.Claim;
+import io.surestate.api.v1.GangPlacement;
+import io.surestate.api.v1.Node;
+import io.surestate.api.v1.Placement;
+import io.surestate.api.v1.PowerBudget;
+import io.surestate.api.v1.Resources;
+import io.surestate.scheduler.pool.DomainOffers;
+import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.DomainAmount;
+import io.surestate.statemachine.state.DomainTable;
+import io.surestate.statemachine.state.NodeEntry;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
+
+/** The budgets and fabric pools of a state, charged by the ledger's own rules. Not thread-safe. */
+public final class DomainViews implements DomainOffers {
+    /** Stands for the pool that a node lacks. */
+    private static final String NO_POOL = "fabricpool";
+
+    private final ClusterState state;
+    private final ToLongFunction<DomainAmount> available;
+    private final Map<String, List<DomainAmount>> byNode = new LinkedHashMap<>();
+
+    private DomainViews(ClusterState state, ToLongFunction<DomainAmount> available) {
+        this.state = state;
+        this.available = available;
+    }
+
+    public static Optional<DomainOffers> of(ClusterState state, ToLongFunction<DomainAmount> available) {
+        return Optional.of(new DomainViews(state, available));
+    }
+
+    /** A budget changes from day to day, so a job waits for one instead of being refused. */
+    static Optional<DomainOffers> ofHardware(ClusterState state) {
+        return of(state, amount -> amount.isBudget() ? Long.MAX_VALUE : amount.total());
+    }
+
+    /** Once these allocations and those being released have ended, and the planned ones have started. */
+    static Optional<DomainOffers> after(
+            ClusterState state, Collection<Allocation> ended, Collection<Allocation> planned) {
+        Map<String, Long> freed = state.domains()
+                .needs(
+                        state,
+                        ended.stream()
+                                .filter(allocation ->
+                                        allocation.getState() != AllocationState.ALLOCATION_STATE_RELEASING)
+                                .toList());
+        Map<String, Long> added = state.domains().needs(state, planned);
+        return of(
+                state,
+                amount -> amount.beside(Math.max(
+                        0,
+                        amount.load().active()
+                                + amount.load().nominated()
+                                + added.getOrDefault(amount.label(), 0L)
+                                - freed.getOrDefault(amount.label(), 0L))));
+    }
+
+    /** The allocations of a placement, with the power caps and pooled amounts that a commit would grant, and ids of their own. */
+    public static List<Allocation> allocations(ClusterState state, GangPlacement gang) {
+        List<Allocation> allocations = new ArrayList<>();
+        for (Placement placement : gang.getPlacementsList()) {
+            Allocation.Builder allocation = Allocation.newBuilder()
+                    .setId(gang.getJobUid() + "/" + allocations.size())
+                    .setNode(placement.getNode())
+                    .setClaim(state.consumables().assigned(placement.getClaim()));
+            if (!state.domains().isEmpty()) {
+                Node node = state.node(placement.getNode()).orElseThrow().node();
+                state.job(gang.getJobUid())
+                        .flatMap(job -> job.group(placement.getGroup()))
+                        .ifPresent(group ->
+                                DomainTable.grant(state.domains().of(node), node, group.getResources(), allocation));
+            }
+            allocations.add(allocation.build());
+        }
+        return allocations;
+    }
+
+    @Override
+    public boolean limits(Resources request) {
+        return !state.domains().isEmpty() || request.getPooledMemoryBytes() > 0 || request.getPooledStorageBytes() > 0;
+    }
+
+    @Override
+    public Map<String, Long> needs(String name, Claim claim, Resources request) {
+        Node node = node(name);
+        Allocation.Builder granted = Allocation.newBuilder().setClaim(claim);
+        if (!DomainTable.grant(amountsOf(name), node, request, granted)) {
+            return Map.of(NO_POOL, 1L);
+        }
+        Allocation allocation = granted.build();
+        Map<String, Long> needs = new TreeMap<>();
+        amountsOf(name).forEach(amount -> needs.put(amount.label(), amount.need(node, allocation)));
+        needs.values().removeIf(need -> need == 0);
+        return needs;
+    }
+
+    /** A node that the state lacks is one that a pool may start. */
+    private Node node(String name) {
+        return state.node(name).map(NodeEntry::node).orElse(Node.getDefaultInstance());
+    }
+
+    private List<DomainAmount> amountsOf(String name) {
+        return byNode.computeIfAbsent(name, first -> state.domains().of(node(name)));
+    }
+
+    @Override
+    public boolean concerns(String label, String node) {
+        return label.equals(NO_POOL)
+                || amountsOf(node).stream().anyMatch(amount -> amount.label().equals(label));
+    }
+
+    @Override
+    public long available(String label) {
+        return state.domains().get(label).map(available::applyAsLong).orElse(0L);
+    }
+
+    @Override
+    public String shortage(String label, long needed, long left) {
+        Optional<DomainAmount> known = state.domains().get(label);
+        if (known.isEmpty()) {
+            return "pooled memory or storage: a node that fits is in no fabric pool of that type, or has no attach hook";
+        }
+        DomainAmount amount = known.get();
+        if (amount.object() instanceof PowerBudget budget) {
+            if (needed >= DomainAmount.UNKNOWN) {
+                return label
+                        + ": a node has no power rating (expected: power.base in its agent's file, or the budget's unratedNode)";
+            }
+            if (!budget.getStatus().getReason().isEmpty()) {
+                return label + ": cooling unit " + budget.getCoolingUnit() + ": "
+                        + budget.getStatus().getReason();
+            }
+        }
+        return label + ": " + amount.format(needed) + " (free: " + amount.format(Math.max(0, left)) + " of "
+                + amount.format(amount.total()) + ")";
+    }
+}

@@ -1,0 +1,94 @@
+package io.surestate.server.subsystem.power;
+
+import io.surestate.api.limits.BudgetLimits;
+import io.surestate.api.v1.Allocation;
+import io.surestate.log.v1.AdjustPower;
+import io.surestate.log.v1.Envelope;
+import io.surestate.scheduler.power.PowerPlanner;
+import io.surestate.server.controller.Controller;
+import io.surestate.server.controller.ControllerContext;
+import io.surestate.statemachine.resource.ResourceKinds;
+import io.surestate.statemachine.state.ClusterState;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the {@link PowerPlanner} twice a second while there is a budget, and proposes what it decides. Leader loop only. */
+public final class PowerController implements Controller {
+    private static final Logger LOG = LoggerFactory.getLogger(PowerController.class);
+    private static final long POLL_MILLIS = 500;
+
+    private final ControllerContext at;
+    private final PowerPlanner.Readings readings;
+    private final Executor worker;
+
+    private Optional<PowerPlanner> planner = Optional.empty();
+    private long nextPollMillis;
+
+    /** Whether the caps of a deleted budget may be left. */
+    private boolean unsettled;
+
+    /** Plans are made on the worker, since each looks at every allocation. */
+    public PowerController(ControllerContext at, PowerPlanner.Readings readings, Executor worker) {
+        this.at = at;
+        this.readings = readings;
+        this.worker = worker;
+    }
+
+    @Override
+    public void begin(long term) {
+        nextPollMillis = 0;
+        unsettled = at.views().newest().state().nodes().stream()
+                .flatMap(node -> node.allocations().stream())
+                .anyMatch(Allocation::hasPowerCap);
+    }
+
+    @Override
+    public void end() {
+        planner = Optional.empty();
+    }
+
+    @Override
+    public void poll() {
+        long now = at.clock().millis();
+        if (now < nextPollMillis) {
+            return;
+        }
+        ClusterState state = at.views().newest().state();
+        boolean budgets = !ResourceKinds.BUDGET.in(state).isEmpty();
+        if (!budgets && !unsettled) {
+            return;
+        }
+        PowerPlanner own = planner.orElseGet(PowerPlanner::new);
+        planner = Optional.of(own);
+        long term = at.proposals().term();
+        nextPollMillis = Long.MAX_VALUE;
+        var unused = CompletableFuture.supplyAsync(() -> own.plan(state, readings, now), worker)
+                .whenComplete((plan, defect) -> at.proposals().onLoop(term, () -> {
+                    if (defect != null) {
+                        throw new IllegalStateException("planning power caps", defect);
+                    }
+                    unsettled = budgets || plan.getSerializedSize() > 0;
+                    propose(plan);
+                }));
+    }
+
+    private void propose(AdjustPower plan) {
+        if (plan.getSerializedSize() == 0) {
+            nextPollMillis = at.clock().millis() + POLL_MILLIS;
+            return;
+        }
+        plan.getEvictionsList()
+                .forEach(eviction -> LOG.warn(
+                        "Budget {} is exceeded at the lowest caps; moving job {}",
+                        eviction.getBudget(),
+                        eviction.getJobUid()));
+        long pause = plan.getCapsCount() == BudgetLimits.CAPS_PER_COMMAND_MAX ? 0 : POLL_MILLIS;
+        at.proposals()
+                .propose(
+                        Envelope.newBuilder().setAdjustPower(plan),
+                        (outcome, failure) -> nextPollMillis = at.clock().millis() + pause);
+    }
+}
