@@ -1,20 +1,23 @@
 package io.surestate.scheduler.calendar;
 
 import io.surestate.api.v1.AdvanceReservation;
+import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Preallocation;
 import io.surestate.scheduler.recurring.RecurringJob;
 import io.surestate.scheduler.recurring.Rhythm;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Nodes that are kept free for the next run of a recurring job.
  *
  * @param nodes a reservation without times; without nodes if nothing is kept
  * @param reason why nothing is kept
+ * @param yieldsTo the needs of overdue jobs that cannot do without the nodes
  */
-public record PreallocatedNodes(RecurringJob job, AdvanceReservation nodes, String reason) {
+public record PreallocatedNodes(RecurringJob job, AdvanceReservation nodes, String reason, List<JobSpec> yieldsTo) {
     public static PreallocatedNodes of(RecurringJob job, Collection<String> nodes) {
         return new PreallocatedNodes(
                 job,
@@ -23,11 +26,20 @@ public record PreallocatedNodes(RecurringJob job, AdvanceReservation nodes, Stri
                         .addTenants(job.tenant())
                         .addAllNodes(new TreeSet<>(nodes))
                         .build(),
-                "");
+                "",
+                List.of());
     }
 
     public static PreallocatedNodes none(RecurringJob job, String reason) {
-        return new PreallocatedNodes(job, AdvanceReservation.getDefaultInstance(), reason);
+        return new PreallocatedNodes(job, AdvanceReservation.getDefaultInstance(), reason, List.of());
+    }
+
+    public PreallocatedNodes yieldingTo(JobSpec needs) {
+        return new PreallocatedNodes(
+                job,
+                nodes,
+                reason,
+                Stream.concat(yieldsTo.stream(), Stream.of(needs)).distinct().toList());
     }
 
     /** No advance reservation has such a name. */
@@ -43,7 +55,7 @@ public record PreallocatedNodes(RecurringJob job, AdvanceReservation nodes, Stri
     public Window window(long time) {
         Rhythm rhythm = job.rhythm();
         long later = Math.max(0, Math.floorDiv(time - rhythm.end(), rhythm.period()) + 1) * rhythm.period();
-        return new Window(nodes, rhythm.start() + later, rhythm.end() + later, true);
+        return new Window(nodes, rhythm.start() + later, rhythm.end() + later, true, yieldsTo);
     }
 
     public Preallocation toMessage() {

@@ -1,6 +1,7 @@
 package io.surestate.scheduler.calendar;
 
 import io.surestate.api.v1.AdvanceReservation;
+import io.surestate.api.v1.JobSpec;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
@@ -39,6 +40,16 @@ public record ReservationCalendar(List<Window> windows, long now) {
                 ? windows
                 : windows.stream()
                         .filter(window -> window.start() < now + duration && !window.admits(path))
+                        .toList();
+    }
+
+    /** The same for a queued job with these needs, to which a pre-allocation may yield. */
+    public List<Window> closedTo(List<String> path, long duration, JobSpec needs) {
+        List<Window> closed = closedTo(path, duration);
+        return closed.isEmpty()
+                ? closed
+                : closed.stream()
+                        .filter(window -> !window.yieldsTo().contains(needs))
                         .toList();
     }
 

@@ -2,6 +2,7 @@ package io.surestate.scheduler.calendar;
 
 import io.surestate.api.Words;
 import io.surestate.api.v1.AdvanceReservation;
+import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Recurrence;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -19,8 +20,10 @@ import java.util.stream.LongStream;
  * One window of an advance reservation; the end is not part of it.
  *
  * @param preallocated whether the leader has made it for a recurring job; then it preempts nothing
+ * @param yieldsTo the needs of jobs that may use its nodes, whatever their tenant
  */
-public record Window(AdvanceReservation reservation, long start, long end, boolean preallocated) {
+public record Window(
+        AdvanceReservation reservation, long start, long end, boolean preallocated, List<JobSpec> yieldsTo) {
     /**
      * The first window that has not ended at this time. Recurring windows keep their local time. One that falls into a
      * daylight-saving gap starts later by the gap's length; one at a repeated time starts at the first of the two.
@@ -58,7 +61,7 @@ public record Window(AdvanceReservation reservation, long start, long end, boole
     }
 
     private static Window at(AdvanceReservation reservation, long start) {
-        return new Window(reservation, start, start + reservation.getDurationMillis(), false);
+        return new Window(reservation, start, start + reservation.getDurationMillis(), false, List.of());
     }
 
     public String name() {

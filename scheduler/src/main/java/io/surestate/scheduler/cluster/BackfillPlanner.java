@@ -121,7 +121,11 @@ final class BackfillPlanner {
     }
 
     private List<Window> closedTo(PendingJobs.Entry job, long start) {
-        return tracker.calendar(start).closedTo(tracker.tree().path(job.job().getTenant()), JobFacts.limit(job.job()));
+        return tracker.calendar(start)
+                .closedTo(
+                        tracker.tree().path(job.job().getTenant()),
+                        JobFacts.limit(job.job()),
+                        job.requests().key.needs());
     }
 
     private static boolean isClear(BackfillReservation reservation, List<Window> closed) {

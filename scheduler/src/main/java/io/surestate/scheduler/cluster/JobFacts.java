@@ -65,7 +65,7 @@ public final class JobFacts {
     }
 
     /** What placement depends on, without programs and policies. */
-    static JobSpec needs(JobSpec spec) {
+    public static JobSpec needs(JobSpec spec) {
         JobSpec.Builder needs = JobSpec.newBuilder().setType(spec.getType()).setTopology(spec.getTopology());
         if (JobTypes.effective(spec) != spec.getType()) {
             needs.getClassificationBuilder().setType(JobTypes.effective(spec));

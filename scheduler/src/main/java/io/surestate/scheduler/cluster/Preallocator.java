@@ -123,12 +123,16 @@ final class Preallocator {
                 .toList();
     }
 
-    /** Gives up the nodes that an overdue job of another tenant cannot do without. */
+    /**
+     * Opens nodes to the overdue jobs of other tenants that cannot do without them. A job that fits between two runs
+     * first gets one more period to find that gap.
+     */
     private List<PreallocatedNodes> withoutStarving(List<PreallocatedNodes> planned, long now) {
         if (planned.stream().allMatch(kept -> kept.names().isEmpty())) {
             return planned;
         }
-        long overdueBefore = now - JobFacts.settings(tracker.state().meta()).getStarvationLimitMillis();
+        long limit = JobFacts.settings(tracker.state().meta()).getStarvationLimitMillis();
+        long overdueBefore = now - limit;
         List<PendingJobs.Entry> overdue = pending.queue().firstOf(any -> true, OVERDUE_PER_QUEUE, now).stream()
                 .filter(job -> job.submitted() < overdueBefore)
                 .sorted(Comparator.comparingLong(QueuedJob::submitted))
@@ -141,14 +145,23 @@ final class Preallocator {
                 .toList();
         List<PreallocatedNodes> kept = planned;
         for (PendingJobs.Entry job : overdue) {
-            List<PreallocatedNodes> blocking = planner.blocking(job, kept, now);
+            long overdueFor = overdueBefore - job.job().getCreatedMillis();
+            List<PreallocatedNodes> blocking = planner.blocking(job, kept, now).stream()
+                    .filter(one -> JobFacts.limit(job.job()) > one.job().gap()
+                            || overdueFor > one.job().rhythm().period())
+                    .toList();
             kept = kept.stream()
-                    .map(one -> blocking.contains(one)
-                            ? PreallocatedNodes.none(one.job(), "an overdue job needs the nodes")
-                            : one)
+                    .map(one -> blocking.contains(one) ? yielding(one, job, overdueFor > 2 * limit) : one)
                     .toList();
         }
         return kept;
+    }
+
+    /** While nodes are kept, recurring jobs can start ahead of the overdue one, so at last they are given up wholly. */
+    private static PreallocatedNodes yielding(PreallocatedNodes kept, PendingJobs.Entry overdue, boolean wholly) {
+        return wholly
+                ? PreallocatedNodes.none(kept.job(), "an overdue job needs the nodes")
+                : kept.yieldingTo(overdue.requests().key.needs());
     }
 
     private static boolean isOver(PreallocatedNodes old, List<PreallocatedNodes> next) {
@@ -160,14 +173,17 @@ final class Preallocator {
                                 && !kept.names().isEmpty());
     }
 
-    /** Adds the time for which the nodes waited to the tenant's past usage, and for a job that did not come its usual run as well. */
+    /**
+     * Adds the time for which the nodes waited to the tenant's past usage, and for a job that did not come its usual
+     * run as well.
+     */
     private void charge(PreallocatedNodes over, List<RecurringJob> expected, long now) {
         Rhythm rhythm = over.job().rhythm();
         boolean missed = now >= rhythm.end() && expected.stream().noneMatch(over.job()::isSameJob);
         long waited = Math.min(now, rhythm.end()) - rhythm.start();
         if (waited > 0) {
             long charged = waited + (missed ? over.job().runTime() : 0);
-            tracker.past().charge(over.job().tenant(), planner.capacity(over.names()), now - charged, now, now);
+            tracker.past().charge(over.job().tenant(), planner.capacityLeftFree(over), now - charged, now, now);
         }
     }
 }

@@ -162,7 +162,7 @@ final class SchedulingPass implements Capacity, Reservation {
     }
 
     private List<Window> closedTo(RequestClass requests, long limit) {
-        return calendar.closedTo(tracker.tree().path(requests.tenant()), limit);
+        return calendar.closedTo(tracker.tree().path(requests.tenant()), limit, requests.key.needs());
     }
 
     private Restrictions restrictions(RequestClass requests, QueuedJob job) {

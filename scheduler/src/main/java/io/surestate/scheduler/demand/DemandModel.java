@@ -113,7 +113,7 @@ public final class DemandModel implements JobModel<List<Holding>> {
 
     /**
      * A quantile of the amount of a resource that the whole cluster will hold, as the mean of the hour in which {@code
-     * now + ahead} falls. It takes about a millisecond, plus time in proportion to the live jobs.
+     * now + ahead} falls. It takes some milliseconds, plus time in proportion to the live jobs.
      *
      * @param ahead cut to {@link DemandLimits#HORIZON_HOURS_MAX}
      * @return bytes of memory, or thousandths of cores or devices

@@ -184,7 +184,9 @@ public final class Explainer {
         List<Window> closed = ReservationCalendar.at(snapshot.state().policy().reservations(), snapshot.now())
                 .with(snapshot.preallocated())
                 .closedTo(
-                        new TenantTree(snapshot.state().policy().tenants()).path(job.getTenant()), JobFacts.limit(job));
+                        new TenantTree(snapshot.state().policy().tenants()).path(job.getTenant()),
+                        JobFacts.limit(job),
+                        JobFacts.needs(job.getSpec()));
         List<NodeFilter> filters = NodeFilters.ofJob(
                 closed, trials.queue().excluded(job.getUid()), head.map(other -> other.filterFor(job)));
         explanation.setNodes(effects.nodes()).addAllConstraints(effects.of(job, filters));

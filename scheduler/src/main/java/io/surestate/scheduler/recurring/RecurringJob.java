@@ -11,6 +11,11 @@ public record RecurringJob(Arrival latest, Rhythm rhythm, long runTime) {
         return latest.tenant();
     }
 
+    /** The time for which others can count on its nodes between two runs. */
+    public long gap() {
+        return rhythm.period() - 2 * rhythm.margin() - runTime;
+    }
+
     /** Whether both are about the same job, whatever is expected of it. */
     public boolean isSameJob(RecurringJob other) {
         return tenant().equals(other.tenant()) && latest.kind() == other.latest.kind();
