@@ -25,8 +25,11 @@ import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ErrorDetail;
 import io.surestate.api.v1.FenceNodeRequest;
 import io.surestate.api.v1.FenceNodeResponse;
+import io.surestate.api.v1.ForecastsGrpc;
 import io.surestate.api.v1.FreezeRequest;
 import io.surestate.api.v1.FreezeResponse;
+import io.surestate.api.v1.GetForecastRequest;
+import io.surestate.api.v1.GetForecastResponse;
 import io.surestate.api.v1.GetJobRequest;
 import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.GetNodeRequest;
@@ -148,6 +151,7 @@ public final class FakeCluster implements AutoCloseable {
             server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                     .addService(new FakeJobs())
                     .addService(new FakeAccounting())
+                    .addService(new FakeForecasts())
                     .addService(new FakeNodes())
                     .addService(new FakeServers())
                     .addService(new FakeLedger())
@@ -212,6 +216,13 @@ public final class FakeCluster implements AutoCloseable {
     @Override
     public void close() {
         server.shutdownNow();
+    }
+
+    private final class FakeForecasts extends ForecastsGrpc.ForecastsImplBase {
+        @Override
+        public void getForecast(GetForecastRequest request, StreamObserver<GetForecastResponse> caller) {
+            scripted(request, caller, GetForecastResponse.getDefaultInstance());
+        }
     }
 
     private final class FakeAccounting extends AccountingGrpc.AccountingImplBase {
