@@ -31,6 +31,7 @@ import picocli.CommandLine.Spec;
             ElectionSoak.class,
             FailoverTime.class,
             Faults.class,
+            ForecastCost.class,
             ImageStart.class,
             JobListTime.class,
             JobLoad.class,
