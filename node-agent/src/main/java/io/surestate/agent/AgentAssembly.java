@@ -8,7 +8,9 @@ import io.surestate.agent.checkpoint.CheckpointMounts;
 import io.surestate.agent.core.AgentCore;
 import io.surestate.agent.core.AgentIdentity;
 import io.surestate.agent.core.BootClock;
+import io.surestate.agent.core.NodeHealthService;
 import io.surestate.agent.core.NodeSnapshot;
+import io.surestate.agent.core.PowerService;
 import io.surestate.agent.core.TelemetrySample;
 import io.surestate.agent.device.DeviceSource;
 import io.surestate.agent.device.DeviceWatch;
@@ -22,6 +24,7 @@ import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.fake.FakeNodes;
 import io.surestate.agent.fake.FakeTelemetry;
 import io.surestate.agent.fake.SimulatedDriver;
+import io.surestate.agent.fake.SimulatedPower;
 import io.surestate.agent.fake.TaskScript;
 import io.surestate.agent.host.AccountMapping;
 import io.surestate.agent.host.Accounts;
@@ -41,6 +44,7 @@ import io.surestate.agent.output.ExecSessions;
 import io.surestate.agent.output.OutputStreams;
 import io.surestate.agent.output.SimulatedStreams;
 import io.surestate.agent.output.TaskStreams;
+import io.surestate.agent.power.PowerEnforcer;
 import io.surestate.agent.proc.ProcessScans;
 import io.surestate.agent.supervision.ProcessDriver;
 import io.surestate.agent.telemetry.CertificateCheck;
@@ -86,8 +90,8 @@ final class AgentAssembly {
     private static final Logger LOG = LoggerFactory.getLogger(AgentAssembly.class);
     private static final int FAKE_STREAMS_PER_CONNECTION = 250;
     private static final long FAKE_START_SPREAD_MILLIS = 2_000;
-    /** NVLinks, the checkpoint directory, MPS, images and the use of tasks: each may block a thread. */
-    private static final int OTHER_PROBES = 5;
+    /** NVLinks, the checkpoint directory, MPS, images, power caps and the use of tasks: each may block a thread. */
+    private static final int OTHER_PROBES = 6;
 
     private static final long DISK_BYTES_MIN = 16L << 20;
     private static final long RETENTION_MILLIS = 10_000;
@@ -146,6 +150,16 @@ final class AgentAssembly {
                 sources,
                 dataDir.path().resolve("devices"));
         DevicePolling.start(devices, sources, threads);
+        PowerService power = PowerAssembly.of(
+                config.power(),
+                new PowerEnforcer.Host(
+                        new Program("nvidia-smi", programBounds()),
+                        Path.of(set(config.sysfsRoot())),
+                        dataDir.path().resolve("power-limits"),
+                        identity.bootId()),
+                devices,
+                clock,
+                threads);
         DiskSpaceCheck diskSpace = new DiskSpaceCheck(dataDir.path(), DISK_BYTES_MIN);
         threads.repeat(
                 "disk",
@@ -210,7 +224,8 @@ final class AgentAssembly {
                         devices::snapshot,
                         telemetry(() -> nvlinks.with(readings(devices, settings.mps())), usage, settings, threads),
                         random,
-                        hooks.health()),
+                        hooks.health(),
+                        power),
                 0);
         Runnable publish = () -> {
             Set<String> now = driver.tasks().stream()
@@ -398,7 +413,9 @@ final class AgentAssembly {
                             () -> snapshot,
                             () -> Optional.of(FakeTelemetry.of(fake, count.devices(), monotonic.nowMillis())
                                     .with(driver.usage())),
-                            random),
+                            random,
+                            NodeHealthService.NONE,
+                            new SimulatedPower()),
                     monotonic.nowMillis() + random.nextLong(FAKE_START_SPREAD_MILLIS)));
         }
         return new AgentProcess(threads, monotonic, cores, () -> {}, output, List.copyOf(clients));

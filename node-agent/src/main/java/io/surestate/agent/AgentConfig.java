@@ -54,6 +54,7 @@ import org.jspecify.annotations.Nullable;
  * @param metrics Listen address for the readings of each device, as {@code host:port}, such as {@code 0.0.0.0:7303}. It
  *     serves plain HTTP without authentication. Default: none.
  * @param containers How images are pulled and containers are run.
+ * @param power The node's power rating, for power budgets and caps. Default: none, so nothing is capped.
  */
 public record AgentConfig(
         @Nullable String clusterId,
@@ -76,7 +77,8 @@ public record AgentConfig(
         @Nullable Retention retention,
         @Nullable HooksConfig hooks,
         @Nullable String metrics,
-        @Nullable ContainersConfig containers) {
+        @Nullable ContainersConfig containers,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable PowerConfig power) {
     private static final String MASTER_PORTS_DEFAULT = "20000-29999";
     private static final Duration STOP_GRACE_MAX = Duration.ofMillis(JobLimits.STOP_GRACE_MILLIS_MAX);
 
@@ -396,7 +398,8 @@ public record AgentConfig(
                 retention,
                 hooks,
                 metrics,
-                containers);
+                containers,
+                power);
     }
 
     static <T> T set(@Nullable T value) {

@@ -75,6 +75,7 @@ class AgentConfigTest {
                         null,
                         null,
                         "",
+                        null,
                         null));
     }
 

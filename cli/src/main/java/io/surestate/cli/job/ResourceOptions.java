@@ -8,6 +8,7 @@ import io.surestate.api.v1.Resources;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.cli.CliException;
 import io.surestate.cli.output.AutoSizeText;
+import io.surestate.cli.slurm.batch.CpuFrequencies;
 import io.surestate.cli.slurm.batch.Gres;
 import io.surestate.cli.slurm.batch.SlurmOptions;
 import io.surestate.cli.slurm.batch.Values;
@@ -80,6 +81,36 @@ final class ResourceOptions {
             paramLabel = "RATE",
             description = "Minimum link bandwidth between each pair of GPUs, such as 400Gbps.")
     private String gpuLink = "";
+
+    @Option(
+            names = "--power-cap",
+            paramLabel = "WATTS",
+            description = "Power cap of each GPU, or of a task's cores if it has none, such as 400W.")
+    private Optional<String> powerCap = Optional.empty();
+
+    @Option(
+            names = "--power-min",
+            paramLabel = "WATTS",
+            description = "How far a power budget may lower that cap. Default: not at all.")
+    private Optional<String> powerMin = Optional.empty();
+
+    @Option(
+            names = "--cpu-freq",
+            paramLabel = "FREQUENCY",
+            description = "Highest frequency of a task's whole cores: low, medium, high, or such as 2.4GHz.")
+    private Optional<String> cpuFrequency = Optional.empty();
+
+    @Option(
+            names = "--pooled-memory",
+            paramLabel = "SIZE",
+            description = "Memory per task from the fabric pool of its node.")
+    private Optional<String> pooledMemory = Optional.empty();
+
+    @Option(
+            names = "--pooled-storage",
+            paramLabel = "SIZE",
+            description = "Storage per task from the fabric pool of its node.")
+    private Optional<String> pooledStorage = Optional.empty();
 
     @Option(names = "--network", paramLabel = "RATE", description = "NIC bandwidth per task, such as 100Gbps.")
     private String network = "";
@@ -178,6 +209,18 @@ final class ResourceOptions {
     /** Applies what {@link #applySize} does not. */
     void applyDetails(TaskGroup.Builder group) {
         applyAuto(group);
+        powerCap.ifPresent(text -> group.getResourcesBuilder()
+                .getPowerBuilder()
+                .setMaxWatts(quantity(Quantity::watts, "--power-cap", text)));
+        powerMin.ifPresent(text -> group.getResourcesBuilder()
+                .getPowerBuilder()
+                .setMinWatts(quantity(Quantity::watts, "--power-min", text)));
+        cpuFrequency.ifPresent(text -> group.getResourcesBuilder()
+                .setCpuFrequency(CpuFrequencies.ofSlurm(text).orElse(text)));
+        pooledMemory.ifPresent(
+                text -> group.getResourcesBuilder().setPooledMemoryBytes(bytes("--pooled-memory", text)));
+        pooledStorage.ifPresent(
+                text -> group.getResourcesBuilder().setPooledStorageBytes(bytes("--pooled-storage", text)));
         if (!network.isEmpty()) {
             group.getResourcesBuilder()
                     .setNetworkBitsPerSecond(quantity(Quantity::bitsPerSecond, "--network", network));

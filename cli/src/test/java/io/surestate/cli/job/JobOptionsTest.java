@@ -63,6 +63,31 @@ class JobOptionsTest {
                 .isEqualTo(fromFile);
     }
 
+    @ParameterizedTest
+    @CsvSource({"2400000, 2400000kHz", "low-Medium:OnDemand, medium", "highm1, high", "Performance, ''"})
+    void slurmsCpuFrequencyBecomesTheHighestThatItNames(String slurm, String own) {
+        assertThat(submit("#!/bin/sh\n#SBATCH --cpu-freq=" + slurm + "\nx", "job submit -f -")
+                        .getGroups(0)
+                        .getResources()
+                        .getCpuFrequency())
+                .isEqualTo(own);
+    }
+
+    @Test
+    void powerAndPooledAmountsMeanTheSameAsInAJobFile() {
+        atLevel(8);
+        assertThat(submit(
+                                "",
+                                "job run --memory 1Gi --power-cap 0.4kW --power-min 200 --cpu-freq 2GHz --pooled-memory 1Ti --pooled-storage 2Ti -- x")
+                        .getGroups(0)
+                        .getResources())
+                .isEqualTo(submit(
+                                "{name: a, command: x, resources: {cpu: 100m, memory: 1Gi, power: {max: 400W, min: 200W}, cpuFrequency: 2GHz, pooledMemory: 1Ti, pooledStorage: 2Ti}}",
+                                "job submit -f -")
+                        .getGroups(0)
+                        .getResources());
+    }
+
     @Test
     void anOldClusterWouldRunALearnedSizeWithoutALimit() {
         atLevel(7);

@@ -50,6 +50,7 @@ public final class AgentCore implements AgentLink.Events {
     private final Supplier<Optional<TelemetrySample>> telemetry;
     private final RandomGenerator random;
     private final NodeHealthService health;
+    private final PowerService power;
     private final Reconciler reconciler;
     private final Reports reports = new Reports();
     private final Lease lease;
@@ -81,9 +82,10 @@ public final class AgentCore implements AgentLink.Events {
             Supplier<NodeSnapshot> snapshot,
             Supplier<Optional<TelemetrySample>> telemetry,
             RandomGenerator random,
-            NodeHealthService health) {
+            NodeHealthService health,
+            PowerService power) {
 
-        /** Of a node without hooks. */
+        /** Of a node without hooks or power caps. */
         public Parts(
                 AgentLink link,
                 TaskDriver driver,
@@ -92,7 +94,16 @@ public final class AgentCore implements AgentLink.Events {
                 Supplier<NodeSnapshot> snapshot,
                 Supplier<Optional<TelemetrySample>> telemetry,
                 RandomGenerator random) {
-            this(link, driver, watchdog, output, snapshot, telemetry, random, NodeHealthService.NONE);
+            this(
+                    link,
+                    driver,
+                    watchdog,
+                    output,
+                    snapshot,
+                    telemetry,
+                    random,
+                    NodeHealthService.NONE,
+                    PowerService.NONE);
         }
     }
 
@@ -107,6 +118,7 @@ public final class AgentCore implements AgentLink.Events {
         this.telemetry = parts.telemetry();
         this.random = parts.random();
         this.health = parts.health();
+        this.power = parts.power();
         this.reconciler = new Reconciler(driver);
         this.lease = new Lease(watchdog.lastDeadlineMillis());
         this.session = new Idle(firstOpenMillis);
@@ -182,8 +194,10 @@ public final class AgentCore implements AgentLink.Events {
             beat(same ? serving.seeing(now) : serving, nowMillis);
         }
         serving.desired()
-                .ifPresent(
-                        desired -> reconciler.reconcile(desired, task -> mayStart(task, nowMillis), reports::forget));
+                .ifPresent(desired -> reconciler.reconcile(
+                        power.follow(desired),
+                        task -> power.isReady(task) && mayStart(task, nowMillis),
+                        reports::forget));
         reports.resolved(driver.images().resolutions());
         reports.next(reconciler.reports(), now, health.report(), nowMillis)
                 .ifPresent(report -> link.send(
@@ -194,7 +208,10 @@ public final class AgentCore implements AgentLink.Events {
     private void beat(Serving serving, long nowMillis) {
         Heartbeat.Builder heartbeat = Heartbeat.newBuilder().setSequence(lease.sent(nowMillis));
         telemetry.get().filter(sample -> sample.number() != reportedTelemetry).ifPresent(sample -> {
-            heartbeat.setTelemetry(sample.telemetry()).addAllUsage(sample.usage());
+            heartbeat
+                    .setTelemetry(sample.telemetry())
+                    .addAllUsage(sample.usage())
+                    .addAllCaps(power.enforced());
             if (sample.images().getSerializedSize() > 0) {
                 heartbeat.setImages(sample.images());
             }

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +37,7 @@ public final class DeviceWatch {
     private final Conditions conditions = new Conditions();
     private Ordinals ordinals;
     private Map<String, String> faults = Map.of();
+    private UnaryOperator<NodeSpec> rating = UnaryOperator.identity();
     private volatile NodeSnapshot snapshot;
     private volatile List<DeviceTelemetry> telemetry = List.of();
 
@@ -91,6 +93,12 @@ public final class DeviceWatch {
      */
     public synchronized void setFaults(Map<String, String> reasons) {
         faults = Map.copyOf(reasons);
+        snapshot = compose();
+    }
+
+    /** Sets what adds the power limits to the node. */
+    public synchronized void setRating(UnaryOperator<NodeSpec> rated) {
+        rating = rated;
         snapshot = compose();
     }
 
@@ -189,7 +197,7 @@ public final class DeviceWatch {
                 device.setHealth(DeviceHealth.DEVICE_HEALTH_UNHEALTHY);
             }
         }
-        return new NodeSnapshot(spec.build(), reasons, conditions.reported());
+        return new NodeSnapshot(rating.apply(spec.build()), reasons, conditions.reported());
     }
 
     private NodeSpec composed(Collection<DeviceInventory> all) {

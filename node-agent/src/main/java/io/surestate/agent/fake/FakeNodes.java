@@ -9,6 +9,7 @@ import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceHealth;
 import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.Domain;
+import io.surestate.api.v1.NodePower;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NumaNode;
 import java.util.List;
@@ -22,6 +23,10 @@ public final class FakeNodes {
     private static final long MEMORY_BYTES = 512L << 30;
     private static final long DEVICE_MEMORY_BYTES = 80L << 30;
     private static final int NODES_PER_RACK = 16;
+
+    private static final long BASE_WATTS = 1_000;
+    private static final long DEVICE_MIN_WATTS = 200;
+    private static final long DEVICE_MAX_WATTS = 700;
 
     private FakeNodes() {}
 
@@ -64,6 +69,8 @@ public final class FakeNodes {
                 .setSockets(1)
                 .setMemoryBytes(MEMORY_BYTES)
                 .setOs("none")
+                .setPower(NodePower.newBuilder().setBaseWatts(BASE_WATTS))
+                .setAttachesPools(true)
                 .setHostname(name(number))
                 .addDomains(Domain.newBuilder().setLevel("rack").setName("fake-rack-" + number / NODES_PER_RACK))
                 .addNuma(NumaNode.newBuilder()
@@ -77,6 +84,8 @@ public final class FakeNodes {
                     .setModel("FAKE-GPU")
                     .setHardwareId(name(number) + "-" + ordinal)
                     .setMemoryBytes(DEVICE_MEMORY_BYTES)
+                    .setMinWatts(DEVICE_MIN_WATTS)
+                    .setMaxWatts(DEVICE_MAX_WATTS)
                     .setHealth(DeviceHealth.DEVICE_HEALTH_HEALTHY));
         }
         return spec.build();

@@ -12,9 +12,11 @@ import io.surestate.scheduler.PoolScheduler;
 import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.tenant.Quantities;
 import io.surestate.scheduler.tenant.TenantUsage;
+import io.surestate.scheduler.view.DomainViews;
 import io.surestate.scheduler.view.FutureViews;
 import io.surestate.scheduler.view.PlacementViews;
 import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.DomainAmount;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -136,13 +138,10 @@ final class BackfillPlanner {
     private Optional<BackfillReservation> earliest(
             PendingJobs.Entry job, FutureViews views, List<End> ends, NodeScope scope, long from, boolean tentative) {
         PendingGang gang = job.gang(tracker).smallest();
-        IntFunction<Set<String>> nodesAfter = count -> nodes(
-                byLimits,
-                views.after(ends.subList(0, count).stream()
-                        .flatMap(end -> end.allocations().get().stream())
-                        .toList()),
-                gang,
-                scope);
+        IntFunction<PlacementView> viewAfter = count -> views.after(ends.subList(0, count).stream()
+                .flatMap(end -> end.allocations().get().stream())
+                .toList());
+        IntFunction<Set<String>> nodesAfter = count -> nodes(byLimits, viewAfter.apply(count), gang, scope);
         int over = (int) ends.stream().takeWhile(end -> end.time() <= from).count();
         Map<Integer, Set<String>> probes = new LinkedHashMap<>();
         OptionalInt needed = Bisection.first(
@@ -154,7 +153,9 @@ final class BackfillPlanner {
         }
         int count = needed.getAsInt();
         long start = count == over ? from : ends.get(count - 1).time();
-        Reserved reserved = new Reserved(probes.getOrDefault(count, Set.of()), clusterWide(job));
+        Set<String> names = clusterWide(job);
+        names.addAll(scarce(byLimits, () -> viewAfter.apply(count), gang, scope));
+        Reserved reserved = new Reserved(probes.getOrDefault(count, Set.of()), names);
         return Optional.of(new BackfillReservation(job.job(), reserved, OptionalLong.of(start), tentative));
     }
 
@@ -178,6 +179,11 @@ final class BackfillPlanner {
                                         gang,
                                         scope)
                                 .isEmpty());
+        names.addAll(scarce(
+                openEnded,
+                () -> PlacementViews.emptied(state, state.consumables().free()),
+                gang,
+                scope));
         return possible
                 ? Optional.of(
                         new BackfillReservation(job.job(), new Reserved(nodes, names), OptionalLong.empty(), false))
@@ -190,6 +196,14 @@ final class BackfillPlanner {
         return reservation.start().isEmpty()
                 && !nodes.isEmpty()
                 && isClear(reservation, closedTo(job, now))
+                && reservation
+                        .reserved()
+                        .consumables()
+                        .containsAll(scarce(
+                                reservedOnly,
+                                () -> PlacementViews.emptied(tracker.state(), nodes),
+                                job.gang(tracker).smallest(),
+                                NodeScope.ALL))
                 && !nodes(
                                 reservedOnly,
                                 PlacementViews.emptied(tracker.state(), nodes),
@@ -213,6 +227,27 @@ final class BackfillPlanner {
                 .flatMap(placed -> placed.getPlacementsList().stream())
                 .map(Placement::getNode)
                 .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** The budgets and fabric pools of which the gang, placed in this view, needs more than is free now. */
+    private List<String> scarce(
+            PoolScheduler scheduler, Supplier<PlacementView> view, PendingGang gang, NodeScope scope) {
+        ClusterState state = tracker.state();
+        if (state.domains().isEmpty()) {
+            return List.of();
+        }
+        scheduler.show(view.get());
+        Map<String, Long> needs = state.domains()
+                .needs(
+                        state,
+                        scheduler
+                                .take(gang, scope)
+                                .map(placed -> DomainViews.allocations(state, placed))
+                                .orElse(List.of()));
+        return state.domains().all().stream()
+                .filter(amount -> needs.getOrDefault(amount.label(), 0L) > amount.free())
+                .map(DomainAmount::label)
+                .toList();
     }
 
     private Set<String> clusterWide(PendingJobs.Entry job) {

@@ -196,6 +196,9 @@ public final class SbatchJob {
         if (options.has("no-requeue")) {
             keepRequest(group);
         }
+        options.get("cpu-freq")
+                .flatMap(CpuFrequencies::ofSlurm)
+                .ifPresent(group.getResourcesBuilder()::setCpuFrequency);
         share.gres().forEach(gres -> gres.addTo(group));
         options.get("licenses", (option, text) -> Gres.parse(option, text.replace('@', '.')))
                 .orElse(List.of())

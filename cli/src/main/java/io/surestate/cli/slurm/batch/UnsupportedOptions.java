@@ -63,6 +63,8 @@ final class UnsupportedOptions {
         OptionSyntax harmless = new OptionSyntax(ignored);
         List<String> names = options.names().stream()
                 .filter(name -> harmless.declares(name) || (nearest && name.equals("gpu-bind")))
+                .filter(name -> !name.equals("cpu-freq")
+                        || options.get(name).flatMap(CpuFrequencies::ofSlurm).isEmpty())
                 .toList();
         if (!names.isEmpty()) {
             submitter.warn("no counterpart in Surestate, ignored: --" + String.join(", --", names));

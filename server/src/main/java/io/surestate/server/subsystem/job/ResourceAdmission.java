@@ -1,5 +1,6 @@
 package io.surestate.server.subsystem.job;
 
+import io.surestate.api.CpuFrequency;
 import io.surestate.api.Names;
 import io.surestate.api.TaskSizes;
 import io.surestate.api.limits.ApiLimits;
@@ -38,6 +39,7 @@ final class ResourceAdmission {
                 request.getPooledStorageBytes(),
                 0,
                 LedgerLimits.CONSUMABLE_AMOUNT_MAX);
+        Problems.require(CpuFrequency.problem(field + ".cpuFrequency", request.getCpuFrequency()));
         long cap = request.getPower().getMaxWatts();
         Problems.range(field + ".power.max (watts)", cap, 0, BudgetLimits.PART_WATTS_MAX);
         Problems.range(

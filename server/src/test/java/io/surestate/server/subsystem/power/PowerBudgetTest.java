@@ -316,4 +316,15 @@ class PowerBudgetTest {
         apply("{name: a, nodeSelector: [name=plain], limit: 1kW, unratedNode: 600W}");
         assertThat(cluster.running()).containsExactly("wide");
     }
+
+    @Test
+    void smallJobsDoNotTakeTheWattsThatTheFirstInTheQueueWaitsFor() {
+        node("a3", "a");
+        limit(900);
+        cluster.submit("running", gpus(1, 0).andThen(spec -> spec.setTimeLimitMillis(100_000)));
+        cluster.submit("large", gpus(2, 0).andThen(spec -> spec.setPriority(1).setTimeLimitMillis(100_000)));
+        cluster.submit("long", gpus(1, 0).andThen(spec -> spec.setTimeLimitMillis(900_000)));
+        cluster.submit("short", gpus(1, 0).andThen(spec -> spec.setTimeLimitMillis(10_000)));
+        assertThat(cluster.running()).containsExactly("running", "short");
+    }
 }

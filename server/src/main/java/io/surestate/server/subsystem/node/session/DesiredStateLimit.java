@@ -78,6 +78,10 @@ final class DesiredStateLimit {
                         .setId(allocation.getId())
                         .setEpoch(allocation.getEpoch())
                         .setTask(allocation.getTask()));
+        if (allocation.hasPowerCap()) {
+            // The agent would lift a cap that it no longer sees.
+            brief.getAllocationBuilder().setClaim(allocation.getClaim()).setPowerCap(allocation.getPowerCap());
+        }
         if (task.hasCheckpoint()) {
             brief.getCheckpointBuilder().clearWhere();
         }
