@@ -24,7 +24,8 @@ class ArchitectureTest {
                     "..scheduler.cluster",
                     "..scheduler.virtual",
                     "..scheduler.forecast",
-                    "..scheduler.power")
+                    "..scheduler.power",
+                    "..scheduler.autoscale")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(
@@ -33,5 +34,6 @@ class ArchitectureTest {
                     "..scheduler.cluster",
                     "..scheduler.virtual",
                     "..scheduler.forecast",
-                    "..scheduler.power");
+                    "..scheduler.power",
+                    "..scheduler.autoscale");
 }

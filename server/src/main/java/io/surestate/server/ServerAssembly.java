@@ -32,6 +32,7 @@ import io.surestate.server.subsystem.job.JobSubsystem;
 import io.surestate.server.subsystem.ledger.LedgerSubsystem;
 import io.surestate.server.subsystem.monitoring.MonitoringSubsystem;
 import io.surestate.server.subsystem.node.NodeSubsystem;
+import io.surestate.server.subsystem.pool.PoolSubsystem;
 import io.surestate.server.subsystem.power.PowerSubsystem;
 import io.surestate.server.subsystem.prediction.ForecastSubsystem;
 import io.surestate.server.subsystem.prediction.PredictionSubsystem;
@@ -88,10 +89,13 @@ public final class ServerAssembly implements AutoCloseable {
         DivergenceMonitor divergence = replication.divergenceMonitor();
         MonitoringSubsystem monitoring = new MonitoringSubsystem(server, replication.metrics(stateBytesMax));
         PredictionSubsystem prediction = new PredictionSubsystem(server, core.finishedJobs(), core.historyReader());
+        ForecastSubsystem forecasts =
+                new ForecastSubsystem(server, prediction.feed(), core.scheduling(), core.historyReader());
         subsystems = List.of(
                 new JobSubsystem(server, core.scheduling(), nodes, prediction::admit),
                 prediction,
-                new ForecastSubsystem(server, prediction.feed(), core.scheduling(), core.historyReader()),
+                forecasts,
+                new PoolSubsystem(server, core.scheduling(), forecasts.demand(), config.poolProviders()),
                 nodes,
                 new AttestationSubsystem(server, core.agents()),
                 new LedgerSubsystem(server),

@@ -130,6 +130,7 @@ public final class TrainingMain {
                 tls,
                 null,
                 null,
+                null,
                 null);
     }
 

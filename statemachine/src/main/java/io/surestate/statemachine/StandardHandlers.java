@@ -38,6 +38,7 @@ import io.surestate.statemachine.node.RemediateNodeHandler;
 import io.surestate.statemachine.node.RemoveNodeHandler;
 import io.surestate.statemachine.node.ReportTasksHandler;
 import io.surestate.statemachine.node.SuspectNodeHandler;
+import io.surestate.statemachine.pool.ScalePoolHandler;
 import io.surestate.statemachine.request.AcknowledgeRequestsHandler;
 import io.surestate.statemachine.request.SealRequestHandler;
 import io.surestate.statemachine.resource.ReservationHandler;
@@ -82,6 +83,7 @@ final class StandardHandlers implements CommandHandlers {
     private final RemediateNodeHandler remediateNode = new RemediateNodeHandler();
     private final AdjustPowerHandler adjustPower = new AdjustPowerHandler();
     private final AttestNodeHandler attestNode = new AttestNodeHandler();
+    private final ScalePoolHandler scalePool = new ScalePoolHandler();
     private final FreezeHandler freeze = new FreezeHandler();
     private final SealRequestHandler sealRequest = new SealRequestHandler();
     private final AcknowledgeRequestsHandler acknowledgeRequests = new AcknowledgeRequestsHandler();
@@ -116,6 +118,7 @@ final class StandardHandlers implements CommandHandlers {
             case REMEDIATE_NODE -> remediateNode.decide(txn, envelope.getRemediateNode());
             case ADJUST_POWER -> adjustPower.decide(txn, envelope.getAdjustPower());
             case ATTEST_NODE -> attestNode.decide(txn, envelope.getAttestNode());
+            case SCALE_POOL -> scalePool.decide(txn, envelope.getScalePool());
             case FREEZE_CLUSTER -> freeze.freeze(txn, envelope.getFreezeCluster());
             case UNFREEZE_CLUSTER -> freeze.unfreeze(txn);
             case SET_ACCELERATOR -> setAccelerator.decide(txn, envelope.getSetAccelerator());

@@ -3,6 +3,7 @@ package io.surestate.cli.job;
 import io.surestate.api.v1.Dependencies;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Label;
+import io.surestate.api.v1.TaskGroup;
 import io.surestate.cli.slurm.batch.DependencyList;
 import io.surestate.cli.slurm.batch.SlurmOptions;
 import io.surestate.cli.slurm.batch.Submitter;
@@ -83,6 +84,13 @@ final class SchedulingOptions {
                     "AI_TRAINING, HPC, INFERENCE, SERVICE or BATCH; selects the placement rules. Default: recognized from the job.")
     private Optional<String> type = Optional.empty();
 
+    @Option(
+            names = "--pool",
+            paramLabel = "NAME",
+            split = ",",
+            description = "Only nodes of these pools; may be repeated. Default: any node.")
+    private List<String> pools = List.of();
+
     @Option(names = "--priority", paramLabel = "N", description = "Higher is placed first; -1000 to 1000. Default: 0.")
     private Optional<Integer> priority = Optional.empty();
 
@@ -112,6 +120,9 @@ final class SchedulingOptions {
         hold.ifPresent(spec::setHeld);
         trusted.ifPresent(spec::setTrusted);
         priority.ifPresent(spec::setPriority);
+        if (!pools.isEmpty()) {
+            spec.clearPools().addAllPools(pools).getGroupsBuilderList().forEach(TaskGroup.Builder::clearPools);
+        }
         Dependencies dependencies = dependencies();
         if (dependency.isPresent() || !dependencies.equals(Dependencies.getDefaultInstance())) {
             spec.setDependencies(dependencies);

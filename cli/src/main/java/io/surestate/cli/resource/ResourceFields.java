@@ -29,6 +29,7 @@ public final class ResourceFields {
                             .build()),
                     fields);
             fields.remove("revision");
+            fields.keySet().removeIf(field -> resource.hasPool() && field.startsWith("status"));
         }
         return fields;
     }

@@ -93,6 +93,9 @@ public final class ResourceGet extends ClusterCommand {
     }
 
     private static String table(List<ConfigResource> resources, int charsMax) {
+        if (!resources.isEmpty() && resources.stream().allMatch(ConfigResource::hasPool)) {
+            return PoolTable.of(resources.stream().map(ConfigResource::getPool).toList());
+        }
         Table table = new Table("KIND", "NAME", "FIELDS");
         for (ConfigResource resource : resources) {
             String fields = ResourceFields.line(resource);

@@ -71,8 +71,11 @@ final class JobColumns {
         return columns;
     }
 
-    /** The partition that the script named; it has no effect on placement. */
+    /** The job's pools, or else the partition that its script named, which has no effect on placement. */
     static String partition(JobRecord row) {
+        if (row.group().getPoolsCount() > 0) {
+            return String.join(",", row.group().getPoolsList());
+        }
         return row.group().getEnvList().stream()
                 .filter(variable -> variable.getName().equals("SLURM_JOB_PARTITION"))
                 .map(EnvVar::getValue)

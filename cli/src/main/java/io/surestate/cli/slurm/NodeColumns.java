@@ -11,6 +11,7 @@ import io.surestate.manifest.dialect.EnumNames;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
@@ -21,6 +22,9 @@ import java.util.stream.Stream;
 final class NodeColumns {
     private static final Map<String, String> SHORT_STATES =
             Map.of("allocated", "alloc", "mixed", "mix", "drained", "drain", "draining", "drng", "future", "futr");
+    private static final Map<String, String> POWER_SUFFIXES =
+            Map.of("powered_down", "~", "powering_up", "#", "powering_down", "%");
+
     private final Columns<List<NodeLists.Entry>> columns = new Columns<>();
 
     private NodeColumns() {
@@ -38,9 +42,31 @@ final class NodeColumns {
         return column.heading().matches("NODELIST|NODES.*|CPUS\\(.*");
     }
 
+    /** A node is shown in its pool, although the partition {@code all} has it too. */
+    static Optional<String> pool(NodeLists.Entry entry) {
+        return Optional.of(entry.node().getSpec().getPool()).filter(name -> !name.isEmpty());
+    }
+
+    /** Slurm's flag for a node that its pool has not switched on; empty for others. */
+    static String power(NodeLists.Entry entry) {
+        return switch (entry.node().getStatus().getPoolMember().getPhase()) {
+            case POOL_PHASE_OFF -> "powered_down";
+            case POOL_PHASE_STARTING -> "powering_up";
+            case POOL_PHASE_STOPPING -> "powering_down";
+            default -> "";
+        };
+    }
+
+    private static String powerSuffix(NodeLists.Entry entry) {
+        return POWER_SUFFIXES.getOrDefault(power(entry), "");
+    }
+
     static String state(NodeLists.Entry entry) {
         NodeStatus status = entry.node().getStatus();
         boolean used = entry.usage().getAllocations() > 0;
+        if (!power(entry).isEmpty()) {
+            return status.hasCordon() && !status.getCordon().getPool() ? "drained" : "idle";
+        }
         if (status.getState() != NodeState.NODE_STATE_READY) {
             return status.getState() == NodeState.NODE_STATE_PLANNED ? "future" : "down";
         }
@@ -66,8 +92,8 @@ final class NodeColumns {
     }
 
     private void partition() {
-        add("P Partition", "PARTITION", entry -> "all*");
-        add("R PartitionName Partitions", "PARTITION", entry -> "all");
+        add("P Partition", "PARTITION", entry -> pool(entry).orElse("all*"));
+        add("R PartitionName Partitions", "PARTITION", entry -> pool(entry).orElse("all"));
         add("a Available", "AVAIL", entry -> "up");
         add("l Time", "TIMELIMIT", entry -> "infinite");
     }
@@ -88,9 +114,12 @@ final class NodeColumns {
     }
 
     private void status() {
-        add("T StateLong", "STATE", NodeColumns::state);
-        add("t StateCompact", "STATE", NodeColumns::shortState);
-        add("State", "STATE", entry -> state(entry).toUpperCase(Locale.ROOT));
+        add("T StateLong", "STATE", entry -> state(entry) + powerSuffix(entry));
+        add("t StateCompact", "STATE", entry -> shortState(entry) + powerSuffix(entry));
+        add(
+                "State",
+                "STATE",
+                entry -> (state(entry) + (power(entry).isEmpty() ? "" : "+" + power(entry))).toUpperCase(Locale.ROOT));
         add("CPUAlloc", "CPU_ALLOC", NodeColumns::usedCpus);
         add("O CPUsLoad", "CPU_LOAD", entry -> "N/A");
         add("e FreeMem", "FREE_MEM", entry -> entry.usage().getMemoryBytesFree() / Values.MEBIBYTE);

@@ -14,9 +14,12 @@ import io.surestate.cli.slurm.batch.ClusterQueries;
 import io.surestate.cli.slurm.batch.OptionSyntax;
 import io.surestate.cli.slurm.batch.SlurmOptions;
 import io.surestate.cli.slurm.batch.Values;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -92,7 +95,7 @@ final class Scontrol extends SlurmCommand {
             case "show job", "show jobs", "show jobid" -> connected(session -> showJobs(session, subject, options));
             case "show node", "show nodes" -> connected(session -> showNodes(session, subject, options));
             case "show partition", "show partitions", "show part" ->
-                connected(session -> showPartition(session, options));
+                connected(session -> showPartition(session, subject, options));
             case "hold", "uhold", "release" -> connected(session -> hold(session, subject, !command.equals("release")));
             default ->
                 throw Values.bad("command", command, "show job|node|partition|hostnames|hostlist, hold or release");
@@ -147,15 +150,31 @@ final class Scontrol extends SlurmCommand {
         nodes.forEach(node -> print(NODE.stream().map(keys -> line(keys, columns, List.of(node))), options));
     }
 
-    private void showPartition(Session session, SlurmOptions options) {
+    private void showPartition(Session session, String named, SlurmOptions options) {
         List<NodeLists.Entry> nodes = NodeLists.all(session);
+        Map<String, List<NodeLists.Entry>> pools = new TreeMap<>();
+        nodes.forEach(entry -> NodeColumns.pool(entry)
+                .ifPresent(pool ->
+                        pools.computeIfAbsent(pool, absent -> new ArrayList<>()).add(entry)));
+
+        if (!pools.containsKey(named)) {
+            showPartition("all", nodes, options);
+        }
+        pools.forEach((pool, members) -> {
+            if (named.isEmpty() || named.equals(pool)) {
+                showPartition(pool, members, options);
+            }
+        });
+    }
+
+    private void showPartition(String name, List<NodeLists.Entry> nodes, SlurmOptions options) {
         long cpus = SlurmText.cpus(nodes.stream()
                 .mapToLong(entry -> entry.usage().getCpuMillicoresTotal())
                 .sum());
         print(
                 Stream.of(
-                        "PartitionName=all",
-                        "Default=YES MaxTime=UNLIMITED",
+                        "PartitionName=" + name,
+                        "Default=" + (name.equals("all") ? "YES" : "NO") + " MaxTime=UNLIMITED",
                         "Nodes=" + NodeColumns.create().get("N").text(nodes),
                         "State=UP TotalCPUs=" + cpus + " TotalNodes=" + nodes.size()),
                 options);

@@ -21,8 +21,8 @@ import picocli.CommandLine.Command;
 @Command(
         preprocessor = SlurmCommand.RawArguments.class,
         description = {
-            "List nodes by state, in the single partition all.",
-            "Options: -N, -l, -s, -R, -n, -t, -h, -o, -O, -S."
+            "List nodes by state. Each node pool is a partition, and the other nodes are in all.",
+            "Options: -N, -l, -s, -R, -n, -p, -t, -h, -o, -O, -S."
         },
         footer = {"", "Examples:", "  ssctl slurm sinfo -Nl", "  ssctl slurm sinfo -o '%%n %%G %%C'"})
 final class Sinfo extends SlurmCommand {
@@ -71,7 +71,18 @@ final class Sinfo extends SlurmCommand {
         Set<String> names = Set.copyOf(options.hosts("nodes"));
         List<String> states = options.get("states", Sinfo::states).orElse(List.of("all"));
         try (Session session = connection.open()) {
-            return NodeLists.all(session).stream()
+            List<NodeLists.Entry> nodes = NodeLists.all(session);
+            // As in sbatch, a partition that is no pool has no effect.
+            List<String> pools = options.list("partition").contains("all")
+                    ? List.of()
+                    : nodes.stream()
+                            .flatMap(entry -> NodeColumns.pool(entry).stream())
+                            .distinct()
+                            .filter(options.list("partition")::contains)
+                            .toList();
+            return nodes.stream()
+                    .filter(entry -> pools.isEmpty()
+                            || pools.contains(entry.node().getSpec().getPool()))
                     .filter(entry ->
                             names.isEmpty() || names.contains(entry.node().getName()))
                     .filter(entry -> !options.has("list-reasons") || !NodeColumns.isAvailable(entry))
@@ -95,7 +106,8 @@ final class Sinfo extends SlurmCommand {
     private static boolean isIn(NodeLists.Entry node, String state) {
         return state.equals("all")
                 || state.equals(NodeColumns.shortState(node))
-                || NodeColumns.state(node).startsWith(state);
+                || NodeColumns.state(node).startsWith(state)
+                || NodeColumns.power(node).startsWith(state);
     }
 
     private String defaultFormat(SlurmOptions options, List<NodeLists.Entry> nodes) {

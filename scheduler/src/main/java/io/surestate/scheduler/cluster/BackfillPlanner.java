@@ -17,6 +17,7 @@ import io.surestate.scheduler.view.FutureViews;
 import io.surestate.scheduler.view.PlacementViews;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.DomainAmount;
+import io.surestate.statemachine.state.PoolMembers;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -102,7 +103,8 @@ final class BackfillPlanner {
      */
     Optional<BackfillReservation> timed(
             PendingJobs.Entry job, List<End> ends, List<Allocation> planned, long now, boolean tentative) {
-        FutureViews views = new FutureViews(tracker.state(), planned, tentative);
+        // Without the nodes that pools can start, small jobs would keep a large one from ever fitting.
+        FutureViews views = new FutureViews(tracker.state(), planned, tentative, PoolMembers.dormant(tracker.state()));
         long from = now;
         for (int round = 0; round < WINDOWS_MAX; round++) {
             List<Window> closed = closedTo(job, from);

@@ -15,6 +15,7 @@ import io.surestate.scheduler.tenant.TenantTree;
 import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
+import io.surestate.statemachine.state.PoolMembers;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -130,6 +131,7 @@ final class UsageTracker {
         if (recount
                 || !meta.getCountablesList().equals(state.meta().getCountablesList())
                 || !next.domains().definesSameAs(state.domains())
+                || !PoolMembers.pools(next).equals(PoolMembers.pools(state))
                 || !meta.getRulesList().equals(state.meta().getRulesList())
                 || !meta.getSettings().equals(state.meta().getSettings())
                 || !meta.getQueueSettings().equals(state.meta().getQueueSettings())
@@ -171,6 +173,8 @@ final class UsageTracker {
         }
         if (before.schedulable() != after.schedulable()
                 || before.attested() != after.attested()
+                || before.cordoned() != after.cordoned()
+                || !PoolMembers.member(before).equals(PoolMembers.member(after))
                 || !before.node()
                         .getStatus()
                         .getQuarantinedList()

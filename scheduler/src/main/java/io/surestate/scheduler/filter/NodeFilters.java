@@ -16,6 +16,7 @@ public final class NodeFilters {
     /** The filters that a task group sets. */
     public static List<TaskFilter> of(TaskGroup group) {
         List<TaskFilter> filters = new ArrayList<>();
+        PoolFilter.of(group).ifPresent(filters::add);
         NodeSelectorFilter.of(group).ifPresent(filters::add);
         TrustedFilter.of(group).ifPresent(filters::add);
         ExclusiveFilter.of(group).ifPresent(filters::add);

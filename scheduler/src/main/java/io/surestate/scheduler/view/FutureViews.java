@@ -3,6 +3,7 @@ package io.surestate.scheduler.view;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.Node;
+import io.surestate.api.v1.PoolPhase;
 import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.PlacementView.NodeOffer;
 import io.surestate.scheduler.PlacementView.Reserved;
@@ -10,6 +11,7 @@ import io.surestate.scheduler.pool.ClusterConsumables;
 import io.surestate.statemachine.state.Amounts;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
+import io.surestate.statemachine.state.PoolMembers;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -42,12 +44,24 @@ public final class FutureViews {
      * @param freeFirst whether a gang prefers what is free already, or leaves that alone as far as it can
      */
     public FutureViews(ClusterState state, List<Allocation> planned, boolean freeFirst) {
+        this(state, planned, freeFirst, Set.of());
+    }
+
+    /**
+     * Views that also have nodes which are not on yet.
+     *
+     * @param dormant their names
+     */
+    public FutureViews(ClusterState state, List<Allocation> planned, boolean freeFirst, Set<String> dormant) {
         this.freeFirst = freeFirst;
         this.state = state;
         planned.forEach(allocation -> this.planned
                 .computeIfAbsent(allocation.getNode(), node -> new ArrayList<>())
                 .add(allocation));
-        this.nodes = state.nodes().stream().filter(NodeEntry::schedulable).toList();
+        this.nodes = state.nodes().stream()
+                .filter(entry ->
+                        entry.schedulable() || dormant.contains(entry.node().getName()))
+                .toList();
         this.unchanged = nodes.stream().map(entry -> offer(entry, Set.of())).toList();
         nodes.forEach(entry -> positions.put(entry.node().getName(), positions.size()));
     }
@@ -73,6 +87,10 @@ public final class FutureViews {
     }
 
     private NodeOffer offer(NodeEntry entry, Set<String> ended) {
+        if (!entry.schedulable()) {
+            return PlacementViews.dormantOffer(
+                    entry, PoolMembers.phase(entry) == PoolPhase.POOL_PHASE_STARTING ? 0 : 1);
+        }
         Node node = entry.node();
         List<Allocation> added = planned.getOrDefault(node.getName(), List.of());
         return new NodeOffer(

@@ -20,6 +20,7 @@ import io.surestate.statemachine.state.DomainAmount;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.NodeUsage;
+import io.surestate.statemachine.state.PoolMembers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -65,12 +66,14 @@ public final class PlacementViews {
                 DomainViews.of(state, DomainAmount::free));
     }
 
-    /** All registered nodes as if empty and ready; excludes planned nodes. */
+    /** All registered nodes, and those that pools may start, as if empty and ready. */
     public static PlacementView empty(ClusterState state) {
+        Set<String> startable = PoolMembers.startable(state);
         return new PlacementView(
                 state.revision(),
                 state.nodes().stream()
-                        .filter(NodeEntry::registered)
+                        .filter(entry -> entry.registered()
+                                || startable.contains(entry.node().getName()))
                         .map(PlacementViews::emptyOffer)
                         .toList(),
                 consumables(state, state.consumables().capacity()),
@@ -128,11 +131,16 @@ public final class PlacementViews {
                 () -> row(entry, entry.usableBeside(List.of())).build());
     }
 
+    /** Dormant members of pools count too: they are started for whoever needs them. */
     private static PlacementView ofSchedulable(
             ClusterState state, Stream<NodeEntry> nodes, Function<NodeEntry, NodeOffer> offer, Amounts consumables) {
+        Set<String> dormant = PoolMembers.dormant(state);
         return new PlacementView(
                 state.revision(),
-                nodes.filter(NodeEntry::schedulable).map(offer).toList(),
+                nodes.filter(entry -> entry.schedulable()
+                                || dormant.contains(entry.node().getName()))
+                        .map(offer)
+                        .toList(),
                 consumables(state, consumables),
                 Reserved.NOTHING,
                 rules(state),
@@ -214,6 +222,17 @@ public final class PlacementViews {
                         .penalty(entry.failsStarts() ? LAST_RESORT : 0)
                         .build(),
                 telemetry.of(node.getName()));
+    }
+
+    /** A node that is not on yet. It is chosen after all others, and the later the higher its rank. */
+    public static NodeOffer dormantOffer(NodeEntry entry, int rank) {
+        return new NodeOffer(
+                entry.node().getName(),
+                List.of(entry, rank),
+                entry.node().getSpec().getDomainsList(),
+                () -> row(entry, entry.usableBeside(List.of()))
+                        .penalty(2 * LAST_RESORT + 1 + rank)
+                        .build());
     }
 
     private static NodeOffer emptyOffer(NodeEntry entry) {

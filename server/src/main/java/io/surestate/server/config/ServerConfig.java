@@ -9,6 +9,7 @@ import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.manifest.Quantity;
 import io.surestate.manifest.config.NotEmpty;
 import io.surestate.server.access.auth.AuthConfig;
+import io.surestate.server.provider.ProviderConfig;
 import io.surestate.server.redfish.CoolingUnitConfig;
 import io.surestate.server.replication.log.Voter;
 import io.surestate.server.subsystem.backup.BackupConfig;
@@ -54,6 +55,7 @@ import org.jspecify.annotations.Nullable;
  * @param secretKeyFile File with the keys that encrypt secrets, the same on all servers and outside {@code dataDir}. A
  *     relative path starts at this file's directory; a changed file is reloaded. Default: none, so no secrets.
  * @param coolingUnits Cooling units that power budgets can name, the same on all servers. Default: none.
+ * @param poolProviders Providers that node pools can name, the same on all servers. Default: none.
  */
 public record ServerConfig(
         String clusterId,
@@ -79,7 +81,8 @@ public record ServerConfig(
         AuthConfig auth,
 
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Path secretKeyFile,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<CoolingUnitConfig> coolingUnits) {
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<CoolingUnitConfig> coolingUnits,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<ProviderConfig> poolProviders) {
     private static final String HTTP_DEFAULT = "127.0.0.1:7302";
     public static final Duration ELECTION_TIMEOUT_DEFAULT = Duration.ofSeconds(1);
 
@@ -131,7 +134,8 @@ public record ServerConfig(
             @Nullable TlsFiles tls,
             @Nullable AuthConfig auth,
             @Nullable Path secretKeyFile,
-            @Nullable List<CoolingUnitConfig> coolingUnits) {
+            @Nullable List<CoolingUnitConfig> coolingUnits,
+            @Nullable List<ProviderConfig> poolProviders) {
         this.clusterId = clusterId == null ? "" : clusterId;
         this.serverId = serverId == null ? "" : serverId;
         this.servers = servers == null ? List.of() : List.copyOf(servers);
@@ -151,6 +155,7 @@ public record ServerConfig(
         this.auth = auth;
         this.secretKeyFile = secretKeyFile;
         this.coolingUnits = coolingUnits == null ? List.of() : List.copyOf(coolingUnits);
+        this.poolProviders = poolProviders == null ? List.of() : List.copyOf(poolProviders);
         check();
     }
 
@@ -178,6 +183,9 @@ public record ServerConfig(
                 && secretKeyFile.normalize().startsWith(dataDir.toAbsolutePath().normalize())) {
             throw new IllegalArgumentException(Names.message(
                     "secretKeyFile", secretKeyFile.toString(), "outside dataDir, which holds what it encrypts"));
+        }
+        if (poolProviders.stream().map(ProviderConfig::name).distinct().count() != poolProviders.size()) {
+            throw new IllegalArgumentException("poolProviders.name: given twice (expected: each name once)");
         }
         if (coolingUnits.stream().map(CoolingUnitConfig::name).distinct().count() != coolingUnits.size()) {
             throw new IllegalArgumentException("coolingUnits.name: given twice (expected: each name once)");
@@ -277,7 +285,8 @@ public record ServerConfig(
                 files,
                 auth,
                 keyFile,
-                coolingUnits);
+                coolingUnits,
+                poolProviders);
     }
 
     public long logSegmentBytes() {

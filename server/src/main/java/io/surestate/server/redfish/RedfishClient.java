@@ -65,6 +65,19 @@ public final class RedfishClient {
         this.http = client.build();
     }
 
+    private RedfishClient(URI service, RedfishClient like) {
+        this.service = service;
+        this.user = like.user;
+        this.passwordFile = like.passwordFile;
+        this.timeLimit = like.timeLimit;
+        this.http = like.http;
+    }
+
+    /** A client of another service with the same account, which shares this one's thread. */
+    public RedfishClient of(URI other) {
+        return new RedfishClient(other, this);
+    }
+
     private static SSLContext trusting(Path ca) throws IOException {
         try {
             KeyStore roots = KeyStore.getInstance(KeyStore.getDefaultType());

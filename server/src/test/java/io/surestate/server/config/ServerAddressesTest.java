@@ -38,6 +38,7 @@ class ServerAddressesTest {
                 null,
                 null,
                 null,
+                null,
                 null);
     }
 

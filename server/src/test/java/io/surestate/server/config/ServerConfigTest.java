@@ -58,6 +58,7 @@ public class ServerConfigTest {
                 null,
                 null,
                 null,
+                null,
                 null);
     }
 
@@ -141,6 +142,7 @@ public class ServerConfigTest {
                 null,
                 null,
                 0,
+                null,
                 null,
                 null,
                 null,

@@ -88,6 +88,9 @@ public final class FeatureLevels {
     /** Power budgets and fabric pools are amounts of the ledger, and allocations have power caps and pooled amounts. */
     public static final int DOMAIN_AMOUNTS = 8;
 
+    /** Nodes can belong to pools that switch them on and off, and jobs can name pools. */
+    public static final int NODE_POOLS = 8;
+
     /** Highest level whose entries this build applies; of new clusters. */
     public static final int NEWEST = 8;
 

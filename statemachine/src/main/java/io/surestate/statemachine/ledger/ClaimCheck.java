@@ -1,6 +1,7 @@
 package io.surestate.statemachine.ledger;
 
 import io.surestate.api.LabelSelector;
+import io.surestate.api.NodePools;
 import io.surestate.api.v1.Claim;
 import io.surestate.api.v1.ConflictKind;
 import io.surestate.api.v1.CoreShare;
@@ -34,6 +35,7 @@ final class ClaimCheck {
     private final Accelerators accelerators;
     private final boolean grantsAllDevices;
     private final boolean checksAttestation;
+    private final boolean checksPools;
     private final long timeMillis;
 
     ClaimCheck(Conflicts conflicts, StateTransaction txn) {
@@ -41,6 +43,7 @@ final class ClaimCheck {
         this.accelerators = txn.state().accelerators();
         this.grantsAllDevices = txn.hasLevel(FeatureLevels.ALL_DEVICES);
         this.checksAttestation = txn.hasLevel(FeatureLevels.ATTESTATION);
+        this.checksPools = txn.hasLevel(FeatureLevels.NODE_POOLS);
         this.timeMillis = txn.timeMillis();
     }
 
@@ -60,6 +63,9 @@ final class ClaimCheck {
         return (selected
                         || conflicts.rejectClaim(
                                 placement, "node", placement.getNode(), "one that matches the group's nodeSelector"))
+                && (!checksPools
+                        || NodePools.admits(group, node.node().getSpec().getPool())
+                        || conflicts.rejectClaim(placement, "node", placement.getNode(), "one of the group's pools"))
                 && attested(placement, group, node)
                 && check(placement, request, node, grantsAllDevices && group.getAllDevices());
     }

@@ -6,6 +6,7 @@ import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.NodeStatus;
+import io.surestate.api.v1.PoolPhase;
 import io.surestate.log.v1.CordonNode;
 import io.surestate.log.v1.Outcome;
 import io.surestate.log.v1.UncordonNode;
@@ -59,6 +60,13 @@ public final class CordonHandler {
     }
 
     private static Outcome uncordon(StateTransaction txn, UncordonNode command, Node node) {
+        if (node.getStatus().getPoolMember().getPhase() == PoolPhase.POOL_PHASE_STOPPING) {
+            return Outcomes.rejected(
+                    ErrorCode.ERROR_CODE_ILLEGAL_STATE,
+                    "node " + node.getName(),
+                    "is being switched off",
+                    "a retry once it is off");
+        }
         boolean drains = node.getStatus().getCordon().getDrain();
         if (node.getStatus().hasCordon()
                 && !node.getStatus().getCordon().getAutomatic()
@@ -90,7 +98,8 @@ public final class CordonHandler {
                     Outcomes.rejected(ErrorCode.ERROR_CODE_NOT_FOUND, "node", name, "a node that registered"));
         }
         Node node = entry.get().node();
-        if (node.getStatus().getState() == NodeState.NODE_STATE_PLANNED) {
+        if (node.getStatus().getState() == NodeState.NODE_STATE_PLANNED
+                && !node.getStatus().hasPoolMember()) {
             return Optional.of(Outcomes.rejected(
                     ErrorCode.ERROR_CODE_ILLEGAL_STATE,
                     "state of node " + name,

@@ -9,6 +9,7 @@ import io.surestate.log.v1.Outcome;
 import io.surestate.log.v1.PlanNode;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
+import io.surestate.statemachine.pool.PoolMembership;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.Optional;
 
@@ -47,6 +48,7 @@ public final class PlannedNodesHandler {
                         .setRegisteredMillis(txn.timestampMillis()));
         before.ifPresent(
                 known -> LabelNodeHandler.override(planned, known.getStatus().getLabelOverrides()));
+        PoolMembership.carryOver(txn, planned);
         return Outcomes.node(before.filter(known -> known.getSpec().equals(planned.getSpec()))
                 .orElseGet(() -> txn.put(planned)));
     }

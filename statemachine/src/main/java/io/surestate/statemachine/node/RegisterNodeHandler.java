@@ -14,6 +14,7 @@ import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.health.HealthEdit;
 import io.surestate.statemachine.job.TaskReports;
+import io.surestate.statemachine.pool.PoolMembership;
 import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.Verdicts;
 import java.util.List;
@@ -136,7 +137,9 @@ public final class RegisterNodeHandler {
                     .reported(hello.hasHealth() ? hello.getHealth() : NO_HOOKS)
                     .commit();
         }
+        PoolMembership.carryOver(txn, heard);
         Node node = txn.put(heard);
+        PoolMembership.learn(txn, before, node);
         reports.apply(txn, hello.getNodeName(), hello.getInventoryList());
         return Outcomes.node(node);
     }

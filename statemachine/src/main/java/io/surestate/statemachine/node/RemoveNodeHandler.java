@@ -26,6 +26,13 @@ public final class RemoveNodeHandler {
                     lostToo ? "the name of a node" : "the name of a planned node");
         }
         Node node = entry.get().node();
+        if (node.getStatus().hasPoolMember()) {
+            return Outcomes.rejected(
+                    ErrorCode.ERROR_CODE_ILLEGAL_STATE,
+                    "pool of node " + node.getName(),
+                    node.getSpec().getPool(),
+                    "none with a provider; change the pool, or cordon the node to keep it off");
+        }
         NodeState state = node.getStatus().getState();
         if (entry.get().registered() && !(lostToo && state == NodeState.NODE_STATE_LOST)) {
             return Outcomes.rejected(

@@ -14,10 +14,11 @@ public final class ResourceKinds {
     public static final SecretKind SECRET = new SecretKind();
     public static final BudgetKind BUDGET = new BudgetKind();
     public static final FabricPoolKind FABRIC_POOL = new FabricPoolKind();
+    public static final PoolKind POOL = new PoolKind();
 
     /** By name. */
     public static final List<ResourceKind<?>> ALL =
-            List.of(ATTESTATION, BUDGET, FABRIC_POOL, RESERVATION, SECRET, SETTINGS, TENANT, TOKEN);
+            List.of(ATTESTATION, BUDGET, FABRIC_POOL, POOL, RESERVATION, SECRET, SETTINGS, TENANT, TOKEN);
 
     private ResourceKinds() {}
 

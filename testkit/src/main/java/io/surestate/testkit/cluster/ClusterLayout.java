@@ -174,6 +174,7 @@ public record ClusterLayout(
                 security.isPresent() ? tls(server) : null,
                 security.map(Security::auth).orElse(null),
                 Files.exists(secretKeyFile()) ? secretKeyFile() : null,
+                null,
                 null);
     }
 

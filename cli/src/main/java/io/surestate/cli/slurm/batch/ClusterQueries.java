@@ -1,9 +1,11 @@
 package io.surestate.cli.slurm.batch;
 
+import io.surestate.api.ConfigResources;
 import io.surestate.api.JobNumbers;
 import io.surestate.api.Roles;
 import io.surestate.api.v1.AccessGrpc;
 import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.ConfigurationGrpc;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.GetJobRequest;
 import io.surestate.api.v1.GetJobResponse;
@@ -18,12 +20,14 @@ import io.surestate.api.v1.ListJobEventsRequest;
 import io.surestate.api.v1.ListJobEventsResponse;
 import io.surestate.api.v1.ListJobsRequest;
 import io.surestate.api.v1.ListJobsResponse;
+import io.surestate.api.v1.ListResourcesRequest;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NodeUsage;
 import io.surestate.api.v1.WhoAmIRequest;
 import io.surestate.cli.connect.Session;
 import io.surestate.cli.node.NodeLists;
 import io.surestate.client.SurestateException;
+import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -31,6 +35,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -180,6 +185,21 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
     @Override
     public int featureLevel() {
         return session.status().getMeta().getFeatureLevel();
+    }
+
+    @Override
+    public Set<String> pools() {
+        if (featureLevel() < FeatureLevels.NODE_POOLS) {
+            return Set.of();
+        }
+        return session
+                .call(
+                        ConfigurationGrpc.getListResourcesMethod(),
+                        ListResourcesRequest.newBuilder().addKinds("pool").build())
+                .getResourcesList()
+                .stream()
+                .map(ConfigResources::name)
+                .collect(Collectors.toSet());
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.surestate.cli.slurm.batch;
 
+import io.surestate.api.Names;
+import io.surestate.api.NodePools;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.AutoSize;
 import io.surestate.api.v1.Job;
@@ -16,6 +18,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -50,6 +53,11 @@ public final class SbatchJob {
         Map<String, NodeSpec> hardware();
 
         int featureLevel();
+
+        /** The names of the node pools. */
+        default Set<String> pools() {
+            return Set.of();
+        }
 
         /** The uids of the submitter's live jobs with this Slurm name. */
         List<String> jobsNamed(String name);
@@ -91,15 +99,18 @@ public final class SbatchJob {
     /** The job of an srun with {@code --container-image}, whose tasks run the command instead of the script. */
     public JobSpec containerTasks(List<String> command) {
         JobSpec.Builder spec = onNodes(List.of(), Map.of());
-        int tasks = NodeShare.of(options, List.copyOf(cluster.nodes().values())).tasks();
+        int tasks = NodeShare.of(
+                        options, List.copyOf(nodesOf(spec.getPoolsList()).values()))
+                .tasks();
         new ContainerJob(options, submitter).applyToTasks(spec.getGroupsBuilder(0), tasks, command);
         return spec.build();
     }
 
     private JobSpec.Builder onNodes(List<String> arguments, Map<String, String> variables) {
-        Map<String, NodeUsage> nodes = cluster.nodes();
+        List<String> pools = pools();
+        Map<String, NodeUsage> nodes = nodesOf(pools);
         NodeShare share = NodeShare.of(options, List.copyOf(nodes.values()));
-        JobSpec.Builder spec = scheduling();
+        JobSpec.Builder spec = scheduling().addAllPools(pools);
         annotations(share)
                 .forEach(
                         (key, value) -> spec.addAnnotationsBuilder().setKey(key).setValue(value));
@@ -126,6 +137,32 @@ public final class SbatchJob {
                 .addCommand(script.text())
                 .addAllCommand(arguments);
         return spec.addGroups(group);
+    }
+
+    /** The pools that {@code --partition} names. A partition that is no pool has no effect. */
+    private List<String> pools() {
+        List<String> named = options.list("partition");
+        if (named.isEmpty() || named.contains("all")) {
+            return List.of();
+        }
+        Set<String> known = cluster.pools();
+        named.stream()
+                .filter(name -> !known.contains(name))
+                .forEach(name -> submitter.warn("no such pool, ignored: --partition " + Names.shown(name)));
+        return named.stream().filter(known::contains).toList();
+    }
+
+    /** The nodes that the job may get; no pools = all. */
+    private Map<String, NodeUsage> nodesOf(List<String> pools) {
+        Map<String, NodeUsage> nodes = new TreeMap<>(cluster.nodes());
+        if (!pools.isEmpty()) {
+            cluster.hardware().forEach((name, node) -> {
+                if (!pools.contains(node.getPool()) || !NodePools.hasHardware(node)) {
+                    nodes.remove(name);
+                }
+            });
+        }
+        return nodes;
     }
 
     private JobSpec.Builder scheduling() {
@@ -184,7 +221,7 @@ public final class SbatchJob {
                 .setName("main")
                 .setCount(share.nodes())
                 .setExclusive(allMemory || options.has("exclusive"))
-                .addAllNodeSelector(NodeSelectors.of(options, nodes.keySet()));
+                .addAllNodeSelector(NodeSelectors.of(options, cluster.nodes().keySet()));
         if (share.nodes() > 1) {
             group.setLeader(true).getTopologyBuilder().setSpread("node");
         }

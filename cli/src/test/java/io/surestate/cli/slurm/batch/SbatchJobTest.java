@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,6 +67,19 @@ class SbatchJobTest implements SbatchJob.ClusterFacts {
     @Override
     public List<String> jobsNamed(String name) {
         return List.of("uid-of-" + name);
+    }
+
+    @Override
+    public Set<String> pools() {
+        return Set.of("small");
+    }
+
+    @Test
+    void aPartitionThatIsAPoolPlacesTheJob() {
+        JobSpec spec = translate("#SBATCH -p small,unknown");
+        assertThat(spec.getPoolsList()).containsExactly("small");
+        assertThat(warnings).singleElement().asString().contains("no such pool", "unknown");
+        assertThat(translate("#SBATCH -p small,all").getPoolsList()).isEmpty();
     }
 
     private JobSpec translate(String lines, String... commandLine) {
@@ -151,7 +165,11 @@ class SbatchJobTest implements SbatchJob.ClusterFacts {
                 .map(JobNumbers::of)
                 .containsExactly("255", "100000000002_3");
         assertThat(spec.getDependencies().getAfterAnyList()).containsExactly("uid-of-große Läufe #2");
-        assertThat(warnings).singleElement().asString().endsWith("ignored: --partition, --mail-type");
+        assertThat(spec.getPoolsList()).isEmpty();
+        assertThat(warnings)
+                .satisfiesExactly(
+                        first -> assertThat(first).endsWith("ignored: --mail-type"),
+                        second -> assertThat(second).contains("no such pool, ignored: --partition"));
     }
 
     @ParameterizedTest

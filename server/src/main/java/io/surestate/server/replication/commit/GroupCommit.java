@@ -146,6 +146,7 @@ public final class GroupCommit {
                     SUSPECT_NODE,
                     ATTEST_NODE,
                     ADJUST_POWER,
+                    SCALE_POOL,
                     CLEAR_NODE,
                     LOSE_NODE,
                     RECONCILE_JOBS,

@@ -162,6 +162,9 @@ final class BatchAdmission {
 
     /** 0 = any. */
     private static int levelFor(JobSpec spec) {
+        if (spec.getGroupsList().stream().anyMatch(group -> group.getPoolsCount() > 0)) {
+            return FeatureLevels.NODE_POOLS;
+        }
         if (spec.getTrusted()) {
             return FeatureLevels.ATTESTATION;
         }

@@ -73,6 +73,7 @@ public final class JobAdmission {
             }
             spec.setOnLeaseEnd(LeaseEnd.LEASE_END_KEEP);
         }
+        PoolNames.admit(spec);
         if (request.hasTimeLimitSignal()) {
             spec.setTimeLimitSignal(RuntimeEnvironmentAdmission.timeLimitSignal(request.getTimeLimitSignal()));
         }

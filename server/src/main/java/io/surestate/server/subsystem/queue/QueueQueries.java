@@ -10,11 +10,14 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobExplanation;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.QueueEntry;
+import io.surestate.api.v1.StartBasis;
 import io.surestate.api.v1.TenantLimits;
 import io.surestate.api.v1.TenantStatus;
+import io.surestate.scheduler.autoscale.NodeWait;
 import io.surestate.scheduler.cluster.ClusterQueue;
 import io.surestate.scheduler.cluster.JobFacts;
 import io.surestate.scheduler.cluster.QueueSnapshot;
+import io.surestate.scheduler.filter.PoolFilter;
 import io.surestate.scheduler.forecast.Explainer;
 import io.surestate.scheduler.forecast.Forecast;
 import io.surestate.scheduler.virtual.ClusterRefusal;
@@ -78,9 +81,54 @@ public final class QueueQueries {
         }
         return query(
                 queue -> queue.snapshot(queued -> queued.getUid().equals(job.getUid()), 1),
-                snapshot -> Explainer.explain(
+                snapshot -> withNodeWait(
                         snapshot,
-                        snapshot.state().job(job.getUid()).map(JobEntry::job).orElse(job)));
+                        job,
+                        Explainer.explain(
+                                snapshot,
+                                snapshot.state()
+                                        .job(job.getUid())
+                                        .map(JobEntry::job)
+                                        .orElse(job))));
+    }
+
+    /** The queue's own forecast assumes that no node starts. */
+    private JobExplanation withNodeWait(QueueSnapshot snapshot, Job job, JobExplanation explanation) {
+        NodeWait wait = scheduling.nodeWait(job.getUid()).orElse(null);
+        if (wait == null
+                || snapshot.selected().isEmpty()
+                || explanation.getStartBasis() == StartBasis.START_BASIS_NOW) {
+            return explanation;
+        }
+        JobExplanation.Builder changed = explanation.toBuilder().setReason(wait.beside(explanation.getReason()));
+        if (wait.dueMillis() != 0) {
+            changed.setBindingConstraint(PoolFilter.NAME);
+        }
+        if (isSooner(wait, explanation.getExpectedStartMillis())) {
+            changed.setExpectedStartMillis(wait.dueMillis())
+                    .setStartBasis(StartBasis.START_BASIS_SIMULATED)
+                    .clearWaitsFor()
+                    .addWaitsFor(wait.reason());
+        }
+        return changed.build();
+    }
+
+    private QueueEntry withNodeWait(QueueEntry entry) {
+        NodeWait wait = scheduling.nodeWait(entry.getUid()).orElse(null);
+        if (wait == null) {
+            return entry;
+        }
+        String reason = wait.beside(entry.getReason());
+        QueueEntry.Builder changed =
+                entry.toBuilder().setReason(reason.substring(0, Math.min(reason.length(), ApiLimits.REASON_CHARS_MAX)));
+        if (isSooner(wait, entry.getExpectedStartMillis())) {
+            changed.setExpectedStartMillis(wait.dueMillis()).setStartBasis(StartBasis.START_BASIS_SIMULATED);
+        }
+        return changed.build();
+    }
+
+    private static boolean isSooner(NodeWait wait, long expectedStart) {
+        return wait.dueMillis() != 0 && (expectedStart == 0 || wait.dueMillis() < expectedStart);
     }
 
     /** Of an array, one element. Dependencies on jobs that have finished count as satisfied. */
@@ -125,7 +173,7 @@ public final class QueueQueries {
         }
     }
 
-    private static GetQueueResponse response(QueueSnapshot snapshot, String tenant) {
+    private GetQueueResponse response(QueueSnapshot snapshot, String tenant) {
         GetQueueResponse.Builder response = GetQueueResponse.newBuilder()
                 .setSettings(JobFacts.settings(snapshot.state().meta()))
                 .setPendingJobs(snapshot.selectedJobs())
@@ -147,7 +195,8 @@ public final class QueueQueries {
             forecast.run(snapshot.selected().stream()
                     .map(position -> position.job().getUid())
                     .collect(Collectors.toCollection(TreeSet::new)));
-            snapshot.selected().forEach(position -> response.addJobs(entry(snapshot, position, forecast)));
+            snapshot.selected()
+                    .forEach(position -> response.addJobs(withNodeWait(entry(snapshot, position, forecast))));
         }
         return response.build();
     }

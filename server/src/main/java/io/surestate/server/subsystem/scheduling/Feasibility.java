@@ -2,6 +2,7 @@ package io.surestate.server.subsystem.scheduling;
 
 import io.surestate.api.GroupSize;
 import io.surestate.api.Names;
+import io.surestate.api.NodePools;
 import io.surestate.api.TaskSizes;
 import io.surestate.api.v1.Countable;
 import io.surestate.api.v1.ErrorCode;
@@ -18,6 +19,7 @@ import io.surestate.scheduler.view.PlacementViews;
 import io.surestate.server.error.Refused;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
+import io.surestate.statemachine.state.PoolMembers;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,7 +56,11 @@ public final class Feasibility {
 
     /** Why the job can never run on what is registered; empty = it can, nothing is registered yet, or others place it. */
     public Optional<Refused> refusal(ClusterState state, Job job) {
-        if (state.nodes().stream().noneMatch(NodeEntry::registered)
+        Optional<Refused> noPool = unknownPool(state, job.getSpec());
+        if (noPool.isPresent()) {
+            return noPool;
+        }
+        if (!isHardwareKnown(state, job.getSpec())
                 || !job.getSpec().getScheduler().equals(Names.SCHEDULER_DEFAULT)) {
             return Optional.empty();
         }
@@ -89,6 +95,30 @@ public final class Feasibility {
                             + schedule.reasons().get("job")
                             + " (expected: a smaller request, or --allow-future to wait for such hardware)"));
         }
+    }
+
+    private static Optional<Refused> unknownPool(ClusterState state, JobSpec spec) {
+        Set<String> known = PoolMembers.pools(state).keySet();
+        return spec.getGroupsList().stream()
+                .flatMap(group -> group.getPoolsList().stream())
+                .filter(name -> !known.contains(name))
+                .findFirst()
+                .map(name -> Refused.of(
+                        ErrorCode.ERROR_CODE_UNSATISFIABLE,
+                        Names.message(
+                                "pools",
+                                name,
+                                "a pool: " + (known.isEmpty() ? "there are none" : String.join(", ", known))
+                                        + "; or --allow-future")));
+    }
+
+    /** Not before any node is, nor while a pool that the job may use has yet to learn its hardware. */
+    private static boolean isHardwareKnown(ClusterState state, JobSpec spec) {
+        Set<String> startable = PoolMembers.startable(state);
+        return (!startable.isEmpty() || state.nodes().stream().anyMatch(NodeEntry::registered))
+                && startable.stream()
+                        .map(name -> state.node(name).orElseThrow().node().getSpec())
+                        .allMatch(node -> NodePools.hasHardware(node) || !NodePools.admits(spec, node.getPool()));
     }
 
     /** Also checks preferred levels, so that a misspelt name is not silently ignored. */

@@ -7,6 +7,7 @@ import io.surestate.api.v1.Plan;
 import io.surestate.log.v1.CommitPlan;
 import io.surestate.log.v1.Envelope;
 import io.surestate.scheduler.PlacementView;
+import io.surestate.scheduler.autoscale.NodeWait;
 import io.surestate.scheduler.calendar.PreallocatedNodes;
 import io.surestate.scheduler.cluster.ClusterQueue;
 import io.surestate.scheduler.cluster.JobFacts;
@@ -63,6 +64,7 @@ public final class SchedulingLoop implements Controller {
     private final Executor reader;
     private final TelemetryCache telemetry;
     private volatile Optional<ClusterQueue> queue = Optional.empty();
+    private volatile Map<String, NodeWait> nodeWaits = Map.of();
     /** The last uid that was loaded; empty = all are. */
     private Optional<String> loadedTo = Optional.empty();
 
@@ -87,7 +89,20 @@ public final class SchedulingLoop implements Controller {
         if (!JobFacts.isOwn(job)) {
             return Optional.of("a plan of scheduler " + job.getSpec().getScheduler());
         }
-        return queue.flatMap(present -> present.reason(job.getUid()));
+        Optional<String> queued = queue.flatMap(present -> present.reason(job.getUid()));
+        return nodeWait(job.getUid())
+                .map(wait -> wait.beside(queued.orElse("")))
+                .or(() -> queued);
+    }
+
+    /** What a job waits for from node pools. Any thread. */
+    public Optional<NodeWait> nodeWait(String uid) {
+        return Optional.ofNullable(nodeWaits.get(uid));
+    }
+
+    /** Takes the pool controller's latest findings, by job uid. */
+    public void setNodeWaits(Map<String, NodeWait> waits) {
+        nodeWaits = waits;
     }
 
     /** A job's expected run time in milliseconds. Any thread. */

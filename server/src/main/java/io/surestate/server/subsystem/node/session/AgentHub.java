@@ -328,7 +328,8 @@ public final class AgentHub implements Controller {
                 .node(session.node())
                 .map(entry -> entry.node().getStatus().getState())
                 .orElse(NodeState.NODE_STATE_LOST);
-        if (state == NodeState.NODE_STATE_LOST) {
+        // A pool makes a silent node a planned one when its provider reports it off.
+        if (state == NodeState.NODE_STATE_LOST || state == NodeState.NODE_STATE_PLANNED) {
             drop(
                     session,
                     Refused.of(ErrorCode.ERROR_CODE_STALE_EPOCH, "node: marked lost (expected: a new registration)"));

@@ -1,0 +1,200 @@
+package io.surestate.scheduler.autoscale;
+
+import io.surestate.api.GroupSize;
+import io.surestate.api.NodePools;
+import io.surestate.api.v1.AllocationState;
+import io.surestate.api.v1.GangPlacement;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.PoolMember;
+import io.surestate.api.v1.PoolPhase;
+import io.surestate.scheduler.NodeScope;
+import io.surestate.scheduler.PendingGang;
+import io.surestate.scheduler.PlacementView;
+import io.surestate.scheduler.PlacementView.NodeOffer;
+import io.surestate.scheduler.PlacementView.Reserved;
+import io.surestate.scheduler.PoolScheduler;
+import io.surestate.scheduler.calendar.ReservationCalendar;
+import io.surestate.scheduler.calendar.Window;
+import io.surestate.scheduler.cluster.BackfillReservation;
+import io.surestate.scheduler.cluster.JobFacts;
+import io.surestate.scheduler.cluster.QueueSnapshot;
+import io.surestate.scheduler.filter.NodeFilters;
+import io.surestate.scheduler.tenant.Quantities;
+import io.surestate.scheduler.tenant.QuotaMeter;
+import io.surestate.scheduler.tenant.TenantTree;
+import io.surestate.scheduler.tenant.TenantUsage;
+import io.surestate.scheduler.view.NodeSignals;
+import io.surestate.scheduler.view.PlacementViews;
+import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.NodeEntry;
+import io.surestate.statemachine.state.PoolMembers;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Places the queue, in its order and gang by gang, on what is free and then on nodes that are starting or off. A job
+ * that its quota or a reservation would hold back gets nothing. Single use.
+ */
+final class GrowthPass {
+    /** What a job may not use. */
+    private record Restrictions(List<Window> closed, boolean backfill) {}
+
+    /** Jobs that fail alike. */
+    private record Request(String tenant, JobSpec needs, Restrictions restrictions) {}
+
+    private final QueueSnapshot queue;
+    private final ClusterState state;
+    private final PoolScheduler scheduler;
+    private final QuotaMeter meter;
+    private final TenantUsage quota;
+    private final ReservationCalendar calendar;
+    private final long bootMillis;
+    private final Map<Restrictions, NodeScope> scopes = new LinkedHashMap<>();
+    private final Set<Request> failed = new LinkedHashSet<>();
+
+    /** The nodes that are off, and that no job has got so far. */
+    private final Set<String> untouched = new LinkedHashSet<>();
+
+    private final Map<String, Set<String>> placed = new LinkedHashMap<>();
+    private final List<Job> unplaced = new ArrayList<>();
+    private Optional<BackfillReservation> head;
+
+    /** @param pools the cheapest first */
+    GrowthPass(QueueSnapshot queue, List<PoolView> pools, PoolScheduler scheduler) {
+        this.queue = queue;
+        this.state = queue.state();
+        this.scheduler = scheduler;
+        this.meter = new QuotaMeter(state.meta().getAcceleratorsList());
+        this.quota = new TenantUsage(new TenantTree(state.policy().tenants()));
+        this.calendar = ReservationCalendar.at(state.policy().reservations(), queue.now())
+                .with(queue.preallocated());
+        this.bootMillis = pools.stream().mapToLong(PoolView::bootMillis).max().orElse(0);
+        this.head = queue.head();
+        if (!queue.selected().isEmpty()) {
+            scheduler.show(view(pools));
+            countUsage();
+            queue.selected().forEach(position -> place(position.job()));
+        }
+    }
+
+    /** The nodes of each job that fits, by its uid. */
+    Map<String, Set<String>> placed() {
+        return placed;
+    }
+
+    /** The jobs that lack nodes and not quota. */
+    List<Job> unplaced() {
+        return unplaced;
+    }
+
+    private PlacementView view(List<PoolView> pools) {
+        Map<String, Integer> ranks = new LinkedHashMap<>();
+        for (int rank = 1; rank <= pools.size(); rank++) {
+            for (NodeEntry entry : pools.get(rank - 1).dormant()) {
+                PoolMember member = PoolMembers.member(entry);
+                if (member.getPhase() == PoolPhase.POOL_PHASE_STARTING) {
+                    ranks.put(entry.node().getName(), 0);
+                } else if (member.getPhase() == PoolPhase.POOL_PHASE_OFF) {
+                    ranks.put(entry.node().getName(), member.getFailedMillis() == 0 ? rank : rank + pools.size());
+                    untouched.add(entry.node().getName());
+                }
+            }
+        }
+        List<NodeOffer> offers = new ArrayList<>();
+        for (NodeEntry entry : state.nodes()) {
+            Integer rank = ranks.get(entry.node().getName());
+            if (entry.schedulable()) {
+                offers.add(PlacementViews.offer(entry, NodeSignals.NONE));
+            } else if (rank != null && NodePools.hasHardware(entry.node().getSpec())) {
+                offers.add(PlacementViews.dormantOffer(entry, rank));
+            }
+        }
+        return PlacementViews.ofOffers(state, offers, Reserved.NOTHING);
+    }
+
+    private void countUsage() {
+        if (state.policy().tenants().isEmpty()) {
+            return;
+        }
+        for (NodeEntry entry : state.nodes()) {
+            entry.allocations().stream()
+                    .filter(held -> held.getState() != AllocationState.ALLOCATION_STATE_RELEASING)
+                    .forEach(held -> quota.add(
+                            held.getTenant(),
+                            meter.of(held.getClaim(), entry.node().getSpec())));
+        }
+    }
+
+    private void place(Job job) {
+        if (quota.violation(job.getTenant(), JobFacts.request(state, meter, job.getSpec()))
+                .isPresent()) {
+            return;
+        }
+        Restrictions restrictions = restrictions(job);
+        Request request = new Request(job.getTenant(), JobFacts.needs(job.getSpec()), restrictions);
+        Optional<GangPlacement> found = failed.contains(request) ? Optional.empty() : search(job, restrictions);
+        if (found.isEmpty()) {
+            failed.add(request);
+            unplaced.add(job);
+            return;
+        }
+        Set<String> nodes = new TreeSet<>();
+        found.get().getPlacementsList().forEach(task -> nodes.add(task.getNode()));
+        placed.put(job.getUid(), nodes);
+        untouched.removeAll(nodes);
+        head = head.filter(reservation -> !reservation.job().getUid().equals(job.getUid()));
+    }
+
+    private Restrictions restrictions(Job job) {
+        long limit = JobFacts.limit(job);
+        return new Restrictions(
+                calendar.closedTo(quota.tree().path(job.getTenant()), limit),
+                head.filter(other -> !other.job().getUid().equals(job.getUid())
+                                && !other.lendsTo(limit, queue.predict(job).orElse(limit), queue.now() + bootMillis))
+                        .isPresent());
+    }
+
+    private Optional<GangPlacement> search(Job job, Restrictions restrictions) {
+        NodeScope scope = scopes.computeIfAbsent(
+                restrictions,
+                same -> NodeScope.of(NodeFilters.ofJob(
+                        same.closed(),
+                        Set.of(),
+                        head.filter(other -> same.backfill()).map(other -> other.filterFor(job)))));
+        PendingGang gang =
+                new PendingGang(job.getUid(), 1, 1, state.accelerators().alternatives(job.getSpec()), List.of(), true);
+        Optional<GangPlacement> found = Optional.empty();
+        if (GroupSize.places(job.getSpec()) > 1 && !untouched.isEmpty()) {
+            // A gang's wish to be close together is no reason to start further nodes.
+            Set<String> off = new LinkedHashSet<>(untouched);
+            found = take(job, gang, scope.filter(node -> !off.contains(node)));
+        }
+        return found.or(() -> take(job, gang, scope))
+                .or(() -> gang.isRigid() ? Optional.empty() : take(job, gang.smallest(), scope));
+    }
+
+    private Optional<GangPlacement> take(Job job, PendingGang gang, NodeScope scope) {
+        Optional<GangPlacement> found = scheduler.take(gang, scope);
+        if (found.isEmpty() || state.policy().tenants().isEmpty()) {
+            return found;
+        }
+        Quantities taken = found.get().getPlacementsList().stream()
+                .map(task -> meter.of(
+                        task.getClaim(),
+                        state.node(task.getNode()).orElseThrow().node().getSpec()))
+                .reduce(Quantities.ZERO, Quantities::plus);
+        if (quota.violation(job.getTenant(), taken).isPresent()) {
+            scheduler.undo();
+            return Optional.empty();
+        }
+        quota.add(job.getTenant(), taken);
+        return found;
+    }
+}

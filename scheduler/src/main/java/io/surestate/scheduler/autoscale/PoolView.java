@@ -1,0 +1,57 @@
+package io.surestate.scheduler.autoscale;
+
+import io.surestate.api.NodePools;
+import io.surestate.api.v1.NodePool;
+import io.surestate.api.v1.NodeSpec;
+import io.surestate.api.v1.PoolPhase;
+import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.NodeEntry;
+import io.surestate.statemachine.state.PoolMembers;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A pool with a provider, in one state.
+ *
+ * @param dormant the members that are not on but can be soon, in the order in which they are started
+ */
+record PoolView(NodePool pool, List<NodeEntry> members, List<NodeEntry> dormant) {
+    /** The cheapest first. */
+    static List<PoolView> of(ClusterState state) {
+        return PoolMembers.elastic(state).stream()
+                .sorted(Comparator.comparing(NodePools::price))
+                .map(pool -> {
+                    List<NodeEntry> members = PoolMembers.of(state, pool);
+                    return new PoolView(pool, members, PoolMembers.dormant(pool, members));
+                })
+                .toList();
+    }
+
+    String name() {
+        return pool.getName();
+    }
+
+    /** Its members in one phase. */
+    List<NodeEntry> in(PoolPhase phase) {
+        return members.stream()
+                .filter(entry -> PoolMembers.phase(entry) == phase)
+                .toList();
+    }
+
+    /** The hardware of some member, if any is known. */
+    Optional<NodeSpec> hardware() {
+        return members.stream()
+                .map(entry -> entry.node().getSpec())
+                .filter(NodePools::hasHardware)
+                .findFirst();
+    }
+
+    /** The longest of its members' last boot times; 0 = none has booted. */
+    long bootMillis() {
+        return members.stream()
+                .mapToLong(entry -> PoolMembers.member(entry).getBootMillis())
+                .max()
+                .orElse(0);
+    }
+}

@@ -1,0 +1,173 @@
+package io.surestate.statemachine.pool;
+
+import io.surestate.api.NodePools;
+import io.surestate.api.Roles;
+import io.surestate.api.limits.NodeLimits;
+import io.surestate.api.v1.ConfigResource.KindCase;
+import io.surestate.api.v1.Cordon;
+import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.Node;
+import io.surestate.api.v1.NodePool;
+import io.surestate.api.v1.NodePoolStatus;
+import io.surestate.api.v1.NodeState;
+import io.surestate.api.v1.NodeStatus;
+import io.surestate.api.v1.PoolMember;
+import io.surestate.api.v1.PoolPhase;
+import io.surestate.log.v1.Outcome;
+import io.surestate.log.v1.PoolChange;
+import io.surestate.log.v1.ScalePool;
+import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.decision.Outcomes;
+import io.surestate.statemachine.decision.StateTransaction;
+import io.surestate.statemachine.state.Change;
+import io.surestate.statemachine.state.NodeEntry;
+import io.surestate.statemachine.state.PoolMembers;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.util.Optional;
+
+/**
+ * Records that nodes are to start or stop, before their provider is called, and that they are off. A node is cordoned
+ * for its stop only if it holds nothing in this very commit.
+ */
+public final class ScalePoolHandler {
+    private static final BigDecimal HOUR_MILLIS = BigDecimal.valueOf(3_600_000);
+    private static final int COST_DECIMALS = 6;
+
+    public Outcome decide(StateTransaction txn, ScalePool command) {
+        if (!txn.hasLevel(FeatureLevels.NODE_POOLS)) {
+            return Outcomes.needsLevel(txn.state().meta(), FeatureLevels.NODE_POOLS);
+        }
+        NodePool pool = PoolMembers.pools(txn.state()).get(command.getPool());
+        if (pool == null || !NodePools.isElastic(pool)) {
+            return Outcomes.rejected(ErrorCode.ERROR_CODE_NOT_FOUND, "pool", command.getPool(), "one with a provider");
+        }
+        command.getChangesList().forEach(change -> change(txn, pool, change));
+        NodePoolStatus status = status(txn, pool, command);
+        if (!status.equals(pool.getStatus())) {
+            // The revision stays, so that an operator's put with an expected revision does not race with the leader.
+            txn.add(new Change.ResourcePut(
+                    KindCase.POOL,
+                    pool.getName(),
+                    pool.toBuilder().setStatus(status).build()));
+        }
+        return Outcomes.accepted();
+    }
+
+    private static NodePoolStatus status(StateTransaction txn, NodePool pool, ScalePool command) {
+        NodePoolStatus.Builder status = pool.getStatus().toBuilder();
+        if (command.getPoweredMillis() > 0) {
+            BigDecimal cost = NodePools.price(pool)
+                    .multiply(BigDecimal.valueOf(command.getPoweredMillis()))
+                    .divide(HOUR_MILLIS, COST_DECIMALS, RoundingMode.HALF_EVEN);
+            status.setPoweredMillis(status.getPoweredMillis() + command.getPoweredMillis())
+                    .setWastedMillis(status.getWastedMillis() + command.getWastedMillis())
+                    .setCost(NodePools.cost(pool).add(cost).toPlainString());
+        }
+        if (command.hasBackoff()) {
+            status.setBackoffUntilMillis(command.getBackoff() ? txn.timeMillis() + pool.getBackoffMillis() : 0);
+        }
+        if (!command.getError().isEmpty()) {
+            status.setLastError(command.getError()).setLastErrorMillis(txn.timestampMillis());
+        }
+        return status.build();
+    }
+
+    private static void change(StateTransaction txn, NodePool pool, PoolChange change) {
+        String name = change.getNode();
+        Optional<NodeEntry> found = txn.state().node(name);
+        if (found.isEmpty()) {
+            if (change.getTo() == PoolPhase.POOL_PHASE_STARTING
+                    && NodePools.covers(pool, name)
+                    && txn.state().counts().nodes() < NodeLimits.NODES_MAX) {
+                Node.Builder stray =
+                        PoolMembership.planned(txn, pool, name, PoolMembership.expected(txn.state(), pool));
+                txn.put(enter(txn, stray, PoolPhase.POOL_PHASE_STARTING));
+            }
+            return;
+        }
+        NodeEntry entry = found.get();
+        PoolMember member = PoolMembers.member(entry);
+        if (!member.equals(change.getFrom())
+                || !entry.node().getSpec().getPool().equals(pool.getName())) {
+            return;
+        }
+        PoolPhase from = member.getPhase();
+        if (change.getTo() == PoolPhase.POOL_PHASE_STARTING && from == PoolPhase.POOL_PHASE_OFF && !entry.cordoned()) {
+            txn.put(enter(txn, entry.node().toBuilder(), PoolPhase.POOL_PHASE_STARTING));
+        } else if (change.getTo() == PoolPhase.POOL_PHASE_STOPPING && mayStop(entry)) {
+            stop(txn, pool, entry, change.getFailed());
+        } else if (change.getTo() == PoolPhase.POOL_PHASE_OFF
+                && from == PoolPhase.POOL_PHASE_STOPPING
+                && !entry.ready()
+                && entry.allocations().isEmpty()) {
+            off(txn, pool, entry.node());
+        }
+    }
+
+    /** Whether a node holds nothing, and neither an operator nor a repair is at work on it. */
+    public static boolean mayStop(NodeEntry entry) {
+        NodeStatus status = entry.node().getStatus();
+        return switch (PoolMembers.phase(entry)) {
+            case POOL_PHASE_STARTING, POOL_PHASE_STOPPING -> true;
+            case POOL_PHASE_ON ->
+                entry.allocations().isEmpty()
+                        && (!entry.cordoned()
+                                || (status.getCordon().getAutomatic()
+                                        && status.getHealth().getRepairId() == 0
+                                        && status.getState() == NodeState.NODE_STATE_LOST));
+            default -> false;
+        };
+    }
+
+    private static void stop(StateTransaction txn, NodePool pool, NodeEntry entry, boolean failed) {
+        Node.Builder node = entry.node().toBuilder();
+        NodeStatus.Builder status = node.getStatusBuilder();
+        if (PoolMembers.phase(entry) != PoolPhase.POOL_PHASE_STOPPING) {
+            enter(txn, node, PoolPhase.POOL_PHASE_STOPPING);
+        }
+        if (failed) {
+            status.getPoolMemberBuilder().setFailedMillis(Math.max(1, txn.timeMillis()));
+        }
+        if (!status.hasCordon() || status.getCordon().getAutomatic()) {
+            status.setCordon(Cordon.newBuilder()
+                    .setPool(true)
+                    .setPrincipal(Roles.LEADER)
+                    .setSinceMillis(Math.max(1, txn.timestampMillis()))
+                    .setReason("pool " + pool.getName() + " is switching it off"));
+        }
+        txn.put(node);
+    }
+
+    /** The node becomes a planned one, so that any machine may take its name. */
+    private static void off(StateTransaction txn, NodePool pool, Node node) {
+        if (!NodePools.names(pool).contains(node.getName())) {
+            txn.add(new Change.NodeRemoved(node.getName()));
+            return;
+        }
+        NodeStatus before = node.getStatus();
+        NodeStatus.Builder status = NodeStatus.newBuilder()
+                .setState(NodeState.NODE_STATE_PLANNED)
+                .setEpoch(txn.index())
+                .setRegisteredMillis(before.getRegisteredMillis())
+                .addAllQuarantined(before.getQuarantinedList())
+                .addAllDeviceFalls(before.getDeviceFallsList())
+                .setPoolMember(before.getPoolMember());
+        if (before.hasLabelOverrides()) {
+            status.setLabelOverrides(before.getLabelOverrides());
+        }
+        if (before.hasCordon() && !before.getCordon().getPool()) {
+            status.setCordon(before.getCordon());
+        }
+        txn.put(enter(txn, node.toBuilder().clearId().setStatus(status), PoolPhase.POOL_PHASE_OFF));
+    }
+
+    private static Node.Builder enter(StateTransaction txn, Node.Builder node, PoolPhase phase) {
+        node.getStatusBuilder()
+                .getPoolMemberBuilder()
+                .setPhase(phase)
+                .setIntent(txn.index())
+                .setSinceMillis(txn.timeMillis());
+        return node;
+    }
+}

@@ -1,0 +1,130 @@
+package io.surestate.statemachine.resource;
+
+import io.surestate.api.NodePools;
+import io.surestate.api.limits.NodeLimits;
+import io.surestate.api.limits.PoolLimits;
+import io.surestate.api.v1.ConfigResource.KindCase;
+import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.NodePool;
+import io.surestate.api.v1.PoolPhase;
+import io.surestate.log.v1.Outcome;
+import io.surestate.statemachine.decision.Caller;
+import io.surestate.statemachine.decision.StateTransaction;
+import io.surestate.statemachine.pool.PoolMembership;
+import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.NodeEntry;
+import io.surestate.statemachine.state.PoolMembers;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** Node pools. No put or delete may make the cluster forget a node that a provider has started. */
+public final class PoolKind extends ResourceKind<NodePool> {
+    PoolKind() {
+        super(KindCase.POOL, NodePool.class, NodePool.parser(), NodePool::getName, PoolLimits.POOLS_MAX);
+    }
+
+    /** The server's pool subsystem checks the provider. */
+    @Override
+    public NodePool admit(NodePool pool) {
+        return PoolAdmission.admit(pool);
+    }
+
+    @Override
+    public Optional<NodePool> visible(ClusterState state, NodePool pool, String tenant) {
+        return Optional.of(
+                pool.toBuilder().setStatus(PoolMembers.status(state, pool)).build());
+    }
+
+    @Override
+    protected NodePool merge(StateTransaction txn, Caller caller, Optional<NodePool> before, NodePool admitted) {
+        return before.filter(NodePool::hasStatus)
+                .map(old -> admitted.toBuilder().setStatus(old.getStatus()).build())
+                .orElse(admitted);
+    }
+
+    @Override
+    protected NodePool put(StateTransaction txn, NodePool pool) {
+        Optional<NodePool> before = Optional.ofNullable(in(txn.state()).get(pool.getName()));
+        NodePool stored = super.put(txn, pool);
+        PoolMembership.follow(txn, before, stored);
+        return stored;
+    }
+
+    /** The members of a pool that still has nodes on stay, and {@link #checkDelete} finds them. */
+    @Override
+    protected void delete(StateTransaction txn, NodePool pool) {
+        super.delete(txn, pool);
+        if (powered(txn.state(), pool).findAny().isEmpty()) {
+            PoolMembership.dissolve(txn, pool);
+        }
+    }
+
+    @Override
+    protected Optional<Outcome> checkDelete(ClusterState after, NodePool pool) {
+        return powered(after, pool).findFirst().map(entry -> notOff(pool, entry));
+    }
+
+    @Override
+    protected Optional<Outcome> checkPut(ClusterState before, StateTransaction txn, List<NodePool> changed) {
+        int nodes = txn.state().counts().nodes();
+        if (nodes > NodeLimits.NODES_MAX) {
+            return Optional.of(rejected(
+                    ErrorCode.ERROR_CODE_RESOURCE_EXHAUSTED,
+                    changed.get(0).getName(),
+                    "the cluster would have " + nodes + " nodes (expected: at most " + NodeLimits.NODES_MAX + ")"));
+        }
+        return changed.stream()
+                .flatMap(pool -> overlap(txn.state(), pool).or(() -> abandoned(before, pool)).stream())
+                .findFirst();
+    }
+
+    private Optional<Outcome> overlap(ClusterState state, NodePool pool) {
+        return in(state).values().stream()
+                .filter(other -> !other.getName().equals(pool.getName()))
+                .filter(other -> overlaps(pool, other))
+                .findFirst()
+                .map(other -> rejected(
+                        ErrorCode.ERROR_CODE_ILLEGAL_STATE,
+                        pool.getName(),
+                        "shares nodes with pool " + other.getName() + " (expected: each node in one pool)"));
+    }
+
+    private static boolean overlaps(NodePool one, NodePool other) {
+        if (one.getNodePrefix().isEmpty() && other.getNodePrefix().isEmpty()) {
+            return !Collections.disjoint(new TreeSet<>(one.getNodesList()), other.getNodesList());
+        }
+        return one.getNodePrefix().equals(other.getNodePrefix())
+                || one.getNodesList().stream().anyMatch(name -> NodePools.covers(other, name))
+                || other.getNodesList().stream().anyMatch(name -> NodePools.covers(one, name));
+    }
+
+    /** Removing the provider, or the name of a node that is on, is how an operator takes nodes over. */
+    private Optional<Outcome> abandoned(ClusterState before, NodePool pool) {
+        NodePool old = in(before).get(pool.getName());
+        if (old == null || !NodePools.isElastic(pool)) {
+            return Optional.empty();
+        }
+        return powered(before, old)
+                .filter(entry -> !old.getProvider().equals(pool.getProvider())
+                        || (!NodePools.covers(pool, entry.node().getName())
+                                && (old.getNodesCount() == 0 || PoolMembers.phase(entry) != PoolPhase.POOL_PHASE_ON)))
+                .findFirst()
+                .map(entry -> notOff(pool, entry));
+    }
+
+    private static Stream<NodeEntry> powered(ClusterState state, NodePool pool) {
+        return PoolMembers.of(state, pool).stream()
+                .filter(entry -> NodePools.isElastic(pool) && PoolMembers.phase(entry) != PoolPhase.POOL_PHASE_OFF);
+    }
+
+    private Outcome notOff(NodePool pool, NodeEntry entry) {
+        return rejected(
+                ErrorCode.ERROR_CODE_ILLEGAL_STATE,
+                pool.getName(),
+                "node " + entry.node().getName() + " is not off (expected: first set maximum to 0 and wait, or remove"
+                        + " the provider to leave the nodes as they are)");
+    }
+}
