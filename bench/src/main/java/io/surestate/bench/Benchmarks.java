@@ -41,6 +41,7 @@ import picocli.CommandLine.Spec;
             PlacementMixes.class,
             ProcessLoad.class,
             QueueLoad.class,
+            PowerThroughput.class,
             RestartTime.class,
             ScaleLoad.class,
             SizeCost.class,

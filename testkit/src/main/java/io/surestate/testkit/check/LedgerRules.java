@@ -43,6 +43,7 @@ public final class LedgerRules {
             CommandCase.LOSE_NODE,
             CommandCase.FENCE_NODE,
             CommandCase.COMMIT_PLAN,
+            CommandCase.ADJUST_POWER,
             CommandCase.TICK);
 
     private static final Set<CommandCase> LET_GO = EnumSet.of(CommandCase.RELEASE_ALLOCATIONS, CommandCase.FENCE_NODE);
@@ -51,9 +52,14 @@ public final class LedgerRules {
     private final Map<String, Node> nodes = new HashMap<>();
     private final Map<String, Usage> usage = new HashMap<>();
     private final ConsumableRules consumables = new ConsumableRules();
+    private final BudgetRules budgets = new BudgetRules();
     private final TreeMap<String, Allocation> nominations = new TreeMap<>();
     /** Jobs being stopped; their nominations are for the next attempt. */
     private final Set<String> restarting = new HashSet<>();
+
+    public BudgetRules budgets() {
+        return budgets;
+    }
 
     /** Checks the next entry and its result. */
     public Optional<String> add(CommittedEntry committed, AppliedEntry applied) {
@@ -66,7 +72,8 @@ public final class LedgerRules {
         for (Change change : applied.changes()) {
             followJob(change);
             consumables.follow(change);
-            Optional<String> problem = follow(change, applied.revision(), kinds, touched, made);
+            Optional<String> problem =
+                    follow(change, applied.revision(), kinds, touched, made).or(() -> budgets.follow(change));
             if (problem.isPresent()) {
                 return at(applied, problem);
             }
@@ -250,9 +257,12 @@ public final class LedgerRules {
             Usage.things(nomination.getClaim()).forEach((thing, amount) -> wanted.merge(thing, amount, Long::sum));
         }
         return gangs.entrySet().stream()
-                .filter(gang -> consumables.backs(nominations.values().stream()
-                        .filter(nomination -> gang(nomination).equals(gang.getKey()))
-                        .toList()))
+                .filter(gang -> {
+                    List<Allocation> own = nominations.values().stream()
+                            .filter(nomination -> gang(nomination).equals(gang.getKey()))
+                            .toList();
+                    return consumables.backs(own) && budgets.backs(own);
+                })
                 .filter(gang -> gang.getValue().entrySet().stream()
                         .allMatch(place -> Optional.ofNullable(usage.get(place.getKey()))
                                 .orElseThrow()

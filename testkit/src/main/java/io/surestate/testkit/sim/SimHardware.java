@@ -20,10 +20,12 @@ final class SimHardware {
     private final String hostname;
     private final int cores;
     private final int devices;
+    private final boolean rated;
     private final TreeSet<Integer> ill = new TreeSet<>();
     private int there;
 
-    SimHardware(String hostname, int cores, int devices) {
+    SimHardware(String hostname, int cores, int devices, boolean rated) {
+        this.rated = rated;
         this.hostname = hostname;
         this.cores = cores;
         this.devices = devices;
@@ -55,7 +57,7 @@ final class SimHardware {
     }
 
     NodeSpec spec() {
-        return NodeSpec.newBuilder()
+        NodeSpec spec = NodeSpec.newBuilder()
                 .setHostname(hostname)
                 .setMemoryBytes(MEMORY_BYTES)
                 .addNuma(NumaNode.newBuilder()
@@ -63,6 +65,7 @@ final class SimHardware {
                         .setMemoryBytes(MEMORY_BYTES))
                 .addAllDevices(IntStream.range(0, there).mapToObj(this::device).toList())
                 .build();
+        return rated ? SimBudgets.rated(spec) : spec;
     }
 
     private Device device(int ordinal) {

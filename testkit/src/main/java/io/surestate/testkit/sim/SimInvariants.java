@@ -12,6 +12,7 @@ import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.Conservation;
 import io.surestate.testkit.check.AppliedHistory;
+import io.surestate.testkit.check.BudgetRules;
 import io.surestate.testkit.check.EntryRules;
 import io.surestate.testkit.check.HoldRules;
 import io.surestate.testkit.check.LedgerRules;
@@ -50,6 +51,10 @@ final class SimInvariants {
 
     SimInvariants(SimWorld world) {
         this.world = world;
+    }
+
+    BudgetRules budgets() {
+        return ledger.budgets();
     }
 
     AppliedHistory history() {

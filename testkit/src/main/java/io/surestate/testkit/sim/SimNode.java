@@ -2,11 +2,15 @@ package io.surestate.testkit.sim;
 
 import io.surestate.agent.core.AgentCore;
 import io.surestate.agent.core.AgentIdentity;
+import io.surestate.agent.core.NodeHealthService;
 import io.surestate.agent.core.NodeSnapshot;
+import io.surestate.agent.core.TelemetrySample;
 import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.driver.TaskStates;
+import io.surestate.agent.fake.SimulatedPower;
 import io.surestate.agent.watchdog.GuardedTask;
 import io.surestate.api.v1.DesiredTask;
+import io.surestate.api.v1.Telemetry;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -54,7 +58,10 @@ final class SimNode {
         this.world = world;
         this.clock = world.clock();
         this.hardware = new SimHardware(
-                name, world.settings().coresPerAgent(), world.settings().devicesPerAgent());
+                name,
+                world.settings().coresPerAgent(),
+                world.settings().devicesPerAgent(),
+                world.settings().budgets());
     }
 
     String name() {
@@ -148,8 +155,14 @@ final class SimNode {
                                 now.watchdog,
                                 request -> {},
                                 () -> picture,
-                                Optional::empty,
-                                new Random(world.random().nextLong())),
+                                () -> world.settings().budgets()
+                                        ? Optional.of(new TelemetrySample(
+                                                1 + bootMillis() / 1_000, Telemetry.getDefaultInstance()))
+                                        : Optional.empty(),
+                                new Random(world.random().nextLong()),
+                                NodeHealthService.NONE,
+                                new SimPower(
+                                        new SimulatedPower(), world.invariants().budgets())),
                         firstOpenMillis)));
     }
 

@@ -10,6 +10,7 @@ import io.surestate.server.replication.apply.ApplyListeners;
 import io.surestate.server.replication.apply.StateDirectory;
 import io.surestate.server.replication.apply.Views;
 import io.surestate.server.replication.log.ReplicatedLog;
+import io.surestate.server.subsystem.power.PowerController;
 import io.surestate.statemachine.AppliedEntry;
 import io.surestate.statemachine.StateEngine;
 import io.surestate.statemachine.StateView;
@@ -121,6 +122,8 @@ final class SimServer {
         ServerCore core = new ServerCore(
                 environment(loop),
                 consumer -> world.oracle().open(id, new SimLogConsumer(consumer, this::handed, this::step)));
+        core.controllers()
+                .add(new PowerController(core.controllerContext(), core.agents().telemetry()::enforcedCap, loop));
         Running life = new Running(core, loop, lives);
         running = Optional.of(life);
         ((OracleLog) core.log()).start();

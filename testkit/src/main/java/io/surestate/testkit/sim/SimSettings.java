@@ -23,6 +23,7 @@ import java.util.SplittableRandom;
  * @param watchers that follow everything
  * @param electionsOnly nothing fails but that leaders change and wall clocks are set
  * @param elastic many jobs have groups that grow and shrink, or spares
+ * @param budgets there is a power budget and a fabric pool, and both keep changing
  */
 public record SimSettings(
         long seed,
@@ -47,7 +48,8 @@ public record SimSettings(
         int schedulers,
         int watchers,
         boolean electionsOnly,
-        boolean elastic) {
+        boolean elastic,
+        boolean budgets) {
     private static final int SERVERS_MIN = 3;
     private static final int ON_DISK_ONE_IN = 10;
     private static final int MANY_AGENTS_ONE_IN = 25;
@@ -83,17 +85,23 @@ public record SimSettings(
                 random.nextInt(4) == 0 ? 0 : 2,
                 random.nextInt(3),
                 false,
+                false,
                 false);
     }
 
     /** The same cluster and the same work, where leaders change and wall clocks are set all the time and nothing else fails. */
     SimSettings withElectionsOnly(long everyMillis) {
-        return with(everyMillis, 0, 0, false, Math.max(1, schedulers), true, elastic);
+        return with(everyMillis, 0, 0, false, Math.max(1, schedulers), true, elastic, budgets);
     }
 
     /** The same cluster and faults, where many jobs are elastic or have spares. */
     SimSettings withElasticGangs() {
-        return with(faultEveryMillis, lossPerMille, repeatedPerMille, copies, schedulers, electionsOnly, true);
+        return with(faultEveryMillis, lossPerMille, repeatedPerMille, copies, schedulers, electionsOnly, true, budgets);
+    }
+
+    /** The same with elastic gangs, a power budget and a fabric pool. A copied machine would confirm the original's caps. */
+    SimSettings withBudgets() {
+        return with(faultEveryMillis, lossPerMille, repeatedPerMille, false, schedulers, electionsOnly, true, true);
     }
 
     private SimSettings with(
@@ -103,7 +111,8 @@ public record SimSettings(
             boolean otherCopies,
             int otherSchedulers,
             boolean otherElectionsOnly,
-            boolean otherElastic) {
+            boolean otherElastic,
+            boolean otherBudgets) {
         return new SimSettings(
                 seed,
                 servers,
@@ -127,6 +136,7 @@ public record SimSettings(
                 otherSchedulers,
                 watchers,
                 otherElectionsOnly,
-                otherElastic);
+                otherElastic,
+                otherBudgets);
     }
 }

@@ -91,6 +91,9 @@ public final class Simulation {
                 world.operator().sellLicenses();
             }
         }
+        if (settings.budgets()) {
+            new SimBudgets(world).begin();
+        }
         faults.begin();
         while (world.events().step(settings.faultMillis())) {
             world.invariants().verify();
@@ -112,7 +115,8 @@ public final class Simulation {
         for (int i = 0; i < settings.jobs(); i++) {
             Job plain = SimJobs.random(i, random, !settings.copies(), settings.schedulers() > 0);
             Job sized = settings.elastic() ? SimJobs.elastic(plain, random) : plain;
-            Job job = licensed() && random.nextInt(3) == 0 ? SimJobs.licensed(sized) : sized;
+            Job varied = settings.budgets() ? SimBudgets.varied(sized, random) : sized;
+            Job job = licensed() && random.nextInt(3) == 0 ? SimJobs.licensed(varied) : varied;
             if (settings.elastic()) {
                 world.events().after(random.nextInt((int) settings.faultMillis()), "", this::resizeOne);
             }

@@ -138,6 +138,17 @@ class SimulationTest {
         assertGangsChange(ELASTIC_SEEDS);
     }
 
+    @Test
+    @Tag("simulation")
+    void budgetsAndFabricPoolsHoldUnderFaults() {
+        Set<String> seen = new TreeSet<>();
+        LongStream.rangeClosed(1, ELASTIC_SEEDS)
+                .mapToObj(seed -> SimSettings.of(seed).withBudgets())
+                .forEach(settings ->
+                        seen.addAll(Seeds.run(settings, directory).counted().keySet()));
+        assertThat(seen).contains("budget", "COOLING_STATE_STALE", "COOLING_STATE_FAULT", "gang-NOMINATED");
+    }
+
     private void assertGangsChange(int seeds) {
         Set<String> seen = new TreeSet<>();
         LongStream.rangeClosed(1, seeds)
