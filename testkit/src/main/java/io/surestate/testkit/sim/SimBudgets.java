@@ -57,7 +57,7 @@ final class SimBudgets {
         Random random = world.random();
         boolean over = world.faults().over();
         int agents = world.settings().agents();
-        long watts = agents * BudgetRules.BASE_WATTS + random.nextLong(agents * 2 * BudgetRules.DEVICE_WATTS);
+        long watts = agents * BudgetRules.BASE_WATTS + random.nextLong(agents * 2L * BudgetRules.DEVICE_WATTS);
         world.events().note("budget " + watts);
         world.client()
                 .ask(
