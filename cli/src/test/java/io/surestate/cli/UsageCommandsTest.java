@@ -41,6 +41,8 @@ class UsageCommandsTest {
                 .getUsageBuilder()
                 .setAllocationId("x")
                 .getTotalBuilder()
+                .setEnergyJoules(7_200)
+                .setCpuEnergyJoules(1_800)
                 .setCpuMillis(65_000);
         reply.addJobsBuilder().setUid("other").setName("unlisted");
         cluster.replies.put(ListLiveUsageRequest.class, reply.build());
@@ -77,7 +79,8 @@ class UsageCommandsTest {
         job.getTasksBuilder(0).setAllocationId("x").setState(TaskState.TASK_STATE_RUNNING);
         cluster.jobs.add(job.build());
         oneIdleJob();
-        assertThat(out("job get lazy")).contains("Cpu time: 1m5s", "Idle for: 1m30s");
+        assertThat(out("job get lazy"))
+                .contains("Cpu time: 1m5s", "Energy: 2.50 Wh, 0.50 Wh of it of CPUs", "Idle for: 1m30s");
 
         cluster.replies.put(ListLiveUsageRequest.class, FakeCluster.refusal(ErrorCode.ERROR_CODE_UNSUPPORTED, "old"));
         assertThat(out("job get lazy")).contains("Phase:").doesNotContain("Cpu time:");
@@ -92,6 +95,7 @@ class UsageCommandsTest {
                     .setPrincipal(user)
                     .setDeviceSecondsHeld(7_200)
                     .setDeviceSecondsMeasured(3_600)
+                    .setCpuEnergyJoules(3_600_000)
                     .setDeviceSecondsUsed(1_800);
         }
         cluster.replies.put(ListUsageRequest.class, reply.build());
@@ -99,10 +103,10 @@ class UsageCommandsTest {
         assertThat(out("usage")).contains("t 8.00 4.00 2.00");
         assertThat(out("usage --by user -o csv").lines())
                 .containsExactly(
-                        "user,deviceHoursHeld,deviceHoursMeasured,deviceHoursUsed,cpuHours,energyKwh",
-                        "\"'=cmd(\"\"a\"\",1)\",4.000000,2.000000,1.000000,0.000000,0.000000",
-                        "\"ann\",2.000000,1.000000,0.500000,0.000000,0.000000",
-                        "\"'1e5\",2.000000,1.000000,0.500000,0.000000,0.000000");
+                        "user,deviceHoursHeld,deviceHoursMeasured,deviceHoursUsed,cpuHours,energyKwh,cpuEnergyKwh",
+                        "\"'=cmd(\"\"a\"\",1)\",4.000000,2.000000,1.000000,0.000000,0.000000,2.000000",
+                        "\"ann\",2.000000,1.000000,0.500000,0.000000,0.000000,1.000000",
+                        "\"'1e5\",2.000000,1.000000,0.500000,0.000000,0.000000,1.000000");
         assertThat(CommandRun.of(cluster, "usage").err()).contains("History limits");
     }
 }

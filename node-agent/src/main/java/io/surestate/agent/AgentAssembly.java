@@ -52,6 +52,7 @@ import io.surestate.agent.telemetry.DiskSpaceCheck;
 import io.surestate.agent.telemetry.MachineTelemetry;
 import io.surestate.agent.usage.UsageMeter;
 import io.surestate.agent.watchdog.ProcessWatchdog;
+import io.surestate.agent.usage.PackageEnergy;
 import io.surestate.api.HostPort;
 import io.surestate.api.Names;
 import io.surestate.api.PortRange;
@@ -179,7 +180,12 @@ final class AgentAssembly {
         DriverSettings settings =
                 driverSettings(dataDir, identity, () -> devices.snapshot().spec(), threads);
         watchTaskPrerequisites(settings, CheckpointMounts.of(dataDir.path()), devices, threads);
-        UsageMeter usage = new UsageMeter(proc, dataDir.tasks(), settings::token, devices::telemetry);
+        UsageMeter usage = new UsageMeter(
+                proc,
+                dataDir.tasks(),
+                settings::token,
+                devices::telemetry,
+                new PackageEnergy(Path.of(set(config.sysfsRoot()))));
         threads.repeatPoll("usage", () -> usage.sample(clock.nowMillis()), AgentLimits.USAGE_SAMPLE_MILLIS);
         ProcessDriver driver = new ProcessDriver(
                 settings,

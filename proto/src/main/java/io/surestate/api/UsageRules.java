@@ -22,7 +22,8 @@ public final class UsageRules {
                                 usage.getDeviceMeasuredMillis(),
                                 usage.getDeviceUseMilli(),
                                 usage.getDeviceMemoryPeakBytes(),
-                                usage.getEnergyJoules())
+                                usage.getEnergyJoules(),
+                                usage.getCpuEnergyJoules())
                         .allMatch(figure -> figure >= 0);
     }
 }

@@ -54,5 +54,17 @@ final class UsageView {
                                             .sum()
                                     / JOULES_PER_WATT_HOUR));
         }
+        addEnergy(table, all);
+    }
+
+    private static void addEnergy(Table table, List<TaskUsage> all) {
+        double devices = all.stream().mapToLong(TaskUsage::getEnergyJoules).sum() / JOULES_PER_WATT_HOUR;
+        double cpus = all.stream().mapToLong(TaskUsage::getCpuEnergyJoules).sum() / JOULES_PER_WATT_HOUR;
+        if (devices + cpus > 0) {
+            String parts = cpus == 0
+                    ? " of devices"
+                    : devices == 0 ? " of CPUs" : String.format(Locale.ROOT, ", %.2f Wh of it of CPUs", cpus);
+            table.row("Energy:", String.format(Locale.ROOT, "%.2f Wh", devices + cpus) + parts);
+        }
     }
 }

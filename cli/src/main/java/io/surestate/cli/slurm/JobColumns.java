@@ -11,7 +11,9 @@ import io.surestate.cli.slurm.batch.SbatchJob;
 import io.surestate.cli.slurm.batch.SlurmOptions;
 import io.surestate.cli.slurm.batch.Values;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
 import java.util.function.ToLongFunction;
@@ -47,10 +49,15 @@ final class JobColumns {
     static Columns<JobRecord> ofAccounting(SlurmOptions options, long nowMillis) {
         Columns<JobRecord> columns =
                 new JobColumns(options, nowMillis, SlurmText::duration, "Unknown", uid -> 0).columns;
+        columns.add("AveRSS MaxVMSize AveVMSize AveCPU UserCPU SystemCPU MaxDiskRead MaxDiskWrite", "", row -> "");
         columns.add(
-                "AveRSS MaxVMSize AveVMSize AveCPU UserCPU SystemCPU MaxDiskRead MaxDiskWrite ConsumedEnergy",
+                "ConsumedEnergy",
                 "",
-                row -> "");
+                row -> joules(row)
+                        .map(options.has("noconvert") ? String::valueOf : JobColumns::metric)
+                        .orElse(""));
+        columns.add(
+                "ConsumedEnergyRaw", "", row -> joules(row).map(String::valueOf).orElse(""));
         columns.add(
                 "MaxRSS",
                 "",
@@ -211,6 +218,22 @@ final class JobColumns {
                                 ? nowMillis + limit(row) - row.elapsedMillis(nowMillis)
                                 : row.run().endMillis(),
                         unknown));
+    }
+
+    /** Of devices and CPUs; empty if neither was measured. */
+    private static Optional<Long> joules(JobRecord row) {
+        return row.usage().stream()
+                .map(usage -> usage.getEnergyJoules() + usage.getCpuEnergyJoules())
+                .reduce(Long::sum)
+                .filter(sum -> sum > 0);
+    }
+
+    /** Such as {@code 950} or {@code 1.25K}. */
+    private static String metric(long amount) {
+        int power = (Long.toString(amount).length() - 1) / 3;
+        return power == 0
+                ? Long.toString(amount)
+                : String.format(Locale.ROOT, "%.2f%c", amount / Math.pow(1_000, power), "KMGTPE".charAt(power - 1));
     }
 
     private static long limit(JobRecord row) {

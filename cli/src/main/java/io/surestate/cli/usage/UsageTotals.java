@@ -23,7 +23,8 @@ final class UsageTotals {
             new Figure("MEASURED", "deviceHoursMeasured", job -> job.getDeviceSecondsMeasured() / SECONDS_PER_HOUR),
             new Figure("USED", "deviceHoursUsed", job -> job.getDeviceSecondsUsed() / SECONDS_PER_HOUR),
             new Figure("CPU-HOURS", "cpuHours", job -> job.getCpuSeconds() / SECONDS_PER_HOUR),
-            new Figure("KWH", "energyKwh", job -> job.getEnergyJoules() / JOULES_PER_KWH));
+            new Figure("KWH", "energyKwh", job -> job.getEnergyJoules() / JOULES_PER_KWH),
+            new Figure("CPU-KWH", "cpuEnergyKwh", job -> job.getCpuEnergyJoules() / JOULES_PER_KWH));
 
     /** What one row is about. */
     enum Grouping {

@@ -100,6 +100,15 @@ class SacctTest {
     }
 
     @Test
+    void consumedEnergyIsOfDevicesAndCpus() {
+        job.clearTasks();
+        job.addTasksBuilder().getUsageBuilder().setEnergyJoules(1_000).setCpuEnergyJoules(200);
+        job.addTasksBuilder().getUsageBuilder().setCpuEnergyJoules(50);
+
+        assertThat(sacct("-j 31 -o ConsumedEnergy,ConsumedEnergyRaw")).isEqualTo("1.25K|1250");
+    }
+
+    @Test
     void repeatedJobsAddUp() {
         cluster.jobs.add(
                 job.clone().setJob(job.getJob().toBuilder().setUid("20-0")).build());

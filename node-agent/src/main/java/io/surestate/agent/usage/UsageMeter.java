@@ -36,6 +36,7 @@ public final class UsageMeter {
     private final Path tasksDir;
     private final Function<DesiredTask, String> token;
     private final Supplier<List<DeviceTelemetry>> devices;
+    private final PackageEnergy energy;
     private final Map<String, UsageSum> sums = new HashMap<>();
     private final Map<String, TaskUsage> totals = new ConcurrentHashMap<>();
     private final Map<String, KnownTask> ended = new HashMap<>();
@@ -46,11 +47,16 @@ public final class UsageMeter {
     private record Sample(long millis, List<LiveUsage> tasks) {}
 
     public UsageMeter(
-            Path proc, Path tasksDir, Function<DesiredTask, String> token, Supplier<List<DeviceTelemetry>> devices) {
+            Path proc,
+            Path tasksDir,
+            Function<DesiredTask, String> token,
+            Supplier<List<DeviceTelemetry>> devices,
+            PackageEnergy energy) {
         this.proc = proc;
         this.tasksDir = tasksDir;
         this.token = token;
         this.devices = devices;
+        this.energy = energy;
     }
 
     /** Takes all known tasks, and returns them with the usage of those that have ended. */
@@ -70,9 +76,10 @@ public final class UsageMeter {
     private KnownTask withTotals(KnownTask task) {
         TaskUsage sampled =
                 Optional.ofNullable(totals.get(task.allocationId())).orElseGet(() -> stored(task.allocationId()));
+        long unsampled = Math.max(0, task.report().getUsage().getCpuMillis() - sampled.getCpuMillis());
         TaskUsage total = sampled.toBuilder()
-                .setCpuMillis(Math.max(
-                        sampled.getCpuMillis(), task.report().getUsage().getCpuMillis()))
+                .setCpuMillis(sampled.getCpuMillis() + unsampled)
+                .setCpuEnergyJoules(sampled.getCpuEnergyJoules() + Math.round(energy.joules(unsampled)))
                 .build();
         return total.equals(TaskUsage.getDefaultInstance())
                 ? task
@@ -85,6 +92,7 @@ public final class UsageMeter {
     public void sample(long nowMillis) {
         long millis = Math.max(1, Math.min(AgentLimits.USAGE_AGE_MILLIS_MAX, nowMillis - lastMillis.orElse(nowMillis)));
         lastMillis = OptionalLong.of(nowMillis);
+        energy.sample(nowMillis);
         List<KnownTask> tasks = running;
         sums.keySet().retainAll(tasks.stream().map(KnownTask::allocationId).collect(Collectors.toSet()));
         if (tasks.isEmpty()) {
@@ -105,6 +113,7 @@ public final class UsageMeter {
             ProcessUsage now = used.get(id);
             if (now != null) {
                 UsageSum sum = sums.computeIfAbsent(id, any -> new UsageSum(stored(id)));
+                sum.addCpuEnergy(energy.joules(now.cpuMillis() - sum.total().getCpuMillis()));
                 sum.addProcesses(millis, now.cpuMillis(), now.memoryBytes());
                 sum.addDevices(millis, task.desired().getAllocation().getClaim().getDevicesList(), readings);
                 totals.put(id, sum.total());

@@ -18,6 +18,7 @@ final class UsageSum {
     private double byteMillis;
     private double useMillis;
     private double joules;
+    private double cpuJoules;
     private final LiveUsage.Builder live = LiveUsage.newBuilder();
     private boolean idle;
 
@@ -27,6 +28,7 @@ final class UsageSum {
         byteMillis = (double) before.getMemoryMeanBytes() * before.getMeasuredMillis();
         useMillis = (double) before.getDeviceUseMilli() * before.getDeviceMeasuredMillis();
         joules = (double) before.getEnergyJoules();
+        cpuJoules = (double) before.getCpuEnergyJoules();
     }
 
     /** @param millis that the sample stands for; more than 0 */
@@ -39,6 +41,11 @@ final class UsageSum {
                 .setCpuMillis(Math.max(total.getCpuMillis(), cpuMillis))
                 .setMemoryPeakBytes(Math.max(total.getMemoryPeakBytes(), memoryBytes))
                 .setMemoryMeanBytes(Math.round(byteMillis / total.getMeasuredMillis()));
+    }
+
+    void addCpuEnergy(double more) {
+        cpuJoules += more;
+        total.setCpuEnergyJoules(Math.round(cpuJoules));
     }
 
     /** Counts only a time in which the use of every held device is known: unknown is not idle. */

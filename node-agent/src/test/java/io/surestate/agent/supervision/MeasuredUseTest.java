@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.driver.Tasks;
+import io.surestate.agent.usage.PackageEnergy;
 import io.surestate.agent.usage.UsageMeter;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.DeviceTelemetry;
@@ -34,7 +35,8 @@ class MeasuredUseTest {
     private List<DeviceTelemetry> readings = List.of();
 
     private UsageMeter meter() {
-        return new UsageMeter(Path.of("/proc"), root.resolve("tasks"), task -> "none", () -> readings);
+        return new UsageMeter(
+                Path.of("/proc"), root.resolve("tasks"), task -> "none", () -> readings, new PackageEnergy(root));
     }
 
     @Test

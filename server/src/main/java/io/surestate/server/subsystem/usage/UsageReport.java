@@ -135,7 +135,8 @@ final class UsageReport {
                 .setDeviceSecondsMeasured(sum.getDeviceSecondsMeasured() + measured)
                 .setDeviceSecondsUsed(sum.getDeviceSecondsUsed() + measured * used.getDeviceUseMilli() / MILLI)
                 .setCpuSeconds(sum.getCpuSeconds() + part * used.getCpuMillis() / MILLI)
-                .setEnergyJoules(sum.getEnergyJoules() + part * used.getEnergyJoules());
+                .setEnergyJoules(sum.getEnergyJoules() + part * used.getEnergyJoules())
+                .setCpuEnergyJoules(sum.getCpuEnergyJoules() + part * used.getCpuEnergyJoules());
         return true;
     }
 
