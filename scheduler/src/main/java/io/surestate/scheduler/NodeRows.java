@@ -31,7 +31,8 @@ public final class NodeRows {
                     device.getModel(),
                     device.getVendor(),
                     device.getPartition(),
-                    device.getMemoryBytes());
+                    device.getMemoryBytes(),
+                    device.getCapabilitiesList());
             row.device(device.getOrdinal(), type, device.getNumaNode(), free.deviceMilli(device.getOrdinal()));
         }
         for (Link link : spec.getLinksList()) {

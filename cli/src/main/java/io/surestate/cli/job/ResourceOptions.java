@@ -112,6 +112,12 @@ final class ResourceOptions {
             description = "Storage per task from the fabric pool of its node.")
     private Optional<String> pooledStorage = Optional.empty();
 
+    @Option(
+            names = "--expansion-memory",
+            paramLabel = "SIZE",
+            description = "Memory per task from NUMA nodes without CPUs, in addition to --memory.")
+    private Optional<String> expansionMemory = Optional.empty();
+
     @Option(names = "--network", paramLabel = "RATE", description = "NIC bandwidth per task, such as 100Gbps.")
     private String network = "";
 
@@ -217,6 +223,8 @@ final class ResourceOptions {
                 .setMinWatts(quantity(Quantity::watts, "--power-min", text)));
         cpuFrequency.ifPresent(text -> group.getResourcesBuilder()
                 .setCpuFrequency(CpuFrequencies.ofSlurm(text).orElse(text)));
+        expansionMemory.ifPresent(
+                text -> group.getResourcesBuilder().setExpansionMemoryBytes(bytes("--expansion-memory", text)));
         pooledMemory.ifPresent(
                 text -> group.getResourcesBuilder().setPooledMemoryBytes(bytes("--pooled-memory", text)));
         pooledStorage.ifPresent(

@@ -1,5 +1,6 @@
 package io.surestate.cli.job;
 
+import io.surestate.api.Capabilities;
 import io.surestate.api.TaskSizes;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ExplainJobRequest;
@@ -91,6 +92,11 @@ record Submission(Job job, boolean defaultMemory) {
                 .map(TaskGroup::getResources)
                 .anyMatch(own -> own.hasPower() || own.getPooledMemoryBytes() + own.getPooledStorageBytes() > 0)) {
             return Optional.of("ILLEGAL_STATE: resources: power or a pooled amount");
+        }
+        if (spec.getGroupsList().stream()
+                .map(TaskGroup::getResources)
+                .anyMatch(own -> own.getExpansionMemoryBytes() > 0 || Capabilities.areRequired(own))) {
+            return Optional.of("ILLEGAL_STATE: resources: expansionMemory or capabilities");
         }
         return spec.getGroupsList().stream()
                 .filter(TaskSizes::wantsAuto)

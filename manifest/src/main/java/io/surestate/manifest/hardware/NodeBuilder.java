@@ -1,5 +1,6 @@
 package io.surestate.manifest.hardware;
 
+import io.surestate.api.ExpansionMemory;
 import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.Link;
@@ -106,6 +107,7 @@ final class NodeBuilder {
                     cores.cardinality() + " cores (expected: at most " + NodeLimits.CORES_PER_NODE_MAX + " in a node)");
         }
         numa.values().forEach(spec::addNuma);
+        ExpansionMemory.offer(spec);
         switches.values().stream().filter(found -> found.getMembersCount() > 1).forEach(spec::addPcieSwitches);
         return spec.addAllCaches(caches.list()).build();
     }

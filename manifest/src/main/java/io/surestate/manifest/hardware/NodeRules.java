@@ -1,5 +1,6 @@
 package io.surestate.manifest.hardware;
 
+import io.surestate.api.Capabilities;
 import io.surestate.api.Names;
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.limits.JobLimits;
@@ -73,6 +74,9 @@ public final class NodeRules {
         devices();
         links();
         namedResources();
+        Capabilities.problem(spec).ifPresent(problem -> {
+            throw new Broken(problem);
+        });
     }
 
     private void domains() {

@@ -230,6 +230,7 @@ class RealFilesTest {
         assertThat(spec.getMemoryBytes()).isEqualTo(4 * GIB + 4 * 2 * GIB);
         assertThat(spec.getNumaList().stream().filter(place -> place.getCoreIdsCount() == 0))
                 .hasSize(4);
+        assertThat(spec.getCountables(0).getAmount()).isEqualTo(4 * 2 * GIB);
     }
 
     @Test

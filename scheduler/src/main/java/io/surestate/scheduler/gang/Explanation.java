@@ -91,7 +91,10 @@ final class Explanation {
                         request.vendor(),
                         request.models().isEmpty() ? "" : "model " + String.join(" or ", request.models()),
                         request.partition().isEmpty() ? "" : "as partition " + request.partition(),
-                        request.memoryBytes() == 0 ? "" : "with " + Words.bytes(request.memoryBytes()) + " memory")
+                        request.memoryBytes() == 0 ? "" : "with " + Words.bytes(request.memoryBytes()) + " memory",
+                        request.capabilities().isEmpty()
+                                ? ""
+                                : "capable of " + String.join(" and ", request.capabilities()))
                 .filter(word -> !word.isEmpty())
                 .toList();
         return "a " + NearestFit.kind(request.kind()) + (words.isEmpty() ? "" : " ") + String.join(" ", words);

@@ -119,7 +119,11 @@ final class NearestFit {
     }
 
     private static String words(DeviceClass type) {
-        return Stream.of(type.vendor(), type.model(), type.partition())
+        return Stream.of(
+                        type.vendor(),
+                        type.model(),
+                        type.partition(),
+                        type.capabilities().isEmpty() ? "" : type.capabilities().toString())
                 .filter(word -> !word.isEmpty())
                 .reduce((one, other) -> one + " " + other)
                 .orElse("some without a name");

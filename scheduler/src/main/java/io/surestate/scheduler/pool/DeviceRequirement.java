@@ -14,14 +14,23 @@ import java.util.List;
  * @param vendor exactly; empty = any
  * @param partition profile, exactly; empty = whole devices
  * @param memoryBytes of the device, at least
+ * @param capabilities all of these, sorted
  */
 public record DeviceRequirement(
-        DeviceKind kind, List<String> models, int count, int milli, String vendor, String partition, long memoryBytes) {
+        DeviceKind kind,
+        List<String> models,
+        int count,
+        int milli,
+        String vendor,
+        String partition,
+        long memoryBytes,
+        List<String> capabilities) {
     /** A whole device, in thousandths. */
     public static final int WHOLE_MILLI = 1000;
 
     public DeviceRequirement {
         models = models.stream().distinct().sorted().toList();
+        capabilities = capabilities.stream().distinct().sorted().toList();
         if (count < 1) {
             throw new IllegalArgumentException(Names.message("count", Integer.toString(count), "at least 1"));
         }
@@ -32,7 +41,7 @@ public record DeviceRequirement(
 
     /** Whole devices of any vendor and memory. */
     public DeviceRequirement(DeviceKind kind, List<String> models, int count, int milli) {
-        this(kind, models, count, milli, "", "", 0);
+        this(kind, models, count, milli, "", "", 0, List.of());
     }
 
     /** Whether a device of that class will do. */
@@ -41,6 +50,7 @@ public record DeviceRequirement(
                 && (models.isEmpty() || models.contains(device.model()))
                 && (vendor.isEmpty() || vendor.equals(device.vendor()))
                 && partition.equals(device.partition())
+                && (capabilities.isEmpty() || device.capabilities().containsAll(capabilities))
                 && device.memoryBytes() >= memoryBytes;
     }
 

@@ -1,5 +1,6 @@
 package io.surestate.scheduler.pool;
 
+import io.surestate.api.ExpansionMemory;
 import io.surestate.api.Names;
 import io.surestate.api.v1.Countable;
 import io.surestate.api.v1.DeviceRequest;
@@ -81,7 +82,8 @@ public final class Shape {
     }
 
     /** The shape of a job's task, with its cluster-wide resources split off. */
-    public static Shape of(Resources requested, List<TaskFilter> filters, ClusterConsumables consumables) {
+    public static Shape of(Resources ofJob, List<TaskFilter> filters, ClusterConsumables consumables) {
+        Resources requested = ExpansionMemory.asClaimed(ofJob);
         List<DeviceRequirement> requests = new ArrayList<>(requested.getDevicesCount());
         for (DeviceRequest request : requested.getDevicesList()) {
             requests.add(ask(request));
@@ -130,7 +132,8 @@ public final class Shape {
                 request.getShareMilli() == 0 ? DeviceRequirement.WHOLE_MILLI : request.getShareMilli(),
                 request.getVendor(),
                 request.getPartition(),
-                request.getMemoryBytes());
+                request.getMemoryBytes(),
+                request.getCapabilitiesList());
     }
 
     /** The same shape with these weights for node pressure. */

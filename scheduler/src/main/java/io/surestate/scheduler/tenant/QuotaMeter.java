@@ -1,5 +1,6 @@
 package io.surestate.scheduler.tenant;
 
+import io.surestate.api.ExpansionMemory;
 import io.surestate.api.GroupSize;
 import io.surestate.api.Quotas;
 import io.surestate.api.v1.AcceleratorModel;
@@ -102,7 +103,7 @@ public final class QuotaMeter {
     public Quantities perTask(Resources requested) {
         Map<String, Long> amounts = new LinkedHashMap<>();
         amounts.put(Quotas.CPU, requested.getCpuMillicores());
-        amounts.put(Quotas.MEMORY, requested.getMemoryBytes());
+        amounts.put(Quotas.MEMORY, ExpansionMemory.asClaimed(requested).getMemoryBytes());
         for (DeviceRequest request : requested.getDevicesList()) {
             long milli = request.getCount() * (request.getShareMilli() == 0 ? WHOLE_MILLI : request.getShareMilli());
             amounts.merge(Quotas.name(request.getKind()), milli, Long::sum);

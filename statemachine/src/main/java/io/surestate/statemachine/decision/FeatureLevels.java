@@ -91,6 +91,12 @@ public final class FeatureLevels {
     /** Nodes can belong to pools that switch them on and off, and jobs can name pools. */
     public static final int NODE_POOLS = 8;
 
+    /** Jobs can request the memory of NUMA nodes without CPUs. */
+    public static final int EXPANSION_MEMORY = 8;
+
+    /** Device requests can require capabilities. */
+    public static final int DEVICE_CAPABILITIES = 8;
+
     /** Highest level whose entries this build applies; of new clusters. */
     public static final int NEWEST = 8;
 

@@ -1,5 +1,6 @@
 package io.surestate.statemachine.ledger;
 
+import io.surestate.api.ExpansionMemory;
 import io.surestate.api.LabelSelector;
 import io.surestate.api.NodePools;
 import io.surestate.api.v1.Claim;
@@ -36,6 +37,9 @@ final class ClaimCheck {
     private final boolean grantsAllDevices;
     private final boolean checksAttestation;
     private final boolean checksPools;
+
+    private final boolean checksExpansionMemory;
+    private final boolean checksCapabilities;
     private final long timeMillis;
 
     ClaimCheck(Conflicts conflicts, StateTransaction txn) {
@@ -44,6 +48,9 @@ final class ClaimCheck {
         this.grantsAllDevices = txn.hasLevel(FeatureLevels.ALL_DEVICES);
         this.checksAttestation = txn.hasLevel(FeatureLevels.ATTESTATION);
         this.checksPools = txn.hasLevel(FeatureLevels.NODE_POOLS);
+
+        this.checksExpansionMemory = txn.hasLevel(FeatureLevels.EXPANSION_MEMORY);
+        this.checksCapabilities = txn.hasLevel(FeatureLevels.DEVICE_CAPABILITIES);
         this.timeMillis = txn.timeMillis();
     }
 
@@ -51,7 +58,7 @@ final class ClaimCheck {
     boolean check(Placement placement, TaskGroup group, NodeEntry node) {
         boolean selected = LabelSelector.of(group.getNodeSelectorList())
                 .matches(placement.getNode(), node.node().getSpec());
-        Resources request = group.getResources();
+        Resources request = inEffect(group.getResources());
         if (group.getExclusive()) {
             request = request.toBuilder()
                     .setCpuMillicores(
@@ -86,7 +93,18 @@ final class ClaimCheck {
 
     /** Adds conflicts; returns true if there are none. */
     boolean check(Placement placement, Resources request, NodeEntry node) {
-        return check(placement, request, node, false);
+        return check(placement, inEffect(request), node, false);
+    }
+
+    /** The request as the cluster's feature level reads it. */
+    private Resources inEffect(Resources request) {
+        Resources read = checksExpansionMemory ? ExpansionMemory.asClaimed(request) : request;
+        if (checksCapabilities) {
+            return read;
+        }
+        Resources.Builder without = read.toBuilder();
+        without.getDevicesBuilderList().forEach(DeviceRequest.Builder::clearCapabilities);
+        return without.build();
     }
 
     private boolean check(Placement placement, Resources request, NodeEntry node, boolean allDevices) {
@@ -255,6 +273,10 @@ final class ClaimCheck {
         words.add(request.getVendor());
         words.add(request.getModel() + String.join("|", request.getModelsList()));
         words.add(request.getPartition());
+        words.add(
+                request.getCapabilitiesCount() == 0
+                        ? ""
+                        : "capable of " + String.join(", ", request.getCapabilitiesList()));
         words.add(request.getMemoryBytes() == 0 ? "" : "with at least " + request.getMemoryBytes() + " bytes");
         words.add(request.getShareMilli() == 0 ? "" : request.getShareMilli() + " thousandths each");
         words.removeIf(String::isEmpty);

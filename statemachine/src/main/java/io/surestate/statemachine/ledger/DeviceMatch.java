@@ -106,6 +106,7 @@ final class DeviceMatch {
                 && (request.getModelsCount() == 0 || request.getModelsList().contains(device.getModel()))
                 && (request.getVendor().isEmpty() || device.getVendor().equals(request.getVendor()))
                 && device.getMemoryBytes() >= request.getMemoryBytes()
+                && device.getCapabilitiesList().containsAll(request.getCapabilitiesList())
                 && device.getPartition().equals(request.getPartition());
     }
 }

@@ -1,6 +1,7 @@
 package io.surestate.server.subsystem.job;
 
 import io.surestate.api.AgentFeatures;
+import io.surestate.api.Capabilities;
 import io.surestate.api.Dependency;
 import io.surestate.api.DependencyKind;
 import io.surestate.api.ElementName;
@@ -180,6 +181,12 @@ final class BatchAdmission {
         if (spec.getGroupsList().stream()
                 .anyMatch(group -> usesFabricPool(group) || group.getResources().hasPower())) {
             return FeatureLevels.DOMAIN_AMOUNTS;
+        }
+        if (spec.getGroupsList().stream().anyMatch(group -> group.getResources().getExpansionMemoryBytes() > 0)) {
+            return FeatureLevels.EXPANSION_MEMORY;
+        }
+        if (spec.getGroupsList().stream().anyMatch(group -> Capabilities.areRequired(group.getResources()))) {
+            return FeatureLevels.DEVICE_CAPABILITIES;
         }
         if (spec.getStopGraceMillis() != 0) {
             return FeatureLevels.STOP_GRACE;

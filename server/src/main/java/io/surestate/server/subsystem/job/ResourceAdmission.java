@@ -1,5 +1,6 @@
 package io.surestate.server.subsystem.job;
 
+import io.surestate.api.Capabilities;
 import io.surestate.api.CpuFrequency;
 import io.surestate.api.Names;
 import io.surestate.api.TaskSizes;
@@ -33,6 +34,8 @@ final class ResourceAdmission {
                 0,
                 LedgerLimits.CONSUMABLE_AMOUNT_MAX);
         Problems.range(field + ".storage (bytes)", request.getStorageBytes(), 0, LedgerLimits.CONSUMABLE_AMOUNT_MAX);
+        Problems.range(
+                field + ".expansionMemory (bytes)", request.getExpansionMemoryBytes(), 0, JobLimits.MEMORY_BYTES_MAX);
         Problems.range(field + ".pooledMemory (bytes)", request.getPooledMemoryBytes(), 0, JobLimits.MEMORY_BYTES_MAX);
         Problems.range(
                 field + ".pooledStorage (bytes)",
@@ -92,6 +95,7 @@ final class ResourceAdmission {
         Problems.range(field + ".memory (bytes)", request.getMemoryBytes(), 0, JobLimits.MEMORY_BYTES_MAX);
         Problems.range(field + ".share (thousandths)", request.getShareMilli(), 0, WHOLE_DEVICE_MILLI);
         models(field + ".models", request);
+        Problems.require(Capabilities.problem(field + ".capabilities", request.getCapabilitiesList()));
         return request.getShareMilli() == WHOLE_DEVICE_MILLI
                 ? request.toBuilder().clearShareMilli().build()
                 : request;

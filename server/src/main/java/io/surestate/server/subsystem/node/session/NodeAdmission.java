@@ -1,5 +1,6 @@
 package io.surestate.server.subsystem.node.session;
 
+import io.surestate.api.Capabilities;
 import io.surestate.api.ImageReference;
 import io.surestate.api.Names;
 import io.surestate.api.UsageRules;
@@ -188,6 +189,7 @@ final class NodeAdmission {
             length("spec.labels", label.getKey());
             length("spec.labels", label.getValue());
         }
+        Problems.require(Capabilities.problem(spec));
         cores(spec.getNumaList());
         devices(spec.getDevicesList());
     }
