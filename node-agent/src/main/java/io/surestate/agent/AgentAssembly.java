@@ -26,6 +26,8 @@ import io.surestate.agent.fake.FakeTelemetry;
 import io.surestate.agent.fake.SimulatedDriver;
 import io.surestate.agent.fake.SimulatedPower;
 import io.surestate.agent.fake.TaskScript;
+import io.surestate.agent.hooks.AttachJournal;
+import io.surestate.agent.hooks.PoolHooks;
 import io.surestate.agent.host.AccountMapping;
 import io.surestate.agent.host.Accounts;
 import io.surestate.agent.host.Tools;
@@ -50,9 +52,9 @@ import io.surestate.agent.supervision.ProcessDriver;
 import io.surestate.agent.telemetry.CertificateCheck;
 import io.surestate.agent.telemetry.DiskSpaceCheck;
 import io.surestate.agent.telemetry.MachineTelemetry;
+import io.surestate.agent.usage.PackageEnergy;
 import io.surestate.agent.usage.UsageMeter;
 import io.surestate.agent.watchdog.ProcessWatchdog;
-import io.surestate.agent.usage.PackageEnergy;
 import io.surestate.api.HostPort;
 import io.surestate.api.Names;
 import io.surestate.api.PortRange;
@@ -146,8 +148,10 @@ final class AgentAssembly {
                 set(config.nodeName()),
                 dataDir.nodeId(random),
                 tls.isPresent() ? dataDir.jobTokenKey() : ByteString.EMPTY);
+        AttachJournal attached = new AttachJournal(dataDir.path().resolve("attachments"));
         DeviceWatch devices = new DeviceWatch(
-                MachineSpec.discover(config, proc, hostname(proc)),
+                MachineSpec.discover(
+                        config, proc, hostname(proc), dataDir.path().resolve("own-memory"), attached),
                 sources,
                 dataDir.path().resolve("devices"));
         DevicePolling.start(devices, sources, threads);
@@ -202,13 +206,21 @@ final class AgentAssembly {
                         scans.table().identify(ProcessHandle.current().pid()).orElseThrow(),
                         ownWatchdog),
                 scans.table());
+        PoolHooks pools = HooksAssembly.pools(
+                set(config.hooks()),
+                identity.nodeName(),
+                attached,
+                settings,
+                () -> devices.snapshot().spec(),
+                driver);
+        threads.repeat("detach", () -> devices.setCondition("detach", pools.problem()), AgentLimits.DEVICE_LOOK_MILLIS);
         HooksAssembly hooks = HooksAssembly.of(
                 set(config.hooks()),
                 identity.nodeName(),
                 dataDir.path().resolve("hooks"),
                 settings,
                 () -> devices.snapshot().spec(),
-                driver);
+                pools);
         ClusterClient client = client();
         Set<String> running = ConcurrentHashMap.newKeySet();
         OutputStreams output = new OutputStreams(

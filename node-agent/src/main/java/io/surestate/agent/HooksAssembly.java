@@ -4,11 +4,14 @@ import static io.surestate.agent.AgentConfig.set;
 
 import io.surestate.agent.core.NodeHealthService;
 import io.surestate.agent.driver.TaskDriver;
+import io.surestate.agent.hooks.AttachJournal;
 import io.surestate.agent.hooks.HealthChecks;
 import io.surestate.agent.hooks.HookHost;
 import io.surestate.agent.hooks.JobFacts;
 import io.surestate.agent.hooks.JobScripts;
 import io.surestate.agent.hooks.NodeHooks;
+import io.surestate.agent.hooks.PoolHooks;
+import io.surestate.agent.hooks.PoolScripts;
 import io.surestate.agent.hooks.Repairs;
 import io.surestate.agent.host.Account;
 import io.surestate.agent.host.DurableFiles;
@@ -75,6 +78,29 @@ record HooksAssembly(TaskDriver driver, NodeHealthService health) {
                         new JobFacts(node, task -> account(settings, task))),
                 tasks);
         return new HooksAssembly(hooks.driver(), hooks);
+    }
+
+    /** Runs tasks between the attach and the detach of their pooled amounts. A journal is followed even without hooks. */
+    static PoolHooks pools(
+            HooksConfig config,
+            String nodeName,
+            AttachJournal journal,
+            DriverSettings settings,
+            Supplier<NodeSpec> node,
+            TaskDriver tasks)
+            throws IOException {
+        return new PoolHooks(
+                tasks,
+                new PoolScripts(
+                        new HookHost(
+                                nodeName,
+                                settings.bootId(),
+                                journal.root(),
+                                AgentThreads.hooks("pool-hooks", JOB_HOOKS_MAX)),
+                        hook(config.attach())
+                                .flatMap(attach ->
+                                        hook(config.detach()).map(detach -> new PoolScripts.Hooks(attach, detach))),
+                        new JobFacts(node, task -> account(settings, task))));
     }
 
     private static Optional<Hook> hook(HooksConfig.@Nullable JobHook config) {

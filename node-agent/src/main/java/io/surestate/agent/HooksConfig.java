@@ -22,14 +22,18 @@ import org.jspecify.annotations.Nullable;
  * @param epilog Runs after the last task of each job on this node.
  * @param repair Runs once a node that a hook has cordoned is empty.
  * @param attestation Gets attestation evidence, in place of the kernel's configfs-tsm.
+ * @param attach Attaches an amount of a fabric pool before its task starts. Needs {@code detach}.
+ * @param detach Detaches it after the task has ended, and is repeated until it passes. Needs {@code attach}.
  */
 public record HooksConfig(
         @Nullable List<Check> checks,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable JobHook prolog,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable JobHook epilog,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Repair repair,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Attestation attestation) {
-    static final HooksConfig NONE = new HooksConfig(null, null, null, null, null);
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Attestation attestation,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable JobHook attach,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable JobHook detach) {
+    static final HooksConfig NONE = new HooksConfig(null, null, null, null, null, null, null);
 
     /**
      * One health check.
@@ -56,7 +60,7 @@ public record HooksConfig(
     }
 
     /**
-     * A prolog or an epilog.
+     * A hook that runs for a job or a task.
      *
      * @param program Absolute path of the program. Required for this hook.
      * @param timeout Time after which a run is killed and has failed; 1s to 1d. Default: {@code 5m}.
@@ -121,6 +125,12 @@ public record HooksConfig(
         }
         Optional.ofNullable(prolog).ifPresent(hook -> hook.check("hooks.prolog"));
         Optional.ofNullable(epilog).ifPresent(hook -> hook.check("hooks.epilog"));
+        Optional.ofNullable(attach).ifPresent(hook -> hook.check("hooks.attach"));
+        Optional.ofNullable(detach).ifPresent(hook -> hook.check("hooks.detach"));
+        if ((attach == null) != (detach == null)) {
+            refuse((attach == null ? "hooks.attach" : "hooks.detach")
+                    + ": missing (expected: both attach and detach, or neither)");
+        }
     }
 
     /** A mistyped path would otherwise fail as a hook does, and have the node drained and repaired. */
@@ -131,6 +141,8 @@ public record HooksConfig(
         }
         Optional.ofNullable(prolog).ifPresent(hook -> executable("prolog", hook.program()));
         Optional.ofNullable(epilog).ifPresent(hook -> executable("epilog", hook.program()));
+        Optional.ofNullable(attach).ifPresent(hook -> executable("attach", hook.program()));
+        Optional.ofNullable(detach).ifPresent(hook -> executable("detach", hook.program()));
         Optional.ofNullable(repair).ifPresent(hook -> executable("repair", hook.program()));
         Optional.ofNullable(attestation).ifPresent(hook -> executable("attestation", hook.program()));
     }

@@ -127,6 +127,7 @@ class AgentConfigTest {
                 "discovery: {plugins: [qpus]}|discovery.plugins: \"qpus\" (expected: an absolute path",
                 "discovery: {plugins: [/a/x, /b/x]}|discovery.plugins: \"/b/x\" (expected: an absolute path",
                 "discovery: {programLimit: 2h}|discovery.programLimit",
+                "hooks: {attach: {program: /a}}|hooks.detach: missing",
                 "hooks: {prolog: {program: p}}|program: \"p\" (expected: an absolute path)",
                 "hooks: {checks: [{name: a, program: /a}, {name: a, program: /b}]}|hooks.checks[1].name",
                 "hooks: {checks: [{name: a, program: /a, interval: 0s}]}|hooks.checks.interval",

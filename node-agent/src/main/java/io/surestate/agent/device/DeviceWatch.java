@@ -220,6 +220,11 @@ public final class DeviceWatch {
                             .noneMatch(other -> other.getName().equals(consumable.getName())))
                     .forEach(spec::addCountables);
         }
+        NicCapabilities.addTo(
+                spec,
+                all.stream()
+                        .flatMap(inventory -> inventory.part().getNicsList().stream())
+                        .toList());
         return spec.addAllDevices(new ArrayList<>(devices.values())).build();
     }
 

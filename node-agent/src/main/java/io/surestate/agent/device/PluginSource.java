@@ -65,6 +65,7 @@ public final class PluginSource implements DeviceSource {
         NodeSpec part = NodeSpec.newBuilder()
                 .addAllDevices(listing.getDevicesList())
                 .addAllLinks(listing.getLinksList())
+                .addAllNics(listing.getNicsList())
                 .addAllDomains(listing.getDomainsList())
                 .addAllLabels(listing.getLabelsList())
                 .addAllCountables(listing.getCountablesList())

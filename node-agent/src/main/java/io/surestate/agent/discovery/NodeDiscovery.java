@@ -1,5 +1,6 @@
 package io.surestate.agent.discovery;
 
+import io.surestate.api.ExpansionMemory;
 import io.surestate.api.Names;
 import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.Label;
@@ -18,14 +19,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** Builds the node spec from the machine's cores, NUMA nodes and other hardware, within the configured limits. */
 public final class NodeDiscovery {
     private static final long RESERVE_BYTES_MIN = 512L << 20;
     private static final int RESERVE_PART = 20;
-    private static final long KIBI = 1024;
 
     private final Path sysfs;
     private final Path proc;
@@ -52,8 +54,13 @@ public final class NodeDiscovery {
      * @throws IllegalArgumentException if the configuration offers what is not there
      */
     public NodeSpec discover(Machine machine) {
+        return discover(machine, MemoryLayout.read(sysfs, machine.memoryBytes()));
+    }
+
+    /** As above, with the memory that is the machine's own. */
+    public NodeSpec discover(Machine machine, MemoryLayout own) {
         NavigableSet<Integer> cores = offeredCores();
-        long memory = offeredMemory(machine.memoryBytes());
+        long memory = offeredMemory(own.totalBytes());
         NodeSpec.Builder spec = NodeSpec.newBuilder()
                 .setCpuModel(machine.cpuModel())
                 .setSockets(machine.sockets())
@@ -65,7 +72,8 @@ public final class NodeDiscovery {
                 .addAllDomains(offer.domains())
                 .addAllPcieSwitches(PcieTree.read(sysfs))
                 .addAllCaches(SysfsCaches.read(sysfs))
-                .addAllNuma(numa(cores, memory, machine.memoryBytes()));
+                .addAllNuma(numa(cores, memory, own));
+        ExpansionMemory.offer(spec);
         TreeMap<String, String> labels = new TreeMap<>();
         machine.traits().forEach(trait -> labels.put(trait.getKey(), trait.getValue()));
         labels.putAll(offer.labels());
@@ -113,24 +121,26 @@ public final class NodeDiscovery {
         return memory;
     }
 
-    private List<NumaNode> numa(NavigableSet<Integer> cores, long offeredBytes, long allBytes) {
+    private List<NumaNode> numa(NavigableSet<Integer> cores, long offeredBytes, MemoryLayout own) {
         List<NumaNode> found = new ArrayList<>();
+        double share = own.totalBytes() == 0 ? 0 : (double) offeredBytes / own.totalBytes();
+        Set<Integer> ofGpus = gpuMemoryNodes();
         for (Path directory : numaDirectories()) {
+            int id = Integer.parseInt(directory.getFileName().toString().substring("node".length()));
             NavigableSet<Integer> here = CpuList.parse("cores of " + directory, text(directory.resolve("cpulist")));
+            boolean memoryOnly = here.isEmpty() && own.of(id) > 0 && !ofGpus.contains(id);
             here.retainAll(cores);
-            if (here.isEmpty()) {
-                continue;
+            if (memoryOnly || !here.isEmpty()) {
+                found.add(NumaNode.newBuilder()
+                        .setId(id)
+                        .setSocket(memoryOnly ? -1 : socket(here.first()))
+                        .addAllCoreIds(here)
+                        .setMemoryBytes((long) (own.of(id) * share))
+                        .build());
             }
-            double share = allBytes == 0 ? 0 : (double) offeredBytes / allBytes;
-            found.add(NumaNode.newBuilder()
-                    .setId(Integer.parseInt(directory.getFileName().toString().substring("node".length())))
-                    .setSocket(socket(here.first()))
-                    .addAllCoreIds(here)
-                    .setMemoryBytes((long) (numaMemory(directory) * share))
-                    .build());
         }
         found.sort(Comparator.comparingInt(NumaNode::getId));
-        return found.isEmpty()
+        return found.stream().allMatch(numa -> numa.getCoreIdsCount() == 0)
                 ? List.of(NumaNode.newBuilder()
                         .addAllCoreIds(cores)
                         .setMemoryBytes(offeredBytes)
@@ -157,16 +167,13 @@ public final class NodeDiscovery {
         return id.isBlank() ? 0 : Math.max(0, Integer.parseInt(id.strip()));
     }
 
-    /** From a line such as {@code Node 0 MemTotal: 24684084 kB}. */
-    private static long numaMemory(Path directory) {
-        return text(directory.resolve("meminfo"))
-                .lines()
-                .filter(line -> line.contains("MemTotal:"))
-                .map(line ->
-                        line.substring(line.indexOf(':') + 1).replace("kB", "").strip())
-                .mapToLong(kibibytes -> Long.parseLong(kibibytes) * KIBI)
-                .findFirst()
-                .orElse(0);
+    /** NVIDIA's driver shows the memory of coherent GPUs as NUMA nodes without CPUs. */
+    private Set<Integer> gpuMemoryNodes() {
+        return SysfsFiles.list(proc.resolve("driver/nvidia/gpus")).stream()
+                .flatMap(gpu -> SysfsFiles.text(gpu.resolve("numa_status")).lines())
+                .filter(line -> line.matches("Node:\\s*[0-9]{1,6}"))
+                .map(line -> Integer.valueOf(line.substring("Node:".length()).strip()))
+                .collect(Collectors.toSet());
     }
 
     private static String text(Path file) {

@@ -48,4 +48,20 @@ public record KnownTask(DesiredTask desired, TaskReport report) {
     public boolean ended() {
         return TaskStates.isFinal(report.getState());
     }
+
+    /** An ended task as the servers may see it while its resources must stay allocated. */
+    public KnownTask unfinished() {
+        boolean endedItself =
+                report.getState() == TaskState.TASK_STATE_SUCCEEDED || report.getState() == TaskState.TASK_STATE_FAILED;
+        // STOPPING would tell the servers that the task did not end by itself.
+        TaskState running = report.getPid() > 0 ? TaskState.TASK_STATE_RUNNING : TaskState.TASK_STATE_STARTING;
+        return new KnownTask(
+                desired,
+                report.toBuilder()
+                        .setState(endedItself ? running : TaskState.TASK_STATE_STOPPING)
+                        .clearExitCode()
+                        .clearSignal()
+                        .clearReason()
+                        .build());
+    }
 }

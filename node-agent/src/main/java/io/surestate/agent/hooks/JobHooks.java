@@ -224,17 +224,11 @@ final class JobHooks implements TaskDriver {
         if (!task.ended()) {
             return task;
         }
-        TaskReport.Builder report = task.report().toBuilder();
-        if (!isHeld(run, task.allocationId())) {
-            return new KnownTask(task.desired(), report.setProlog(run.prolog).build());
-        }
-        // STOPPING would tell the servers that the task did not end by itself.
-        TaskState running = report.getPid() > 0 ? TaskState.TASK_STATE_RUNNING : TaskState.TASK_STATE_STARTING;
-        report.setState(endedItself(task) ? running : TaskState.TASK_STATE_STOPPING)
-                .clearExitCode()
-                .clearSignal()
-                .clearReason();
-        return new KnownTask(task.desired(), report.build());
+        return isHeld(run, task.allocationId())
+                ? task.unfinished()
+                : new KnownTask(
+                        task.desired(),
+                        task.report().toBuilder().setProlog(run.prolog).build());
     }
 
     private boolean isHeld(JobRun run, String task) {

@@ -6,11 +6,15 @@ import io.surestate.agent.cgroup.ControlGroups;
 import io.surestate.agent.cgroup.DeviceNode;
 import io.surestate.agent.environment.Confinement;
 import io.surestate.agent.environment.GrantedDevices;
+import io.surestate.agent.environment.PooledVariables;
+import io.surestate.api.ExpansionMemory;
 import io.surestate.api.v1.Claim;
 import io.surestate.api.v1.CoreShare;
 import io.surestate.api.v1.DesiredTask;
+import io.surestate.api.v1.FabricPoolType;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NumaNode;
+import io.surestate.api.v1.PooledAmount;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -89,9 +93,9 @@ public record Isolation(Optional<ControlGroups> groups, Supplier<NodeSpec> node,
         boolean wholeCores = cpuMilli == (long) cores.size() * WHOLE_CORE_MILLI;
         return new CgroupLimits(
                 cores,
-                task.getGroup().getResources().getNumaAligned() ? numaNodes(cores) : new TreeSet<>(),
+                task.getGroup().getResources().getNumaAligned() ? memoryNodes(task, cores) : new TreeSet<>(),
                 wholeCores ? 0 : cpuMilli,
-                claim.getMemoryBytes(),
+                claim.getMemoryBytes() == 0 ? 0 : claim.getMemoryBytes() + pooledMemoryBytes(task),
                 processesMax,
                 denied(task));
     }
@@ -104,6 +108,28 @@ public record Isolation(Optional<ControlGroups> groups, Supplier<NodeSpec> node,
                         .distinct()
                         .toList()
                 : List.of();
+    }
+
+    private static long pooledMemoryBytes(DesiredTask task) {
+        return task.getAllocation().getPooledList().stream()
+                .filter(amount -> amount.getType() == FabricPoolType.FABRIC_POOL_TYPE_MEMORY)
+                .mapToLong(PooledAmount::getBytes)
+                .sum();
+    }
+
+    /** The NUMA nodes without CPUs whose memory the task has asked for. */
+    List<Integer> expansionNodes(DesiredTask task) {
+        return ExpansionMemory.idsFor(task.getAllocation().getClaim(), node.get());
+    }
+
+    /** Of a task that is aligned; empty = all. */
+    private NavigableSet<Integer> memoryNodes(DesiredTask task, NavigableSet<Integer> cores) {
+        NavigableSet<Integer> nodes = numaNodes(cores);
+        if (!nodes.isEmpty()) {
+            nodes.addAll(expansionNodes(task));
+            PooledVariables.numaNode(task).ifPresent(nodes::add);
+        }
+        return nodes;
     }
 
     /** Those that its cores are in. */

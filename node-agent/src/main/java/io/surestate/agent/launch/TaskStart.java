@@ -305,6 +305,12 @@ public final class TaskStart {
         environment.put(
                 "SURESTATE_STOP_GRACE_MILLIS",
                 Long.toString(settings.stopGrace().millisFor(task)));
+        List<Integer> expansion = settings.isolation().expansionNodes(task);
+        if (!expansion.isEmpty()) {
+            environment.put(
+                    "SURESTATE_EXPANSION_MEMORY_NUMA_NODES",
+                    expansion.stream().map(String::valueOf).collect(Collectors.joining(",")));
+        }
         if (task.hasGang()) {
             environment.put("SURESTATE_HOSTFILE", hostFiles(directory).hostFile());
             if (task.getGroup().getImage().isEmpty()) {

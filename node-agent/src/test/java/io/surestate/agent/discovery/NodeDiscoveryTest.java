@@ -83,6 +83,44 @@ class NodeDiscoveryTest {
         assertThat(spec.getSockets()).isPositive();
     }
 
+    private void memoryNode(int id, long gibibytes) throws IOException {
+        write("sys/devices/system/node/node" + id + "/cpulist", "");
+        write(
+                "sys/devices/system/node/node" + id + "/meminfo",
+                "Node " + id + " MemTotal: " + (gibibytes << 20) + " kB");
+    }
+
+    @Test
+    void memoryWithoutCpusIsOfferedUnlessItIsAGpus() throws IOException {
+        memoryNode(2, 16);
+        memoryNode(3, 8);
+        memoryNode(4, 0);
+        write("proc/driver/nvidia/gpus/0009:01:00.0/numa_status", "Node: 3\nStatus: online");
+
+        NodeSpec spec = discover("0", OptionalLong.of(32 * GIB));
+
+        assertThat(spec.getNumaList()).extracting(NumaNode::getId).containsExactly(0, 2);
+        assertThat(spec.getMemoryBytes()).isEqualTo(32 * GIB);
+        assertThat(spec.getCountables(0).getAmount()).isEqualTo(8 * GIB);
+    }
+
+    @Test
+    void pooledMemoryIsNotTheMachinesOwn() throws IOException {
+        Path sysfs = root.resolve("sys");
+        NodeDiscovery discovery = new NodeDiscovery(sysfs, root.resolve("proc"), offer("", OptionalLong.empty()));
+        NodeSpec before =
+                discovery.discover(MACHINE, MemoryLayout.read(sysfs, 64 * GIB).own(root.resolve("own"), false));
+        memoryNode(2, 16);
+        MemoryLayout plugged = MemoryLayout.read(sysfs, 80 * GIB);
+
+        assertThat(discovery.discover(MACHINE, plugged.own(root.resolve("own"), true)))
+                .isEqualTo(before);
+        assertThat(discovery
+                        .discover(MACHINE, plugged.own(root.resolve("own"), false))
+                        .getMemoryBytes())
+                .isEqualTo(76 * GIB);
+    }
+
     private NodeSpec discover(String cores, OptionalLong memory) {
         return new NodeDiscovery(root.resolve("sys"), root.resolve("proc"), offer(cores, memory)).discover(MACHINE);
     }

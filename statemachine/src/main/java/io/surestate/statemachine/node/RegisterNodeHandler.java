@@ -23,7 +23,7 @@ import java.util.Optional;
 /**
  * Registers an agent. The node gets a new epoch, which fences the previous agent's reports. A new boot id proves all
  * earlier tasks dead, and is accepted once the previous boot's lease has expired. Within one boot, tasks missing from
- * the inventory keep their allocations until reported ended.
+ * the inventory keep their allocations until reported ended. So do tasks with pooled amounts after a boot, which detaches nothing.
  */
 public final class RegisterNodeHandler {
     private static final HealthReport NO_HOOKS =
@@ -121,6 +121,7 @@ public final class RegisterNodeHandler {
         if (before.isPresent() && !before.get().node().getStatus().getBootId().equals(hello.getBootId())) {
             List<Allocation> dead = before.get().allocations().stream()
                     .filter(TaskReports::mayRun)
+                    .filter(allocation -> allocation.getPooledCount() == 0)
                     .toList();
             reports.lose(txn, dead, "node " + hello.getNodeName() + " booted");
         }

@@ -9,6 +9,7 @@ import io.surestate.api.v1.FabricPoolType;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.LeaseEnd;
+import io.surestate.api.v1.Node;
 import io.surestate.api.v1.PooledAmount;
 import io.surestate.api.v1.ResourceRef;
 import io.surestate.api.v1.Task;
@@ -16,8 +17,10 @@ import io.surestate.log.v1.DeleteResources;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.Outcome;
 import io.surestate.log.v1.PutResources;
+import io.surestate.log.v1.RegisterNode;
 import io.surestate.scheduler.PoolScheduler;
 import io.surestate.server.fixture.BatchCluster;
+import io.surestate.server.fixture.LoneServer;
 import io.surestate.server.subsystem.scheduling.Feasibility;
 import io.surestate.statemachine.job.LeaseExpiryPolicy;
 import io.surestate.statemachine.resource.ResourceKinds;
@@ -131,5 +134,26 @@ class FabricPoolTest {
         assertThatThrownBy(() -> cluster.submit(
                         "stop", pooled(1, 1).andThen(spec -> spec.setOnLeaseEnd(LeaseEnd.LEASE_END_STOP))))
                 .hasMessageContaining("onLeaseEnd");
+    }
+
+    @Test
+    void aRebootFreesNothingThatMayBeAttached() {
+        Consumer<JobSpec.Builder> inside = spec -> spec.getGroupsBuilder(0).addNodeSelector("name=inside");
+        cluster.submit("pooled", pooled(1, 1));
+        cluster.submit("plain", inside);
+        Node before = cluster.server.node("inside");
+        // No agent answers until the node is lost.
+        cluster.server.advance(3 * LoneServer.LEASE_MILLIS);
+
+        Outcome registered = cluster.run(Envelope.newBuilder()
+                .setRegisterNode(RegisterNode.newBuilder()
+                        .setHello(LoneServer.hello("inside", "j", 8).toBuilder()
+                                .setBootId("next")
+                                .setSpec(before.getSpec()))));
+
+        assertThat(registered.getRejected().getMessage()).isEmpty();
+        assertThat(cluster.job("plain").getStatus().getNodeLosses()).isOne();
+        assertThat(cluster.job("pooled").getStatus().getNodeLosses()).isZero();
+        assertThat(delete().getRejected().getMessage()).contains("in use by job");
     }
 }

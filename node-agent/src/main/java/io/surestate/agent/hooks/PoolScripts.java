@@ -1,0 +1,111 @@
+package io.surestate.agent.hooks;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.surestate.api.v1.DesiredTask;
+import io.surestate.api.v1.FabricPoolType;
+import io.surestate.api.v1.PooledAmount;
+import io.surestate.daemon.Hook;
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the attach and detach hooks of a task's amounts off the agent thread. Nothing is attached that the journal does not have.
+ *
+ * @param hooks empty = none are configured
+ */
+public record PoolScripts(HookHost host, Optional<Hooks> hooks, JobFacts facts) {
+    private static final Logger LOG = LoggerFactory.getLogger(PoolScripts.class);
+
+    /** The operator's programs. */
+    public record Hooks(Hook attach, Hook detach) {}
+
+    AttachJournal journal() {
+        return new AttachJournal(host.root());
+    }
+
+    /** Stops at the first failure. The answers are the caller's once the result is there. */
+    CompletableFuture<Hook.Result> attach(DesiredTask task, Map<FabricPoolType, JsonNode> answers) {
+        return host.submit(() -> {
+            if (hooks.isEmpty()) {
+                return Hook.Result.of("hooks.attach: not configured on this node");
+            }
+            journal().open(task);
+            for (PooledAmount amount : task.getAllocation().getPooledList()) {
+                journal().record(task, amount.getType(), JsonNodeFactory.instance.objectNode());
+                Hook.Result result = hooks.get().attach().run(call("attach", task, amount, Map.of()));
+                String failure =
+                        result.passed() ? AttachAnswers.problem(result.answer()).orElse("") : result.failure();
+                if (!failure.isEmpty()) {
+                    return Hook.Result.of("attach of pool " + amount.getPool() + ": " + failure);
+                }
+                journal().record(task, amount.getType(), result.answer());
+                answers.put(amount.getType(), result.answer());
+            }
+            return Hook.Result.of("");
+        });
+    }
+
+    /** Tries all amounts that may be attached, the last one first. */
+    CompletableFuture<Hook.Result> detach(DesiredTask task) {
+        return host.submit(() -> {
+            List<PooledAmount> amounts = task.getAllocation().getPooledList();
+            String failure = "";
+            for (int i = amounts.size() - 1; i >= 0; i--) {
+                Hook.Result result = detach(task, amounts.get(i));
+                if (!result.passed()) {
+                    failure = "pool " + amounts.get(i).getPool() + ": " + result.failure();
+                }
+            }
+            return Hook.Result.of(failure);
+        });
+    }
+
+    private Hook.Result detach(DesiredTask task, PooledAmount amount) throws IOException {
+        if (!journal().mayBeAttached(task, amount.getType())) {
+            return Hook.Result.of("");
+        }
+        if (hooks.isEmpty()) {
+            return Hook.Result.of("hooks.detach: not configured on this node");
+        }
+        Hook.Result result = hooks.get()
+                .detach()
+                .run(call("detach", task, amount, Map.of("attached", journal().answer(task, amount.getType()))));
+        if (result.passed()) {
+            journal().detached(task, amount.getType());
+        }
+        return result;
+    }
+
+    private Hook.Call call(String event, DesiredTask task, PooledAmount amount, Map<String, ?> more) {
+        String type = amount.getType().name().replace("FABRIC_POOL_TYPE_", "").toLowerCase(Locale.ROOT);
+        String id = task.getAllocation().getId() + "-" + type;
+        Map<String, Object> input = new TreeMap<>(facts.input(List.of(task)));
+        input.putAll(more);
+        input.putAll(Map.of("attachment", id, "pool", amount.getPool(), "type", type, "bytes", amount.getBytes()));
+        Map<String, String> environment = new TreeMap<>(facts.environment(event, List.of(task)));
+        environment.remove("SLURM_SCRIPT_CONTEXT");
+        environment.put("SURESTATE_ATTACHMENT", id);
+        environment.put("SURESTATE_POOL", amount.getPool());
+        environment.put("SURESTATE_POOL_TYPE", type);
+        environment.put("SURESTATE_POOL_BYTES", Long.toString(amount.getBytes()));
+        return host.call(event, id, journal().directory(task), input, environment);
+    }
+
+    void forget(DesiredTask task) {
+        host.threads().execute(() -> {
+            try {
+                journal().forget(task);
+            } catch (IOException e) {
+                LOG.warn("Attach journal {} not deleted: {}", journal().directory(task), e.toString());
+            }
+        });
+    }
+}
