@@ -158,7 +158,10 @@ public final class NodeGet extends ClusterCommand {
                         "L" + cache.getLevel() + " " + cache.getType() + " " + Sizes.about(cache.getSizeBytes()) + ", "
                                 + cache.getCount() + " of them"));
         spec.getNicsList()
-                .forEach(nic -> table.row("Nic:", nic.getName() + " " + NodeText.rate(nic.getBitsPerSecond())));
+                .forEach(nic -> table.row(
+                        "Nic:",
+                        nic.getName() + " " + NodeText.rate(nic.getBitsPerSecond())
+                                + NodeText.capabilities(nic.getCapabilitiesList())));
         spec.getStorageList()
                 .forEach(storage ->
                         table.row("Storage:", storage.getName() + " " + Sizes.about(storage.getCapacityBytes())));

@@ -100,11 +100,17 @@ final class NodeText {
                     + (device.getModel().isEmpty() ? "" : " " + device.getModel())
                     + (device.getPartition().isEmpty() ? "" : " " + device.getPartition())
                     + (device.getMemoryBytes() == 0 ? "" : " " + Sizes.about(device.getMemoryBytes()))
+                    + capabilities(device.getCapabilitiesList())
                     + (device.getNumaNode() > 0 ? " numa " + device.getNumaNode() : "");
             ordinals.computeIfAbsent(what, key -> new ArrayList<>()).add(device.getOrdinal());
         }
         return ordinals.entrySet().stream()
                 .map(entry -> entry.getValue().size() + " x " + entry.getKey() + " (" + ranges(entry.getValue()) + ")")
                 .toList();
+    }
+
+    /** Such as {@code " [crypto, overlay]"}; empty for none. */
+    static String capabilities(List<String> names) {
+        return names.isEmpty() ? "" : " [" + String.join(", ", names) + "]";
     }
 }

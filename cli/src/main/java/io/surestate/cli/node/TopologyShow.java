@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 
 /** Shows the hardware as a tree ({@code ssctl topology show}). */
 @Command(
-        description = "Show the hardware as a tree: topology domains, nodes, NUMA nodes, devices, links.",
+        description = "Show the hardware as a tree: topology domains, nodes, NUMA nodes, devices, links, fabric pools.",
         footer = {
             "",
             "Examples:",
@@ -46,7 +46,13 @@ public final class TopologyShow extends ClusterCommand {
                 .many(
                         "nodes",
                         nodes.stream().map(NodeLists.Entry::resource).toList(),
-                        () -> TopologyTree.of(nodes, readings).show());
+                        () -> TopologyTree.of(nodes, readings)
+                                .with(FabricPoolView.of(
+                                        FabricPoolView.list(session),
+                                        nodes.stream()
+                                                .map(NodeLists.Entry::node)
+                                                .toList()))
+                                .show());
         return ExitCode.DONE;
     }
 }

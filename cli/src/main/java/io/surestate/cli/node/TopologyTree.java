@@ -1,5 +1,6 @@
 package io.surestate.cli.node;
 
+import io.surestate.api.ExpansionMemory;
 import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.Link;
 import io.surestate.api.v1.Nic;
@@ -31,14 +32,27 @@ public final class TopologyTree {
     static TopologyTree of(List<NodeLists.Entry> nodes, Map<String, Telemetry> readings) {
         TopologyTree top = new TopologyTree("");
         for (NodeLists.Entry entry : nodes) {
-            TopologyTree at = top;
-            for (Domain domain : entry.node().getSpec().getDomainsList()) {
-                at = at.branch(domain.getLevel() + " " + domain.getName());
-            }
+            TopologyTree at = top.within(entry.node().getSpec().getDomainsList());
             Telemetry reading = readings.getOrDefault(entry.node().getName(), Telemetry.getDefaultInstance());
             describe(at.branch(headline(entry)), entry.node(), reading);
         }
         return top;
+    }
+
+    /** Adds each pool under its topology domain. */
+    TopologyTree with(List<FabricPoolView> pools) {
+        for (FabricPoolView pool : pools) {
+            within(pool.place()).branch(pool.headline()).branch(pool.members());
+        }
+        return this;
+    }
+
+    private TopologyTree within(List<Domain> domains) {
+        TopologyTree at = this;
+        for (Domain domain : domains) {
+            at = at.branch(domain.getLevel() + " " + domain.getName());
+        }
+        return at;
     }
 
     private TopologyTree branch(String name) {
@@ -62,10 +76,12 @@ public final class TopologyTree {
     }
 
     private static void describe(TopologyTree at, Node node, Telemetry reading) {
+        List<NumaNode> memoryOnly = ExpansionMemory.numaNodes(node.getSpec());
         for (NumaNode numa : node.getSpec().getNumaList()) {
             at.branch("numa " + numa.getId() + (numa.getSocket() < 0 ? "" : "  socket " + numa.getSocket())
                     + (numa.getCoreIdsCount() == 0 ? "" : "  cores " + NodeText.ranges(numa.getCoreIdsList()))
-                    + (numa.getMemoryBytes() == 0 ? "" : "  " + Sizes.about(numa.getMemoryBytes())));
+                    + (numa.getMemoryBytes() == 0 ? "" : "  " + Sizes.about(numa.getMemoryBytes()))
+                    + (memoryOnly.contains(numa) ? "  expansion memory" : ""));
         }
         NodeText.devices(node.getSpec().getDevicesList()).forEach(at::branch);
         reading.getDevicesList()
@@ -74,6 +90,7 @@ public final class TopologyTree {
             at.branch("nic " + nic.getName()
                     + (nic.getBitsPerSecond() == 0 ? "" : "  " + Quantity.formatBitsPerSecond(nic.getBitsPerSecond()))
                     + (nic.getRdma() ? "  rdma" : "")
+                    + NodeText.capabilities(nic.getCapabilitiesList())
                     + (nic.getNumaNode() > 0 ? "  numa " + nic.getNumaNode() : ""));
         }
         for (Link link : node.getSpec().getLinksList()) {
