@@ -135,6 +135,12 @@ final class ConstraintEffects {
         addFree(group, "memory", request.getMemoryBytes(), Words::bytes, Resources.Builder::setMemoryBytes);
         addFree(
                 group,
+                "expansionMemory",
+                request.getExpansionMemoryBytes(),
+                Words::bytes,
+                Resources.Builder::setExpansionMemoryBytes);
+        addFree(
+                group,
                 "network",
                 request.getNetworkBitsPerSecond(),
                 Words::bitRate,

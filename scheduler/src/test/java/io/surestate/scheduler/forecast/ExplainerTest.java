@@ -59,6 +59,16 @@ class ExplainerTest {
     }
 
     @Test
+    void namesExpansionMemory() {
+        Job.Builder waits = job("t", "waits", 1, 1, HOUR);
+        waits.getSpecBuilder().getGroupsBuilder(0).getResourcesBuilder().setExpansionMemoryBytes(1);
+        cluster.run(waits);
+        assertThat(explain("waits").getConstraintsList())
+                .extracting(effect -> effect.getConstraint() + " " + effect.getExcludedNodes())
+                .contains("expansionMemory 3");
+    }
+
+    @Test
     void suggestsTheLongestTimeLimitThatBackfillsAndSaysTheSameOfADraft() {
         cluster.run(job("t", "running", 1, 8, 90 * MINUTE));
         cluster.run(job("t", "head", 2, 8, MINUTE));

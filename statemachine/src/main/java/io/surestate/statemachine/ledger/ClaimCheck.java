@@ -37,7 +37,6 @@ final class ClaimCheck {
     private final boolean grantsAllDevices;
     private final boolean checksAttestation;
     private final boolean checksPools;
-
     private final boolean checksExpansionMemory;
     private final boolean checksCapabilities;
     private final long timeMillis;
@@ -48,7 +47,6 @@ final class ClaimCheck {
         this.grantsAllDevices = txn.hasLevel(FeatureLevels.ALL_DEVICES);
         this.checksAttestation = txn.hasLevel(FeatureLevels.ATTESTATION);
         this.checksPools = txn.hasLevel(FeatureLevels.NODE_POOLS);
-
         this.checksExpansionMemory = txn.hasLevel(FeatureLevels.EXPANSION_MEMORY);
         this.checksCapabilities = txn.hasLevel(FeatureLevels.DEVICE_CAPABILITIES);
         this.timeMillis = txn.timeMillis();
