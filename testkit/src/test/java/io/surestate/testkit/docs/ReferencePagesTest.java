@@ -92,9 +92,11 @@ class ReferencePagesTest {
                 String yaml = key.getKey().replace(".", ":\n  ").replace("backup:", "backup:\n  dir: ''");
                 String section = yaml.startsWith("auth:") ? "auth: {}" : "";
                 if (yaml.startsWith("hooks:")) {
-                    // A hook is refused without its program.
+                    // A hook is refused without its program, and attach and detach without each other.
                     String[] path = key.getKey().split("\\.", -1);
-                    section = "hooks:\n  " + path[1] + ":\n    program: /p";
+                    String partner = Map.of("attach", "detach: {program: /p}", "detach", "attach: {program: /p}")
+                            .getOrDefault(path[1], "");
+                    section = "hooks:\n  " + partner + "\n  " + path[1] + ":\n    program: /p";
                     yaml = section + "\n    " + path[2];
                 }
                 Record defaults = ConfigFile.read(Files.writeString(file, minimal + section), type);
