@@ -1,5 +1,7 @@
 package io.surestate.cli.simulate;
 
+import io.surestate.cli.CliException;
+import java.util.Optional;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.output.OutputFormat;
 import io.surestate.cli.output.Printer;
@@ -8,7 +10,7 @@ import io.surestate.sim.trace.TraceBounds;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** Options that measure demand forecasts and pre-allocation instead of comparing policies. */
+/** Options that measure demand forecasts, pre-allocation and node pools instead of comparing policies. */
 final class DemandOptions {
     @Option(
             names = "--forecast",
@@ -22,22 +24,39 @@ final class DemandOptions {
                     "swf: add a tenant with a recurring job, such as 16,1h,1d, and compare its start delays with and without pre-allocation.")
     private String periodic = "";
 
+    @Option(
+            names = "--pool",
+            paramLabel = "BOOT,IDLE[,WARM]",
+            description =
+                    "swf: switch nodes with this boot time, idle time and warm reserve, such as 5m,10m, and compare waste and waits with a machine that is always on; may be repeated.")
+    private List<String> pools = List.of();
+
+    @Option(names = "--node-procs", paramLabel = "N", description = "With --pool: processors of each node. Default: 1.")
+    private Optional<Integer> nodeProcessors = Optional.empty();
+
     boolean given() {
-        return forecast || !periodic.isEmpty();
+        if (nodeProcessors.isPresent() && pools.isEmpty()) {
+            throw CliException.usage("--node-procs: given without --pool (expected: both)");
+        }
+        return forecast || !periodic.isEmpty() || !pools.isEmpty();
     }
 
     /** @param others the other options that were given, of which none applies */
     void run(CliContext context, OutputFormat format, String workload, OptionValidator others) {
-        String option = forecast ? "--forecast" : "--periodic";
-        others.note("--periodic", forecast && !periodic.isEmpty(), List.of()).checkNoneWith(option);
+        String other = periodic.isEmpty() ? "--pool" : "--periodic";
+        others.note("--periodic", forecast && !periodic.isEmpty(), List.of())
+                .note("--pool", !pools.isEmpty() && (forecast || !periodic.isEmpty()), List.of())
+                .checkNoneWith(forecast ? "--forecast" : other);
         TraceFile trace = TraceFile.of("--workload", workload, List.of(TraceFile.SWF));
         Printer printer = new Printer(context.out(), format);
         if (forecast) {
             BacktestTable.print(
                     printer,
                     TraceErrors.of(trace.file(), () -> LogBacktest.read(trace.file(), TraceBounds.ordinary())));
-        } else {
-            PeriodicSimulation.run(context, printer, trace, periodic);
+        } else if (periodic.isEmpty()) {
+ PoolSimulation.run(context, printer, trace, pools, nodeProcessors.orElse(1));
+ } else {
+ PeriodicSimulation.run(context, printer, trace, periodic);
         }
     }
 }

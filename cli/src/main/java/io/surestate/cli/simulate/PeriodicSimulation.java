@@ -88,15 +88,21 @@ final class PeriodicSimulation {
         return Durations.of(OPTION, duration).toSeconds();
     }
 
-    private static void check(Workload workload, PeriodicTenant tenant, String text) {
+    /** Refuses a log that is too large for a replay on the state machine. */
+    static void checkSize(Workload workload, String option, int processorsMax) {
         JobLog log = workload.log();
         long span = log.submit(log.size() - 1) - log.submit(0);
         long longest =
                 IntStream.range(0, log.size()).mapToLong(log::requested).max().orElse(0);
-        if (workload.processors() > PeriodicReplay.PROCESSORS_MAX || Math.max(span, longest) > LOG_SECONDS_MAX) {
-            throw CliException.usage("--workload: too large for " + OPTION + " (expected: at most "
-                    + PeriodicReplay.PROCESSORS_MAX + " processors and 20 years)");
+        if (workload.processors() > processorsMax || Math.max(span, longest) > LOG_SECONDS_MAX) {
+            throw CliException.usage("--workload: too large for " + option + " (expected: at most " + processorsMax + " processors and 20 years)");
         }
+    }
+
+    private static void check(Workload workload, PeriodicTenant tenant, String text) {
+        checkSize(workload, OPTION, PeriodicReplay.PROCESSORS_MAX);
+        JobLog log = workload.log();
+        long span = log.submit(log.size() - 1) - log.submit(0);
         if (tenant.processors() > workload.processors() || span / tenant.period() > PeriodicReplay.RUNS_MAX) {
             throw CliException.usage(Names.message(
                     OPTION,

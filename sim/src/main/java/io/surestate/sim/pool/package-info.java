@@ -1,0 +1,5 @@
+/** Replays a log on a node pool. */
+@NullMarked
+package io.surestate.sim.pool;
+
+import org.jspecify.annotations.NullMarked;
