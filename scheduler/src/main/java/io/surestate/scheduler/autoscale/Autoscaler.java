@@ -9,6 +9,7 @@ import io.surestate.api.v1.PoolPhase;
 import io.surestate.log.v1.PoolChange;
 import io.surestate.log.v1.ScalePool;
 import io.surestate.scheduler.PoolScheduler;
+import io.surestate.scheduler.cluster.BackfillReservation;
 import io.surestate.scheduler.cluster.ClusterQueue;
 import io.surestate.scheduler.cluster.QueueSnapshot;
 import io.surestate.statemachine.pool.ScalePoolHandler;
@@ -70,6 +71,7 @@ public final class Autoscaler {
         GrowthPass pass = new GrowthPass(queue, pools, scheduler);
         Set<String> needed = new LinkedHashSet<>();
         pass.placed().values().forEach(needed::addAll);
+        pass.head().ifPresent(head -> needed.addAll(dueSoon(queue, head, pools)));
         Map<String, Integer> ahead = ForecastSizes.of(queue.state(), pools, forecast);
         List<ScalePool> commands = new ArrayList<>();
         for (PoolView pool : pools) {
@@ -99,6 +101,15 @@ public final class Autoscaler {
                 .setNode(entry.node().getName())
                 .setFrom(PoolMembers.member(entry))
                 .setTo(to);
+    }
+
+    /** The reserved nodes of a blocked job boot while the jobs that it waits for end, or else the whole queue would wait for them. */
+    private Set<String> dueSoon(QueueSnapshot queue, BackfillReservation head, List<PoolView> pools) {
+        long boot = pools.stream().mapToLong(PoolView::bootMillis).max().orElse(0);
+        return head.start().isPresent()
+                        && isDue(head.start().getAsLong() - queue.state().meta().getWallOffsetMillis() - boot)
+                ? head.reserved().nodes()
+                : Set.of();
     }
 
     private void followIdle(List<PoolView> pools) {

@@ -89,6 +89,11 @@ final class GrowthPass {
         return placed;
     }
 
+    /** The backfill reservation, unless its job fits. */
+    Optional<BackfillReservation> head() {
+        return head;
+    }
+
     /** The jobs that lack nodes and not quota. */
     List<Job> unplaced() {
         return unplaced;

@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -42,6 +43,9 @@ final class ProviderCalls {
     private static final long RETRY_MILLIS = 10_000;
     private static final long STATUS_MILLIS = 2_000;
     private static final long LIST_MILLIS = 60_000;
+
+    /** A confirmation of leadership is too old for a call after this, as after a pause of the process. */
+    private static final long CONFIRMED_MILLIS = 5_000;
 
     /** After this, or the boot timeout if that is shorter, a node that still runs is switched off by force. */
     private static final long SHUTDOWN_MILLIS = 120_000;
@@ -85,7 +89,7 @@ final class ProviderCalls {
         this.term = at.proposals().term();
         this.inheritedRevision = at.views().newest().revision();
         // A hook may wait one time limit for an earlier run.
-        this.inheritedUntil = now() + 2 * runner.timeLimit().toMillis();
+        this.inheritedUntil = now() + CONFIRMED_MILLIS + 2 * runner.timeLimit().toMillis();
     }
 
     void end() {
@@ -225,9 +229,10 @@ final class ProviderCalls {
     /** The call is made only after a majority has confirmed that this server still leads. */
     private void call(NodePool pool, String verb, Call call, Then then) {
         busy = true;
+        long askedNanos = at.monotonicNanos().getAsLong();
         var unused = at.readIndex()
                 .next()
-                .thenApplyAsync(confirmed -> run(call), runner.executor())
+                .thenApplyAsync(confirmed -> run(call, askedNanos), runner.executor())
                 .whenComplete((result, failure) -> at.proposals().onLoop(term, () -> {
                     ScalePool.Builder command = ScalePool.newBuilder().setPool(pool.getName());
                     if (failure != null) {
@@ -240,10 +245,11 @@ final class ProviderCalls {
                 }));
     }
 
-    private Set<String> run(Call call) {
+    private Set<String> run(Call call, long askedNanos) {
         try {
-            if (ended) {
-                throw new IOException("this server no longer leads");
+            if (ended
+                    || at.monotonicNanos().getAsLong() - askedNanos > TimeUnit.MILLISECONDS.toNanos(CONFIRMED_MILLIS)) {
+                throw new IOException("not called, since this server may not lead any more");
             }
             return call.run();
         } catch (IOException failed) {

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.eclipse.jetty.server.Request;
 
 /** Machines that start and stop at once, unless a test says otherwise. */
 final class FakeProvider implements PoolProvider {

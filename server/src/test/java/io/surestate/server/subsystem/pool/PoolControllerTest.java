@@ -293,6 +293,22 @@ class PoolControllerTest {
     }
 
     @Test
+    void theNodesOfABlockedGangBootAheadOfItsReservation() {
+        pool(pool -> {});
+        boots = false;
+        cluster.submit("running", nodes(1).andThen(spec -> spec.setTimeLimitMillis(100_000)));
+        pass(30);
+        boots = true;
+        pass(2);
+        cluster.submit("gang", nodes(4));
+        pass(60);
+        assertThat(provider.running).hasSize(1);
+        pass(20);
+        assertThat(cluster.running()).containsExactly("running");
+        assertThat(provider.running).hasSize(4);
+    }
+
+    @Test
     void backsOffWithoutCapacityAndTurnsToAnotherPool() {
         pool(pool -> {});
         provider.capacity = 0;
@@ -337,6 +353,8 @@ class PoolControllerTest {
         hangs = false;
         provider.fails = true;
         pass(3);
+        assertThat(provider.added).as("calls on an old confirmation").isEmpty();
+        pass(10);
         assertThat(status().getLastError()).isEqualTo("provider p, add: timed out");
         provider.fails = false;
         pass(15);
@@ -385,7 +403,7 @@ class PoolControllerTest {
                                 .setUncordonNode(UncordonNode.newBuilder().setNode("n1")))
                         .hasRejected())
                 .isTrue();
-        pass(2 * TIME_LIMIT_SECONDS - 2);
+        pass(2 * TIME_LIMIT_SECONDS + 3);
         assertThat(provider.running).isEmpty();
         assertThat(reason("late")).contains("pool n is switching off 1 node");
         pass(15);
