@@ -75,6 +75,11 @@ final class Faults {
         return over ? world.events().nowMillis() - overSinceMillis : 0;
     }
 
+    /** It comes back later. */
+    void crash(SimServer server) {
+        servers.crash(server);
+    }
+
     void bringBack(SimNode node) {
         nodes.bringBack(node);
     }

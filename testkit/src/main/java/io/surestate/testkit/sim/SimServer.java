@@ -124,6 +124,7 @@ final class SimServer {
                 consumer -> world.oracle().open(id, new SimLogConsumer(consumer, this::handed, this::step)));
         core.controllers()
                 .add(new PowerController(core.controllerContext(), core.agents().telemetry()::enforcedCap, loop));
+        world.pool().ifPresent(pool -> core.controllers().add(pool.controller(this, core, loop)));
         Running life = new Running(core, loop, lives);
         running = Optional.of(life);
         ((OracleLog) core.log()).start();

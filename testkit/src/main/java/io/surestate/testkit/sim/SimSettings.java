@@ -24,6 +24,7 @@ import java.util.SplittableRandom;
  * @param electionsOnly nothing fails but that leaders change and wall clocks are set
  * @param elastic many jobs have groups that grow and shrink, or spares
  * @param budgets there is a power budget and a fabric pool, and both keep changing
+ * @param pools further machines form a node pool, whose provider fails in every way
  */
 public record SimSettings(
         long seed,
@@ -49,7 +50,8 @@ public record SimSettings(
         int watchers,
         boolean electionsOnly,
         boolean elastic,
-        boolean budgets) {
+        boolean budgets,
+        boolean pools) {
     private static final int SERVERS_MIN = 3;
     private static final int ON_DISK_ONE_IN = 10;
     private static final int MANY_AGENTS_ONE_IN = 25;
@@ -86,22 +88,47 @@ public record SimSettings(
                 random.nextInt(3),
                 false,
                 false,
+                false,
                 false);
     }
 
     /** The same cluster and the same work, where leaders change and wall clocks are set all the time and nothing else fails. */
     SimSettings withElectionsOnly(long everyMillis) {
-        return with(everyMillis, 0, 0, false, Math.max(1, schedulers), true, elastic, budgets);
+        return with(everyMillis, 0, 0, false, Math.max(1, schedulers), true, elastic, budgets, pools);
     }
 
     /** The same cluster and faults, where many jobs are elastic or have spares. */
     SimSettings withElasticGangs() {
-        return with(faultEveryMillis, lossPerMille, repeatedPerMille, copies, schedulers, electionsOnly, true, budgets);
+        return with(
+                faultEveryMillis,
+                lossPerMille,
+                repeatedPerMille,
+                copies,
+                schedulers,
+                electionsOnly,
+                true,
+                budgets,
+                pools);
     }
 
     /** The same with elastic gangs, a power budget and a fabric pool. A copied machine would confirm the original's caps. */
     SimSettings withBudgets() {
-        return with(faultEveryMillis, lossPerMille, repeatedPerMille, false, schedulers, electionsOnly, true, true);
+        return with(
+                faultEveryMillis, lossPerMille, repeatedPerMille, false, schedulers, electionsOnly, true, true, pools);
+    }
+
+    /** The same with a node pool. */
+    SimSettings withPools() {
+        return with(
+                faultEveryMillis,
+                lossPerMille,
+                repeatedPerMille,
+                copies,
+                schedulers,
+                electionsOnly,
+                elastic,
+                budgets,
+                true);
     }
 
     private SimSettings with(
@@ -112,7 +139,8 @@ public record SimSettings(
             int otherSchedulers,
             boolean otherElectionsOnly,
             boolean otherElastic,
-            boolean otherBudgets) {
+            boolean otherBudgets,
+            boolean otherPools) {
         return new SimSettings(
                 seed,
                 servers,
@@ -137,6 +165,7 @@ public record SimSettings(
                 watchers,
                 otherElectionsOnly,
                 otherElastic,
-                otherBudgets);
+                otherBudgets,
+                otherPools);
     }
 }

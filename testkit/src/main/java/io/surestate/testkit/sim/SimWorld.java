@@ -32,6 +32,7 @@ final class SimWorld {
     private final List<SimWatcher> watchers = new ArrayList<>();
     private final SimOperator operator;
     private final Faults faults;
+    private final Optional<SimPool> pool;
 
     SimWorld(SimSettings settings, Path directory) {
         this.settings = settings;
@@ -52,6 +53,7 @@ final class SimWorld {
                 copies.add(new SimNode("n" + i, "n" + i + "-copy", this));
             }
         }
+        pool = settings.pools() ? Optional.of(new SimPool(this)) : Optional.empty();
         faults = new Faults(this);
         client("client");
         operator = new SimOperator(this, client("operator"), faults);
@@ -126,9 +128,15 @@ final class SimWorld {
         return copies.stream().filter(copy -> copy.name().equals(node.name())).findFirst();
     }
 
-    /** Nodes and copies. */
+    Optional<SimPool> pool() {
+        return pool;
+    }
+
+    /** Nodes, copies and the machines of the pool. */
     List<SimNode> machines() {
-        return Stream.concat(nodes.stream(), copies.stream()).toList();
+        return Stream.of(nodes, copies, pool.map(SimPool::machines).orElse(List.of()))
+                .flatMap(List::stream)
+                .toList();
     }
 
     /** What holds between ledger, leases and machines. */

@@ -94,6 +94,7 @@ public final class Simulation {
         if (settings.budgets()) {
             new SimBudgets(world).begin();
         }
+        world.pool().ifPresent(SimPool::begin);
         faults.begin();
         while (world.events().step(settings.faultMillis())) {
             world.invariants().verify();
@@ -113,7 +114,8 @@ public final class Simulation {
     private void submitJobs() {
         Random random = world.random();
         for (int i = 0; i < settings.jobs(); i++) {
-            Job plain = SimJobs.random(i, random, !settings.copies(), settings.schedulers() > 0);
+            Job anywhere = SimJobs.random(i, random, !settings.copies(), settings.schedulers() > 0);
+            Job plain = settings.pools() && random.nextBoolean() ? SimPool.named(anywhere) : anywhere;
             Job sized = settings.elastic() ? SimJobs.elastic(plain, random) : plain;
             Job varied = settings.budgets() ? SimBudgets.varied(sized, random) : sized;
             Job job = licensed() && random.nextInt(3) == 0 ? SimJobs.licensed(varied) : varied;
@@ -179,7 +181,7 @@ public final class Simulation {
             while (world.events().step(next)) {
                 world.invariants().verify();
             }
-            unfinished = world.invariants().unfinished();
+            unfinished = world.invariants().unfinished().or(() -> world.pool().flatMap(SimPool::unfinished));
         }
     }
 }

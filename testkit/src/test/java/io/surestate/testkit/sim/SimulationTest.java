@@ -149,6 +149,26 @@ class SimulationTest {
         assertThat(seen).contains("budget", "COOLING_STATE_STALE", "COOLING_STATE_FAULT", "gang-NOMINATED");
     }
 
+    @Test
+    @Tag("simulation")
+    void poolsHurtNoTaskAndLeakNoNodeWhateverTheirProviderDoes() {
+        Set<String> seen = new TreeSet<>();
+        Seeds.parse(System.getProperty("poolSeeds", "10"))
+                .mapToObj(seed -> SimSettings.of(seed).withPools())
+                .forEach(settings ->
+                        seen.addAll(Seeds.run(settings, directory).counted().keySet()));
+        assertThat(seen)
+                .contains(
+                        "pool-on",
+                        "pool-off",
+                        "pool-hang",
+                        "pool-late",
+                        "pool-lie",
+                        "pool-no-capacity",
+                        "pool-never-registers",
+                        "pool-leader-killed");
+    }
+
     private void assertGangsChange(int seeds) {
         Set<String> seen = new TreeSet<>();
         LongStream.rangeClosed(1, seeds)
