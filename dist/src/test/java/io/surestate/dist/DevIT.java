@@ -58,6 +58,18 @@ class DevIT {
     }
 
     @Test
+    void aPoolOfSimulatedNodesGrowsForAJob() throws IOException, InterruptedException {
+        int port = freePort();
+        Shell shell = new Shell(Map.of("SSCTL_SERVER", "127.0.0.1:" + port));
+        Shell.Running dev = startDev(shell, "--port " + port + " --fake-nodes 20x8 --pool", "can start 20");
+        Shell.Result ran =
+                shell.run("./ssctl job run --pool fake --count 3 --gpus 8 --env FAKE_RUN_MILLIS=1 --wait -- true", 120);
+        assertThat(ran.exit()).as(ran.output()).isZero();
+        assertThat(shell.run("./ssctl get pool fake -o yaml", 60).output()).containsPattern("off\"?: 17");
+        interrupt(shell, dev);
+    }
+
+    @Test
     void keepsItsStateOverARestartAndStopsCleanly() throws IOException, InterruptedException {
         int port = freePort();
         Shell shell = new Shell(Map.of("SSCTL_SERVER", "127.0.0.1:" + port));

@@ -41,7 +41,8 @@ import org.jspecify.annotations.Nullable;
  *     for a stopped task whose job has no {@code stopGrace}; 0s to 1h. Default: {@code 5s}.
  * @param stopGraceMax Longest time between SIGTERM and SIGKILL for any task; 0s to 1h. Default: {@code 1h}.
  * @param fakeNodes Simulate up to 20,000 nodes instead of managing this one, as {@code NODESxDEVICES}, such as
- *     {@code 1000x8}. Default: none.
+ *     {@code 1000x8}. If {@code dataDir} has a directory {@code power}, a node runs only while a file of its name is in it.
+ *     Default: none.
  * @param sysfsRoot Mount point of sysfs. Default: {@code /sys}.
  * @param discovery How devices are discovered.
  * @param address Host name or IP address at which tasks on other nodes reach this one; used for {@code MASTER_ADDR}.

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -115,6 +116,9 @@ public final class AgentMain implements Callable<Integer> {
             log.info("Starting with configuration:\n{}", ConfigFile.write(configs.get(i)));
             processes.add(new AgentAssembly(configs.get(i), scans, ownWatchdog, new SecureRandom())
                     .assemble(dataDirs.get(i)));
+            if (!Objects.requireNonNullElse(configs.get(i).fakeNodes(), "").isEmpty()) {
+                processes.get(i).switchBy(dataDirs.get(i).path().resolve("power"));
+            }
         }
         ServiceManager manager = ServiceManager.ofThisProcess();
         CountDownLatch signalled = new CountDownLatch(1);

@@ -4,8 +4,11 @@ import io.surestate.agent.core.AgentCore;
 import io.surestate.agent.core.BootClock;
 import io.surestate.agent.output.OutputStreams;
 import io.surestate.daemon.ServiceManager;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -27,6 +30,7 @@ final class AgentProcess implements AutoCloseable {
     private final OutputStreams output;
     private final List<AutoCloseable> owned;
     private final List<ScheduledFuture<?>> rounds = new ArrayList<>();
+    private Optional<FakePower> power = Optional.empty();
 
     /**
      * @param afterPoll runs on the agent thread after each poll of the cores
@@ -46,6 +50,11 @@ final class AgentProcess implements AutoCloseable {
         this.owned = List.copyOf(owned);
     }
 
+    /** Lets a pool switch the simulated nodes, if the directory exists. Only before the start. */
+    void switchBy(Path directory) {
+        power = Optional.of(directory).filter(Files::isDirectory).map(present -> new FakePower(present, cores));
+    }
+
     /** Starts the poll loop, which also pings the systemd watchdog. */
     void start(ServiceManager manager) {
         rounds.add(threads.agent()
@@ -62,6 +71,7 @@ final class AgentProcess implements AutoCloseable {
     }
 
     private void poll() {
+        power.ifPresent(nodes -> guarded(() -> nodes.poll(clock.nowMillis())));
         for (AgentCore core : cores) {
             guarded(() -> core.poll(clock.nowMillis()));
         }

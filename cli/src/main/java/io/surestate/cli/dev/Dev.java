@@ -1,6 +1,8 @@
 package io.surestate.cli.dev;
 
 import io.surestate.api.Names;
+import io.surestate.api.Words;
+import io.surestate.api.limits.PoolLimits;
 import io.surestate.api.v1.ClusterGrpc;
 import io.surestate.api.v1.GetStatusRequest;
 import io.surestate.api.v1.GetStatusResponse;
@@ -40,7 +42,8 @@ import picocli.CommandLine.Option;
             "Examples:",
             "  ssctl dev",
             "  ssctl dev --data-dir ~/surestate-dev     keep jobs and history for the next time",
-            "  ssctl dev --fake-nodes 1000x8            and a thousand simulated nodes of 8 GPUs each"
+            "  ssctl dev --fake-nodes 1000x8            and a thousand simulated nodes of 8 GPUs each",
+            "  ssctl dev --fake-nodes 100x8 --pool      which are off until jobs need them"
         })
 public final class Dev implements Callable<Integer> {
     private static final int PORTS_USED = 3;
@@ -67,6 +70,12 @@ public final class Dev implements Callable<Integer> {
     private String fakeNodes = "";
 
     @Option(
+            names = "--pool",
+            description =
+                    "With --fake-nodes: they form the node pool fake, and are on only while jobs need them. A data directory stays so.")
+    private boolean pool;
+
+    @Option(
             names = "--port",
             paramLabel = "PORT",
             description = "Client port; the next two ports are also used. Default: 7300.")
@@ -84,6 +93,10 @@ public final class Dev implements Callable<Integer> {
         checkPorts();
         if (!fakeNodes.isEmpty() && !fakeNodes.matches("[1-9][0-9]{0,5}x[0-9]{1,4}")) {
             throw CliException.usage(Names.message("--fake-nodes", fakeNodes, "nodes x devices, such as 1000x8"));
+        }
+        if (pool && (fakeNodes.isEmpty() || fakeCount() > PoolLimits.NODES_PER_POOL_MAX)) {
+            throw CliException.usage(Names.message(
+                    "--fake-nodes", fakeNodes, "with --pool, 1 to " + PoolLimits.NODES_PER_POOL_MAX + " nodes"));
         }
         boolean temporary = dataDir.isEmpty();
         Path directory = directory();
@@ -135,7 +148,16 @@ public final class Dev implements Callable<Integer> {
         // Sorts before the simulated nodes, so that tasks run on the real node while they fit.
         nodes.add(new LocalNode("dev", directory.resolve("node"), "", "", ""));
         if (!fakeNodes.isEmpty()) {
-            nodes.add(new LocalNode("fake", directory.resolve("fake-nodes"), "", "", fakeNodes));
+            LocalNode fakes = new LocalNode(FakePool.NAME, directory.resolve("fake-nodes"), "", "", fakeNodes);
+            pool |= Files.isDirectory(fakes.power());
+            if (pool) {
+                try {
+                    Files.createDirectories(fakes.power());
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            }
+            nodes.add(fakes);
         }
         return nodes;
     }
@@ -167,8 +189,20 @@ public final class Dev implements Callable<Integer> {
         }
     }
 
+    private int fakeCount() {
+        return Integer.parseInt(fakeNodes.substring(0, fakeNodes.indexOf('x')));
+    }
+
     private void announceFakes(Poller until, Session session) {
-        int wanted = Integer.parseInt(fakeNodes.substring(0, fakeNodes.indexOf('x'))) + 1;
+        if (pool) {
+            FakePool.apply(session, fakeCount(), Integer.parseInt(fakeNodes.substring(fakeNodes.indexOf('x') + 1)));
+            context.out()
+                    .println("Pool " + FakePool.NAME + " can start " + Words.counted(fakeCount(), "simulated node")
+                            + ".");
+            context.out().flush();
+            return;
+        }
+        int wanted = fakeCount() + 1;
         until.found(
                 "the simulated nodes",
                 READY_MAX.multipliedBy(2),

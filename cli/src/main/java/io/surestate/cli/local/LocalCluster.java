@@ -119,6 +119,7 @@ public final class LocalCluster implements AutoCloseable {
         Path config = write(
                 server.directory().resolve("surestated.yaml"),
                 LocalConfigs.server(plan.clusterId(), server, plan.servers(), plan.timing(), used)
+                        + LocalConfigs.poolProviders(plan.nodes())
                         + LocalConfigs.secretKeys(
                                 SecretKeyFile.create(server.directory().resolveSibling(SecretKeyFile.NAME)))
                         + plan.security()

@@ -3,9 +3,11 @@ package io.surestate.cli.local;
 import io.surestate.cli.setup.ClusterDirectory;
 import io.surestate.manifest.Quantity;
 import io.surestate.tls.TlsFiles;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** Generates the configuration files of local servers and agents. */
 final class LocalConfigs {
@@ -63,6 +65,18 @@ final class LocalConfigs {
                 .append(quoted(node.memory()))
                 .append("}\n");
         return text.toString();
+    }
+
+    /** Each agent whose simulated nodes are switched is a provider of its name. */
+    static String poolProviders(List<LocalNode> nodes) {
+        String providers = nodes.stream()
+                .filter(node -> Files.isDirectory(node.power()))
+                .map(node -> "{name: %s, simulated: %s}"
+                        .formatted(
+                                node.name(),
+                                quoted(node.power().toAbsolutePath().toString())))
+                .collect(Collectors.joining(", "));
+        return providers.isEmpty() ? "" : "poolProviders: [" + providers + "]\n";
     }
 
     static String secretKeys(Path file) {

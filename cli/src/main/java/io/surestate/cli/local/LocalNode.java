@@ -11,6 +11,11 @@ import java.nio.file.Path;
  * @param fakeNodes such as {@code 1000x8}; empty = a real node
  */
 public record LocalNode(String name, Path directory, String cores, String memory, String fakeNodes) {
+    /** If this exists, a pool switches the simulated nodes. */
+    public Path power() {
+        return data().resolve("power");
+    }
+
     Path data() {
         return directory.resolve("data");
     }

@@ -1,13 +1,13 @@
 package io.surestate.cli.simulate;
 
-import io.surestate.cli.CliException;
-import java.util.Optional;
 import io.surestate.cli.CliContext;
+import io.surestate.cli.CliException;
 import io.surestate.cli.output.OutputFormat;
 import io.surestate.cli.output.Printer;
 import io.surestate.sim.demand.LogBacktest;
 import io.surestate.sim.trace.TraceBounds;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** Options that measure demand forecasts, pre-allocation and node pools instead of comparing policies. */
@@ -54,9 +54,9 @@ final class DemandOptions {
                     printer,
                     TraceErrors.of(trace.file(), () -> LogBacktest.read(trace.file(), TraceBounds.ordinary())));
         } else if (periodic.isEmpty()) {
- PoolSimulation.run(context, printer, trace, pools, nodeProcessors.orElse(1));
- } else {
- PeriodicSimulation.run(context, printer, trace, periodic);
+            PoolSimulation.run(context, printer, trace, pools, nodeProcessors.orElse(1));
+        } else {
+            PeriodicSimulation.run(context, printer, trace, periodic);
         }
     }
 }

@@ -95,7 +95,8 @@ final class PeriodicSimulation {
         long longest =
                 IntStream.range(0, log.size()).mapToLong(log::requested).max().orElse(0);
         if (workload.processors() > processorsMax || Math.max(span, longest) > LOG_SECONDS_MAX) {
-            throw CliException.usage("--workload: too large for " + option + " (expected: at most " + processorsMax + " processors and 20 years)");
+            throw CliException.usage("--workload: too large for " + option + " (expected: at most " + processorsMax
+                    + " processors and 20 years)");
         }
     }
 

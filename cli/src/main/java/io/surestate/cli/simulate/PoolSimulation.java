@@ -47,7 +47,8 @@ final class PoolSimulation {
                 trace.file(), () -> SwfLogs.whole(trace.file(), OptionalInt.empty(), TraceBounds.ordinary()));
         PeriodicSimulation.checkSize(workload, OPTION, PoolLimits.NODES_PER_POOL_MAX);
         int nodes = PoolReplay.nodes(workload, nodeProcessors);
-        List<PoolSetting> settings = pools.stream().map(text -> setting(text, nodes)).toList();
+        List<PoolSetting> settings =
+                pools.stream().map(text -> setting(text, nodes)).toList();
         List<Row> rows = new ArrayList<>();
         try (ProgressLine progress =
                 ProgressLine.on(context, (pools.size() + 1L) * workload.log().size(), "jobs")) {
@@ -64,8 +65,9 @@ final class PoolSimulation {
                 rows.stream()
                         .map(row -> new Resource(row.name(), (writer, json) -> fields(row, json)))
                         .toList(),
-                () -> table(rows) + "  (" + Words.counted(nodes, "node") + "; waste is powered time without a task; a shutdown takes "
-                        + PoolReplay.SHUTDOWN.toSeconds() + " s)\n");
+                () -> table(rows) + "  (" + Words.counted(nodes, "node")
+                        + "; waste is powered time without a task; a shutdown takes " + PoolReplay.SHUTDOWN.toSeconds()
+                        + " s)\n");
     }
 
     private static PoolSetting setting(String text, int nodes) {
@@ -97,7 +99,8 @@ final class PoolSimulation {
     }
 
     private static Table table(List<Row> rows) {
-        Table table = new Table("POOL", "NODE-HOURS", "WASTE", "UNUSED PROCS", "MEAN WAIT", "ADDED WAIT", "NODE STARTS");
+        Table table =
+                new Table("POOL", "NODE-HOURS", "WASTE", "UNUSED PROCS", "MEAN WAIT", "ADDED WAIT", "NODE STARTS");
         for (Row row : rows) {
             PoolOutcome outcome = row.outcome();
             table.row(

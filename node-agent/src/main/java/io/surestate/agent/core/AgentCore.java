@@ -365,6 +365,11 @@ public final class AgentCore implements AgentLink.Events {
         session = new Idle(Long.MAX_VALUE);
     }
 
+    /** After {@link #close}, registers again from then on. */
+    public void reopen(long nowMillis) {
+        session = new Idle(nowMillis);
+    }
+
     /** Registered with a leader, which answers. */
     public boolean serving() {
         return session instanceof Serving;

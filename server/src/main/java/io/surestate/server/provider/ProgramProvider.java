@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.eclipse.jetty.server.Request;
 
 /** An operator's program that speaks JSON, run as a hook. */
 record ProgramProvider(Hook hook) implements PoolProvider {

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param passwordFile File with that account's password. Default: none.
  * @param cipherSuite IPMI cipher suite, 1 to 17. Default: the choice of {@code ipmitool}.
  * @param ca Certificates to trust for Redfish. Default: those of the system.
- * @param simulated The {@code fakePowerDir} of an agent with simulated nodes. Default: none.
+ * @param simulated The directory {@code power} in the {@code dataDir} of an agent with {@code fakeNodes}. Default: none.
  * @param timeLimit Of one call; 1s to 1h. Default: {@code 1m}.
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)

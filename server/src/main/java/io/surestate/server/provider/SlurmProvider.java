@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
-import org.eclipse.jetty.server.Request;
 
 /**
  * Slurm's ResumeProgram and SuspendProgram. They cannot say what runs, so as in Slurm a node counts as off some time

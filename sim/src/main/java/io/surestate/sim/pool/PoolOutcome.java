@@ -8,4 +8,5 @@ package io.surestate.sim.pool;
  * @param unusedProcessors the part of the powered processors' time that no job held
  * @param starts of nodes
  */
-public record PoolOutcome(double nodeHours, double waste, double unusedProcessors, double meanWaitSeconds, long starts) {}
+public record PoolOutcome(
+        double nodeHours, double waste, double unusedProcessors, double meanWaitSeconds, long starts) {}

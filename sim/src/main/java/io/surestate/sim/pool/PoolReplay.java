@@ -84,7 +84,8 @@ public final class PoolReplay {
         this.node = NodeSpec.newBuilder()
                 .setMemoryBytes(1L << 30)
                 .addNuma(NumaNode.newBuilder()
-                        .addAllCoreIds(IntStream.range(0, nodeProcessors).boxed().toList()))
+                        .addAllCoreIds(
+                                IntStream.range(0, nodeProcessors).boxed().toList()))
                 .build();
         int nodes = nodes(workload, nodeProcessors);
         cluster.advance(arrival(0));
@@ -117,7 +118,9 @@ public final class PoolReplay {
         at(arrival(0), () -> submit(0));
         long nextDecision = Long.MAX_VALUE;
         while (finished < log.size()) {
-            long next = Math.min(nextDecision, events.isEmpty() ? Long.MAX_VALUE : events.element().time());
+            long next = Math.min(
+                    nextDecision,
+                    events.isEmpty() ? Long.MAX_VALUE : events.element().time());
             advance(pending.isEmpty() ? next : Math.min(next, cluster.timeMillis() + HOUR));
             while (!events.isEmpty() && events.element().time() <= cluster.timeMillis()) {
                 events.remove().work().run();

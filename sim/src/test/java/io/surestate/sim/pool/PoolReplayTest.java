@@ -1,13 +1,13 @@
 package io.surestate.sim.pool;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
 import io.surestate.sim.batch.JobLog;
 import io.surestate.sim.batch.Workload;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.within;
-
 import org.junit.jupiter.api.Test;
 
 class PoolReplayTest {
