@@ -630,6 +630,12 @@
       </properties>
     </profile>
     <profile>
+      <id>pools</id>
+      <properties>
+        <groups>pools</groups>
+      </properties>
+    </profile>
+    <profile>
       <id>packaging</id>
       <properties>
         <groups>packaging</groups>
