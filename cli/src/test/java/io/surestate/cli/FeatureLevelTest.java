@@ -50,6 +50,12 @@ class FeatureLevelTest {
     }
 
     @Test
+    void aJobWithAPoolIsNotSentToServersThatWouldIgnoreIt() {
+        assertThat(run("job", "run", "--pool", "gpu", "--", "true").err()).contains("pools", "feature level 8");
+        assertThat(cluster.submitted).isEmpty();
+    }
+
+    @Test
     void raisesTheLevel() {
         cluster.replies.put(
                 RaiseFeatureLevelRequest.class,

@@ -85,6 +85,9 @@ record Submission(Job job, boolean defaultMemory) {
         if (spec.getTrusted()) {
             return Optional.of("UNSUPPORTED: trusted: true");
         }
+        if (spec.getPoolsCount() > 0 || spec.getGroupsList().stream().anyMatch(group -> group.getPoolsCount() > 0)) {
+            return Optional.of("ILLEGAL_STATE: pools: set");
+        }
         if (spec.hasNetwork()) {
             return Optional.of("ILLEGAL_STATE: network: set");
         }
