@@ -246,7 +246,7 @@ class SimulateTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "--workload nope:x | --workload: \"nope:x\" (expected: swf:FILE, philly:FILE, gavel:FILE, openb:FILE)",
+                "--workload nope:x | --workload: \"nope:x\" (expected: swf:FILE, philly:FILE, gavel:FILE, openb:FILE, nextflow:FILE)",
                 "--workload LOG --policy slow | --policy: \"slow\" (expected: fcfs, sjf, f1, area, area-learned)",
                 "--workload LOG --backfill some | --backfill: \"some\" (expected: none, strict, easy, easy-sjbf, easy++)",
                 "--workload LOG --procs many | --procs: \"many\" (expected: a number from 1 to 2147483647)",
@@ -258,7 +258,7 @@ class SimulateTest {
                 "--workload LOG --events late | --events: \"late\" (expected: together, each, expire-first)",
                 "--workload LOG --plot curves.png | --plot: \"curves.png\" (expected: a file name that ends in .html or .svg)",
                 "--workload LOG --plot /nonexistent/a.html | --plot: \"/nonexistent/a.html\" (expected: a file in a writable directory",
-                "--workload LOG --seeds 1-2 | --seeds: not for workloads of form swf (expected: openb)",
+                "--workload LOG --seeds 1-2 | --seeds: not for workloads of form swf (expected: openb, nextflow)",
                 "--workload LOG --gpu-type v100 | --gpu-type: not for workloads of form swf (expected: gavel)",
                 "--workload philly:x --sequences 10x1024 | --sequences: not for workloads of form philly (expected: swf)",
                 "--workload gavel:/nonexistent/a --procs 4 | --throughputs: \"/nonexistent/simulation_throughputs.json\" "

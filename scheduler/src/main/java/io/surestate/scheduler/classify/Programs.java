@@ -1,7 +1,9 @@
 package io.surestate.scheduler.classify;
 
 import io.surestate.api.v1.JobType;
+import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -115,7 +117,8 @@ final class Programs {
     }
 
     static Set<String> words(String text) {
-        return Set.copyOf(List.of(text.strip().split("\\s+")));
+        return Collections.unmodifiableSet(
+                new LinkedHashSet<>(List.of(text.strip().split("\\s+"))));
     }
 
     private static void add(JobType type, String names) {

@@ -11,6 +11,7 @@ import io.surestate.scheduler.learning.JobModel;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -24,7 +25,7 @@ public final class StatedTypes implements JobModel<StatedTypes.Observation> {
 
     private final int window;
     /** The least recently stated first. */
-    private final LinkedHashMap<JobKind, Statement> byKind = new LinkedHashMap<>();
+    private final Map<JobKind, Statement> byKind = new LinkedHashMap<>();
 
     private long jobs;
 

@@ -27,9 +27,11 @@ public record Holding(String tenant, JobType type, long from, long to, int tasks
 
     /** What the tasks of a job have held: for each group, its ended and its running tasks with their mean times. */
     public static List<Holding> of(Job job, Collection<Task> tasks, QuotaMeter meter) {
-        Map<String, List<Task>> byGroup = tasks.stream()
+        Map<String, List<Task>> byGroup = new LinkedHashMap<>();
+        tasks.stream()
                 .filter(task -> task.getStartedMillis() != 0)
-                .collect(Collectors.groupingBy(Task::getGroup, LinkedHashMap::new, Collectors.toList()));
+                .forEach(task -> byGroup.computeIfAbsent(task.getGroup(), group -> new ArrayList<>())
+                        .add(task));
         List<Holding> holdings = new ArrayList<>();
         for (TaskGroup group : job.getSpec().getGroupsList()) {
             byGroup.getOrDefault(group.getName(), List.of()).stream()

@@ -1,6 +1,7 @@
 package io.surestate.scheduler.pool;
 
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
@@ -26,7 +27,7 @@ public final class Fit {
         this.devicePositions = devicePositions.clone();
         this.deviceMilli = deviceMilli.clone();
         this.named = named;
-        this.needs = Map.of();
+        this.needs = Collections.emptyMap();
     }
 
     private Fit(Fit same, Map<String, Long> needs) {

@@ -23,6 +23,7 @@ import io.surestate.statemachine.state.DomainAmount;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -135,7 +136,7 @@ public final class PowerPlanner {
     private Map<String, Long> wanted(ClusterState state, Map<String, BudgetLoad> loads) {
         if (state.pending().isEmpty()
                 || loads.values().stream().allMatch(load -> load.wattsAt(0) == load.wattsAt(CappedTask.LEVELS))) {
-            return Map.of();
+            return Collections.emptyMap();
         }
         Map<String, Long> atFloors = new TreeMap<>();
         loads.forEach((label, load) -> atFloors.put(

@@ -7,6 +7,6 @@ public interface RulePolicy {
     /** The same until the next outcome. */
     MemoryRule rule();
 
-    /** @param waste what a rule would have wasted on the task that has finished, failed attempts included */
+    /** Learns from what each rule would have wasted on the task that has finished, failed attempts included. */
     void learn(ToDoubleFunction<MemoryRule> waste);
 }

@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Recommends requests. Unlike a learned size, a request is not retried larger, so it has to suffice for nearly all jobs. Pure. */
@@ -27,11 +26,12 @@ public final class SizeAdvice {
 
     private SizeAdvice() {}
 
-    /** @param tasks of the job's current or last attempt */
+    /** One report for each group, from the tasks of the job's current or last attempt. */
     public static List<SizeReport> report(SizeModel model, SizeLimits limits, Job job, List<Task> tasks) {
         JobKind kind = JobKind.of(job);
-        Map<String, List<Task>> byGroup =
-                tasks.stream().collect(Collectors.groupingBy(Task::getGroup, TreeMap::new, Collectors.toList()));
+        Map<String, List<Task>> byGroup = new TreeMap<>();
+        tasks.forEach(task -> byGroup.computeIfAbsent(task.getGroup(), group -> new ArrayList<>())
+                .add(task));
         List<SizeReport> reports = new ArrayList<>();
         for (TaskGroup group : job.getSpec().getGroupsList()) {
             TaskSize requested = TaskSizes.requested(group);

@@ -26,7 +26,7 @@ public final class SizeModel implements JobModel<SizeModel.Observation> {
 
     private record Key(long kind, String group) {}
 
-    /** @param groups by name */
+    /** The use of one finished job, by the name of the group. */
     public record Observation(JobKind kind, Map<String, SizeSample> groups) {}
 
     /**
@@ -78,7 +78,8 @@ public final class SizeModel implements JobModel<SizeModel.Observation> {
     }
 
     synchronized History history(JobKind kind, String group, long requestedBytes) {
-        KindSizer sizer = kinds.getOrDefault(kind.tenant(), Map.of()).get(new Key(kind.fingerprint(), group));
+        KindSizer sizer =
+                kinds.getOrDefault(kind.tenant(), Collections.emptyMap()).get(new Key(kind.fingerprint(), group));
         return sizer == null
                 ? new History(List.of(), Optional.empty(), Optional.empty())
                 : new History(sizer.samples(), sizer.comparable(requestedBytes), sizer.memory(requestedBytes));

@@ -15,6 +15,7 @@ import io.surestate.statemachine.state.DomainTable;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -96,7 +97,7 @@ public final class DomainViews implements DomainOffers {
         Node node = node(name);
         Allocation.Builder granted = Allocation.newBuilder().setClaim(claim);
         if (!DomainTable.grant(amountsOf(name), node, request, granted)) {
-            return Map.of(NO_POOL, 1L);
+            return Collections.singletonMap(NO_POOL, 1L);
         }
         Allocation allocation = granted.build();
         Map<String, Long> needs = new TreeMap<>();
