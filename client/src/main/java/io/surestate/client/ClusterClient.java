@@ -81,6 +81,9 @@ public final class ClusterClient implements AutoCloseable {
                 history.forget();
                 clusterTime.forget();
             }
+            if (refused.code() == ErrorCode.ERROR_CODE_REQUEST_EXPIRED) {
+                clusterTime.forget();
+            }
             if (refused.detail().getRevision() > 0 && !refused.outcomeUnknown()) {
                 acknowledgements.answered(stamped);
             }

@@ -28,7 +28,7 @@ public final class ClusterTime {
         return known ? OptionalLong.of(carriedOn()) : OptionalLong.empty();
     }
 
-    /** A restored cluster goes on from the time of its backup. */
+    /** Drops an estimate that proved wrong; a restored cluster, for one, goes on from the time of its backup. */
     synchronized void forget() {
         known = false;
     }

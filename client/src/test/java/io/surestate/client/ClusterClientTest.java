@@ -169,6 +169,16 @@ class ClusterClientTest {
     }
 
     @Test
+    void forgetsATimeThatMadeARequestExpire() {
+        first.timeMillis = 184;
+        client.call(ClusterGrpc.getGetStatusMethod(), GetStatusRequest.getDefaultInstance(), LONG);
+        first.refusals.add(FakeServer.refusal(ErrorCode.ERROR_CODE_REQUEST_EXPIRED));
+        assertThat(refused("r1", LONG).code()).isEqualTo(ErrorCode.ERROR_CODE_REQUEST_EXPIRED);
+        submit("r2", LONG);
+        assertThat(first.headers.get(1).getExpiresMillis()).isZero();
+    }
+
+    @Test
     void acknowledgesWhatItMadeTheIdsOfSixtyFourAtATime() {
         submit("mine", LONG);
         for (int i = 0; i < 64; i++) {

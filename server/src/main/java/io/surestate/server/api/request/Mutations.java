@@ -186,6 +186,10 @@ public final class Mutations {
     }
 
     private Envelope withIdentity(Envelope.Builder command, RequestHeader header, Mutation<?, ?> ask) {
+        if (!reads.newest().state().initialised()) {
+            // The clock is not seeded yet: an expiry from it would have passed if the first entry is applied meanwhile.
+            throw Refused.notInitialised();
+        }
         long now = clock.millis();
         long expires =
                 header.getExpiresMillis() == 0 ? now + ApiLimits.REQUEST_TTL_MILLIS_DEFAULT : header.getExpiresMillis();

@@ -27,6 +27,11 @@ public final class ClusterClock {
         return anchorMillis + (monotonicNanos.getAsLong() - anchorNanos) / NANOS_PER_MILLI;
     }
 
+    /** The time to report to clients, which derive the expiry of requests from it; 0 until the cluster has a time. */
+    public synchronized long reportedMillis() {
+        return anchorMillis == 0 ? 0 : millis();
+    }
+
     /** The local wall clock. */
     public long wallMillis() {
         return wallMillis.getAsLong();

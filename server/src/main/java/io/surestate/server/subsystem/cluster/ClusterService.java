@@ -297,7 +297,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                 .setServersTotal(voters.size())
                 .setVersion(registry.version())
                 .setInsecure(registry.exposed())
-                .setTimeMillis(clock.millis())
+                .setTimeMillis(clock.reportedMillis())
                 .addAllCountables(view.state().consumables().uses())
                 .build();
     }

@@ -34,6 +34,16 @@ class ClusterClockTest {
     }
 
     @Test
+    void uptimeIsNotReportedAsTheTimeOfANewCluster() {
+        apply(0);
+        pass(184);
+        assertThat(clock.reportedMillis()).isZero();
+        apply(10_000);
+        pass(5);
+        assertThat(clock.reportedMillis()).isEqualTo(10_005);
+    }
+
+    @Test
     void aFollowerGoesOnFromEachEntryThatItApplies() {
         apply(10_000);
         pass(5_000);
