@@ -17,6 +17,7 @@ import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -46,6 +47,7 @@ public final class ArchiveMain {
             List.of("nothing"));
 
     private static final String[] WARM_UP = {"job", "run", "--wait", "--timeout", "20s", "--", "true"};
+    private static final String[] WARM_UP_SERVER = {"status", "--timeout", "1m"};
     private static final int READY_ATTEMPTS = 3;
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
@@ -57,7 +59,12 @@ public final class ArchiveMain {
     /** Takes the installation directory and an empty working directory. */
     public static void main(String[] args) throws IOException {
         LogManager.getLogManager().reset();
-        runCluster(new Installation(Path.of(args[0])), Path.of(args[1]));
+        Path home = Path.of(args[0]);
+        // Server and agent are packages of their own, which a host may lack.
+        if (Files.isExecutable(home.resolve("bin/surestated"))) {
+            runCluster(
+                    new Installation(home), Path.of(args[1]), Files.isExecutable(home.resolve("bin/surestate-agent")));
+        }
         Server server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .addService(new SampleJobs())
                 .addService(new SampleNodes())
@@ -72,18 +79,25 @@ public final class ArchiveMain {
         System.exit(0);
     }
 
-    /** Runs one job; stopping the cluster waits for the archives. */
-    private static void runCluster(Installation installation, Path directory) {
+    /** Runs one job, if there is an agent; stopping the cluster waits for the archives. */
+    private static void runCluster(Installation installation, Path directory, boolean hasAgent) {
         List<Integer> ports = FreePorts.take(3);
         LocalServer server = new LocalServer("a", ports.get(0), ports.get(1), ports.get(2), directory.resolve("a"));
         LocalNode node = new LocalNode("b", directory.resolve("b"), "", "", "");
         LocalCluster.Plan plan = new LocalCluster.Plan(
-                        "archive", directory, List.of(server), List.of(node), Timeouts.ordinary(), "")
+                        "archive",
+                        directory,
+                        List.of(server),
+                        hasAgent ? List.of(node) : List.of(),
+                        Timeouts.ordinary(),
+                        "")
                 .secured(InstantSource.system());
         try (LocalCluster cluster = new LocalCluster(installation, plan)) {
             cluster.start();
             CliContext context = context(plan.clientVariable());
-            for (int i = 0; i < READY_ATTEMPTS && new Ssctl(context).run(WARM_UP) != 0; i++) {
+            for (int i = 0;
+                    i < READY_ATTEMPTS && new Ssctl(context).run(hasAgent ? WARM_UP : WARM_UP_SERVER) != 0;
+                    i++) {
                 context.pause().sleep(POLL_INTERVAL);
             }
             cluster.stop(ARCHIVE_TIMEOUT);
