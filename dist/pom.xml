@@ -189,7 +189,7 @@
                 <data>
                   <type>directory</type>
                   <src>${project.build.directory}/surestate</src>
-                  <includes>*.md,docs/**,testkit/**,conf/*.yaml,conf/examples/**,conf/providers/**,conf/prometheus/**,conf/grafana/**</includes>
+                  <includes>*.md,docs/**,testkit/**,conf/*.yaml,conf/examples/**,conf/providers/**,conf/ansible/**,conf/prometheus/**,conf/grafana/**</includes>
                   <mapper>
                     <type>perm</type>
                     <prefix>/usr/share/doc/surestate-common</prefix>

@@ -1,0 +1,16 @@
+# A host's name is its server id and node name. A host may be in both groups.
+surestate_servers:
+  hosts:
+    server-1:
+    server-2:
+    server-3:
+surestate_agents:
+  hosts:
+    node-[1:8]:
+  vars:
+    surestate_agent_config:
+      domains: [{level: rack, name: r1}]
+all:
+  vars:
+    surestate_version: 0.3.0
+    surestate_packages: "{{ inventory_dir }}/packages"

@@ -1,0 +1,18 @@
+# Required: surestate_version, and surestate_packages, the directory with that version's Debian packages.
+
+surestate_cluster_id: surestate
+# On the control machine. It holds the certificate authority and the admin token: keep it private, and back it up.
+surestate_cluster_dir: "{{ inventory_dir }}/surestate-cluster"
+surestate_ssctl: ssctl
+# Where other hosts and the control machine reach a host. Set it in the inventory.
+# surestate_address: by default ansible_host, else the host's name
+
+# Merged into surestated.yaml and surestate-agent.yaml.
+surestate_server_config: {}
+surestate_agent_config: {}
+
+# Raising the level rules out a downgrade.
+surestate_raise_feature_level: true
+
+# The agent recommends the programs that containers and network isolation need.
+surestate_install_recommends: true

@@ -1,0 +1,37 @@
+- name: Read the installed versions
+  ansible.builtin.command:
+    argv: "{{ ['dpkg-query', '--show', '--showformat=${db:Status-Status} ${Version}\n'] + surestate_package_names }}"
+  register: surestate_installed
+  changed_when: false
+  failed_when: false
+  check_mode: false
+
+- name: Install the packages
+  when: surestate_installed.rc != 0 or surestate_installed.stdout_lines | unique | list != ['installed ' ~ surestate_version]
+  vars:
+    surestate_files: "{{ surestate_package_names | map('regex_replace', '$', '_' ~ surestate_version ~ '_all.deb') | list }}"
+  block:
+    - name: Copy the packages
+      ansible.builtin.copy:
+        src: "{{ surestate_packages }}/{{ item }}"
+        dest: /var/cache/surestate/
+        mode: "0644"
+      loop: "{{ surestate_files }}"
+
+    # All at once, because they depend on each other's version. This restarts running services, and refuses a downgrade.
+    - name: Install them with their dependencies
+      ansible.builtin.command:
+        argv: >-
+          {{ ['apt-get', 'install', '--yes', '--option=Dpkg::Options::=--force-confold']
+             + (['--no-install-recommends'] if not surestate_install_recommends | bool else [])
+             + surestate_files | map('regex_replace', '^', '/var/cache/surestate/') | list }}
+      environment: {DEBIAN_FRONTEND: noninteractive}
+
+    - name: Delete the copies
+      ansible.builtin.file: {path: /var/cache/surestate, state: absent}
+
+- name: Create the directory for certificates
+  ansible.builtin.file: {path: /etc/surestate/tls, state: directory, mode: "0755"}
+
+- name: Install the certificate of the authority
+  ansible.builtin.copy: {src: "{{ surestate_host_dir }}/tls/ca.pem", dest: /etc/surestate/tls/, mode: "0644"}

@@ -1,0 +1,16 @@
+surestate_host_dir: "{{ surestate_cluster_dir }}/hosts/{{ inventory_hostname }}"
+surestate_is_server: "{{ inventory_hostname in groups.surestate_servers }}"
+surestate_is_agent: "{{ inventory_hostname in groups.surestate_agents | default([]) }}"
+surestate_package_names: >-
+  {{ ['surestate-common', 'surestate-cli']
+     + (['surestate-server'] if surestate_is_server | bool else [])
+     + (['surestate-agent'] if surestate_is_agent | bool else []) }}
+surestate_admin:
+  SSCTL_CONFIG: "{{ surestate_cluster_dir }}/ssctl.yaml"
+# NAME=ADDRESS by host, as ssctl takes it.
+surestate_hosts: >-
+  {%- set hosts = {} -%}
+  {%- for name in groups.surestate_servers + groups.surestate_agents | default([]) -%}
+  {%- set _ = hosts.update({name: name ~ '=' ~ hostvars[name].surestate_address | default(hostvars[name].ansible_host | default(name))}) -%}
+  {%- endfor -%}
+  {{ hosts }}
