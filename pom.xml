@@ -31,6 +31,7 @@
     <module>testkit</module>
     <module>bench</module>
     <module>dist</module>
+    <module>operator</module>
   </modules>
 
   <properties>
@@ -46,6 +47,7 @@
     <awaitility.version>4.3.0</awaitility.version>
     <bouncycastle.version>1.84</bouncycastle.version>
     <errorprone.version>2.42.0</errorprone.version>
+    <fabric8.version>7.5.2</fabric8.version>
     <grpc.version>1.85.1</grpc.version>
     <grpc.plugin.version>1.83.1</grpc.plugin.version>
     <gson.version>2.14.0</gson.version>
@@ -64,6 +66,7 @@
     <netty.version>4.2.18.Final</netty.version>
     <nimbus.version>10.10</nimbus.version>
     <nullaway.version>0.14.3</nullaway.version>
+    <operator-sdk.version>5.2.3</operator-sdk.version>
     <oshi.version>7.5.0</oshi.version>
     <pcollections.version>5.0.0</pcollections.version>
     <picocli.version>4.7.7</picocli.version>
@@ -639,6 +642,22 @@
       <id>packaging</id>
       <properties>
         <groups>packaging</groups>
+      </properties>
+    </profile>
+    <profile>
+      <id>kubernetes</id>
+      <properties>
+        <groups>kubernetes</groups>
+      </properties>
+    </profile>
+    <!-- Builds and tests the OCI image too: mvn verify -Pimage -->
+    <profile>
+      <id>image</id>
+      <modules>
+        <module>image</module>
+      </modules>
+      <properties>
+        <groups>image</groups>
       </properties>
     </profile>
     <profile>

@@ -21,6 +21,12 @@ public record CertifiedKey(List<X509Certificate> chain, PrivateKey key) {
         return new CertifiedKey(chain, Pem.privateKey(key, chain.get(0)));
     }
 
+    /** As {@link #read}, from PEM texts that messages call {@code source}. */
+    public static CertifiedKey parse(String source, String cert, String key) {
+        List<X509Certificate> chain = Pem.certificates(source, cert);
+        return new CertifiedKey(chain, Pem.privateKey(source, key, chain.get(0)));
+    }
+
     public X509Certificate certificate() {
         return chain.get(0);
     }

@@ -33,8 +33,12 @@ public final class Pem {
 
     /** The certificates of a file, at least one. */
     public static List<X509Certificate> certificates(Path file) {
+        return certificates(file.toString(), read(file));
+    }
+
+    static List<X509Certificate> certificates(String file, String text) {
         List<X509Certificate> certificates = new ArrayList<>();
-        for (MatchResult block : blocks(file, read(file))) {
+        for (MatchResult block : blocks(file, text)) {
             if (block.group(1).equals("CERTIFICATE")) {
                 try {
                     certificates.add(Certificates.parse(decode(block)));
@@ -51,7 +55,10 @@ public final class Pem {
 
     /** The private key of {@code certificate}, from PKCS #8, PKCS #1 or SEC 1. */
     static PrivateKey privateKey(Path file, X509Certificate certificate) {
-        String text = read(file);
+        return privateKey(file.toString(), read(file), certificate);
+    }
+
+    static PrivateKey privateKey(String file, String text, X509Certificate certificate) {
         if (text.contains("BEGIN ENCRYPTED") || text.contains("4,ENCRYPTED")) {
             throw new TlsException(file + ": encrypted (expected: a private key without a passphrase)");
         }
@@ -96,7 +103,7 @@ public final class Pem {
         return Base64.getMimeDecoder().decode(block.group(2));
     }
 
-    private static List<MatchResult> blocks(Path file, String text) {
+    private static List<MatchResult> blocks(String file, String text) {
         if (BLOCK.matcher(text).replaceAll("").contains("-----B")) {
             throw new TlsException(file + ": truncated (expected: an END line for each BEGIN line)");
         }

@@ -1,0 +1,5 @@
+/** A cluster's certificates and tokens, and the operator's connection to it. */
+@NullMarked
+package io.surestate.operator.access;
+
+import org.jspecify.annotations.NullMarked;

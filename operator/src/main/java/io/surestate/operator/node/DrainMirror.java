@@ -1,0 +1,93 @@
+package io.surestate.operator.node;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import io.surestate.api.v1.CordonNodeRequest;
+import io.surestate.api.v1.NodesGrpc;
+import io.surestate.api.v1.UncordonNodeRequest;
+import io.surestate.client.ClusterClient;
+import io.surestate.operator.access.Connections;
+import io.surestate.operator.kube.Metadata;
+import io.surestate.operator.kube.Templates;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Carries out what the {@link DrainRules} of a node say. */
+record DrainMirror(KubernetesClient kubernetes, ClusterClient client) {
+    /** Annotation of a node that the operator has cordoned. */
+    static final String CORDONED = "surestate.io/cordoned";
+
+    private static final Logger LOG = LoggerFactory.getLogger(DrainMirror.class);
+    private static final Set<String> STAYING_OWNERS = Set.of("DaemonSet", "Node", "SurestateCluster");
+
+    void mirror(String name, Optional<Node> node, DrainRules rules) {
+        if (rules.startDrain()) {
+            cordon(name, rules.drainReason(), true);
+            LOG.info("Drain started in Surestate: node={}", name);
+        } else if (rules.endDrain()) {
+            rules.replacedCordon().ifPresentOrElse(reason -> cordon(name, reason, false), () -> undrain(name));
+            LOG.info("Drain ended in Surestate: node={}", name);
+        }
+        if (node.isEmpty()) {
+            return;
+        }
+        if (rules.cordonInKubernetes() || rules.uncordonInKubernetes()) {
+            setUnschedulable(node.get(), rules.cordonInKubernetes());
+        } else if (rules.surestateDrains()) {
+            kubernetes.pods().inAnyNamespace().withField("spec.nodeName", name).list().getItems().stream()
+                    .filter(DrainMirror::evictable)
+                    .forEach(pod -> kubernetes
+                            .pods()
+                            .inNamespace(pod.getMetadata().getNamespace())
+                            .withName(pod.getMetadata().getName())
+                            .evict());
+        }
+    }
+
+    private void cordon(String name, String reason, boolean drain) {
+        client.call(
+                NodesGrpc.getCordonNodeMethod(),
+                CordonNodeRequest.newBuilder()
+                        .setName(name)
+                        .setReason(reason)
+                        .setDrain(drain)
+                        .build(),
+                Connections.TIMEOUT);
+    }
+
+    private void undrain(String name) {
+        client.call(
+                NodesGrpc.getUncordonNodeMethod(),
+                UncordonNodeRequest.newBuilder().setName(name).setDrain(true).build(),
+                Connections.TIMEOUT);
+    }
+
+    /** The resource version makes the patch fail if somebody has cordoned the node since it was read. */
+    private void setUnschedulable(Node node, boolean unschedulable) {
+        var patch = Templates.fill(
+                "node-patch",
+                Map.of("resourceVersion", node.getMetadata().getResourceVersion(), "unschedulable", unschedulable));
+        patch.withObject("/metadata/annotations").put(CORDONED, unschedulable ? "true" : null);
+        kubernetes.resource(node).patch(PatchContext.of(PatchType.JSON_MERGE), patch.toString());
+        LOG.info(
+                "Node {} in Kubernetes: node={}",
+                unschedulable ? "cordoned" : "uncordoned",
+                node.getMetadata().getName());
+    }
+
+    /** As {@code kubectl drain} without flags: pods that would not come back, or would lose local files, stay. */
+    private static boolean evictable(Pod pod) {
+        boolean comesBack = pod.getMetadata().getOwnerReferences().stream()
+                .anyMatch(owner ->
+                        Boolean.TRUE.equals(owner.getController()) && !STAYING_OWNERS.contains(owner.getKind()));
+        boolean hasLocalFiles = !Metadata.label(pod, Metadata.MANAGED_BY).equals(Metadata.OPERATOR)
+                && pod.getSpec().getVolumes().stream().anyMatch(volume -> volume.getEmptyDir() != null);
+        return comesBack && !hasLocalFiles && !pod.isMarkedForDeletion();
+    }
+}

@@ -1,0 +1,4 @@
+metadata:
+  resourceVersion: ${resourceVersion}
+spec:
+  unschedulable: ${unschedulable}
