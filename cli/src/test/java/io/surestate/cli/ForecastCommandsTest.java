@@ -102,6 +102,27 @@ class ForecastCommandsTest {
     @Test
     void saysWhenThereIsNoHistory() {
         assertThat(out("forecast --plot " + directory.resolve("empty.svg"))).startsWith("No forecast");
+        assertThat(directory.resolve("empty.svg")).doesNotExist();
+    }
+
+    @Test
+    void refusesALogInWhichThePeriodicJobCannotRecur() throws IOException {
+        assertThat(run(log(1) + " --periodic 2,1h,7d").err()).contains("too short for --periodic, with 0 runs");
+        assertThat(run(log(5) + " --periodic 2,1h,1d").err()).contains("with 5 runs");
+    }
+
+    @Test
+    void explainsWhyAPoolCanShortenTheMeanWait() throws IOException {
+        Path log = Files.writeString(directory.resolve("long.swf"), """
+                ; MaxProcs: 4
+                1 0 0 6000 4 -1 -1 4 6000 -1 1 1 1 -1 -1 -1 -1 -1
+                2 10 0 10 4 -1 -1 4 10 -1 1 1 1 -1 -1 -1 -1 -1
+                """);
+        // Always on, the waits are 0 and 5,990 s. After a boot, the short job goes first: 310 and 290 s.
+        assertThat(out("simulate --workload swf:" + log + " --pool 5m,10m"))
+                .containsPattern("300 s +-2695 s")
+                .contains("overtakes");
+        assertThat(out(log(1) + " --pool 5m,10m")).doesNotContain("overtakes");
     }
 
     @ParameterizedTest

@@ -9,14 +9,20 @@ import java.util.regex.Pattern;
 public final class CpuFrequency {
     private static final Pattern HERTZ = Pattern.compile("(?i)([0-9]{1,8}(?:\\.[0-9]{1,6})?) ?([kMG])Hz");
 
+    private static final long KILOHERTZ_MIN = 100_000;
+    private static final long KILOHERTZ_MAX = 10_000_000;
+
     private CpuFrequency() {}
 
     /** What is wrong with the text; an empty one asks for nothing. */
     public static Optional<String> problem(String field, String text) {
-        return text.matches("(?i)|low|medium|high") || HERTZ.matcher(text).matches()
+        boolean valid = text.matches("(?i)|low|medium|high")
+                || (HERTZ.matcher(text).matches()
+                        && kilohertz(text, KILOHERTZ_MIN, KILOHERTZ_MAX) == kilohertz(text, 0, Long.MAX_VALUE));
+        return valid
                 ? Optional.empty()
-                : Optional.of(
-                        Names.message(field, text, "low, medium, high, or a frequency such as 2.4GHz or 1800MHz"));
+                : Optional.of(Names.message(
+                        field, text, "low, medium, high, or a frequency of 100MHz to 10GHz, such as 2.4GHz"));
     }
 
     /** The frequency within the range of a core. */

@@ -84,7 +84,11 @@ public final class ForecastShow extends ClusterCommand {
                         .setByTenant(by.isEmpty() || by.contains(TENANT))
                         .setByType(by.contains(TYPE))
                         .build());
-        page.write(response, ForecastView::title);
+        if (response.getForecastsCount() > 0) {
+            page.write(response, ForecastView::title);
+        } else if (!plot.isEmpty()) {
+            context.err().println("ssctl: warning: " + plot + " was not written, since there is no forecast");
+        }
         printer(output).one(Resource.of("forecast", response), () -> ForecastView.of(response));
         return ExitCode.DONE;
     }

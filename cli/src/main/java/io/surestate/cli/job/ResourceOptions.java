@@ -1,5 +1,7 @@
 package io.surestate.cli.job;
 
+import io.surestate.api.CpuFrequency;
+import io.surestate.api.Names;
 import io.surestate.api.v1.AutoSize;
 import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.DeviceRequest;
@@ -215,14 +217,11 @@ final class ResourceOptions {
     /** Applies what {@link #applySize} does not. */
     void applyDetails(TaskGroup.Builder group) {
         applyAuto(group);
-        powerCap.ifPresent(text -> group.getResourcesBuilder()
-                .getPowerBuilder()
-                .setMaxWatts(quantity(Quantity::watts, "--power-cap", text)));
-        powerMin.ifPresent(text -> group.getResourcesBuilder()
-                .getPowerBuilder()
-                .setMinWatts(quantity(Quantity::watts, "--power-min", text)));
-        cpuFrequency.ifPresent(text -> group.getResourcesBuilder()
-                .setCpuFrequency(CpuFrequencies.ofSlurm(text).orElse(text)));
+        powerCap.ifPresent(
+                text -> group.getResourcesBuilder().getPowerBuilder().setMaxWatts(watts("--power-cap", text)));
+        powerMin.ifPresent(
+                text -> group.getResourcesBuilder().getPowerBuilder().setMinWatts(watts("--power-min", text)));
+        cpuFrequency.ifPresent(text -> group.getResourcesBuilder().setCpuFrequency(frequency(text)));
         expansionMemory.ifPresent(
                 text -> group.getResourcesBuilder().setExpansionMemoryBytes(bytes("--expansion-memory", text)));
         pooledMemory.ifPresent(
@@ -247,6 +246,23 @@ final class ResourceOptions {
         } else if (!gpuModels.isEmpty() || !gpuClass.isEmpty() || !gpuShare.matches("1?")) {
             throw CliException.usage("--gpus: 0 (expected: 1 or more with --gpu-model, --gpu-class or --gpu-share)");
         }
+    }
+
+    /** Zero would read as absent. */
+    private static long watts(String option, String text) {
+        long watts = quantity(Quantity::watts, option, text);
+        if (watts == 0) {
+            throw CliException.usage(Names.message(option, text, "1W or more"));
+        }
+        return watts;
+    }
+
+    private static String frequency(String text) {
+        String frequency = CpuFrequencies.ofSlurm(text).orElse(text);
+        CpuFrequency.problem("--cpu-freq", frequency).ifPresent(problem -> {
+            throw CliException.usage(problem);
+        });
+        return frequency;
     }
 
     private void applyAuto(TaskGroup.Builder group) {

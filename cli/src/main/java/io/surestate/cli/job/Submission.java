@@ -68,6 +68,7 @@ record Submission(Job job, boolean defaultMemory) {
                     submitter.warn("the nodes are too small for the default memory; each task gets "
                             + Quantity.formatBytes(memory));
                 }
+                IneffectiveRequests.warnings(job.getSpec()).forEach(submitter::warn);
                 return admitted;
             } catch (SurestateException refused) {
                 if (!defaultMemory

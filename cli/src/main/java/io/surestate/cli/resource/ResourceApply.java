@@ -49,6 +49,9 @@ public final class ResourceApply extends ClusterCommand {
         request.setHeader(session.header(mutation.requestId()));
         ResourceResults.print(
                 printer(output), session.call(ConfigurationGrpc.getApplyResourcesMethod(), request.build()));
+        context.out().flush();
+        MemberWarnings.of(session, request.getResourcesList())
+                .forEach(warning -> context.err().println("ssctl: warning: " + warning));
         return ExitCode.DONE;
     }
 }

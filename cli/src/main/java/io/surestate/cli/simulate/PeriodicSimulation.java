@@ -2,6 +2,7 @@ package io.surestate.cli.simulate;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.surestate.api.Names;
+import io.surestate.api.Words;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.CliException;
 import io.surestate.cli.input.Durations;
@@ -31,6 +32,8 @@ final class PeriodicSimulation {
     private static final double HOUR_SECONDS = 3_600;
     private static final long PERIOD_SECONDS_MIN = 60;
     private static final long PERIOD_SECONDS_MAX = 7 * 86_400;
+    /** Pre-allocation begins after five. */
+    private static final int RUNS_MIN = 6;
     /** Twenty years. */
     private static final long LOG_SECONDS_MAX = 631_152_000;
 
@@ -109,6 +112,11 @@ final class PeriodicSimulation {
                     OPTION,
                     text,
                     "at most " + workload.processors() + " processors and " + PeriodicReplay.RUNS_MAX + " runs"));
+        }
+        if (tenant.runs(span) < RUNS_MIN) {
+            throw CliException.usage("--workload: too short for " + OPTION + ", with "
+                    + Words.counted(tenant.runs(span), "run") + " (expected: at least " + RUNS_MIN
+                    + "; give a longer log or a shorter period)");
         }
     }
 

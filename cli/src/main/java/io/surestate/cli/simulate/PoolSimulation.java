@@ -67,7 +67,14 @@ final class PoolSimulation {
                         .toList(),
                 () -> table(rows) + "  (" + Words.counted(nodes, "node")
                         + "; waste is powered time without a task; a shutdown takes " + PoolReplay.SHUTDOWN.toSeconds()
-                        + " s)\n");
+                        + " s)\n" + overtaking(rows));
+    }
+
+    private static String overtaking(List<Row> rows) {
+        return rows.stream().anyMatch(row -> Math.round(row.addedWaitSeconds()) < 0)
+                ? "  (an added wait below 0: jobs started in another order, as when a short job overtakes a long one"
+                        + " whose nodes boot)\n"
+                : "";
     }
 
     private static PoolSetting setting(String text, int nodes) {

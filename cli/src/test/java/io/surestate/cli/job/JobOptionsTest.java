@@ -64,7 +64,7 @@ class JobOptionsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"2400000, 2400000kHz", "low-Medium:OnDemand, medium", "highm1, high", "Performance, ''"})
+    @CsvSource({"2400000, 2400000kHz", "low-Medium:OnDemand, medium", "highm1, high", "Performance, ''", "2400, ''"})
     void slurmsCpuFrequencyBecomesTheHighestThatItNames(String slurm, String own) {
         assertThat(submit("#!/bin/sh\n#SBATCH --cpu-freq=" + slurm + "\nx", "job submit -f -")
                         .getGroups(0)
@@ -86,6 +86,41 @@ class JobOptionsTest {
                                 "job submit -f -")
                         .getGroups(0)
                         .getResources());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"--cpu-freq 2400", "--cpu-freq 0GHz", "--cpu-freq 2400GHz", "--power-cap 0", "--power-min 0W"})
+    void refusesAFrequencyOrPowerThatNoHardwareHas(String option) {
+        atLevel(8);
+        assertThat(ssctl("", "job run " + option + " -- x").err()).contains(option.split(" ", -1)[0] + ": ");
+        assertThat(cluster.submitted).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"max", "min"})
+    void refusesZeroWattsInAJobFile(String key) {
+        atLevel(8);
+        assertThat(ssctl("{name: a, command: x, resources: {power: {" + key + ": 0W}}}", "job submit -f -")
+                        .err())
+                .contains(key);
+        assertThat(cluster.submitted).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--cpu-freq 100MHz, true",
+        "--cpu-freq 10GHz --cpu 1, false",
+        "--auto-size share, true",
+        "--auto-size share --gpus 2, true",
+        "--auto-size share --gpus 1 --count 2, true",
+        "--auto-size share --gpus 1, false"
+    })
+    void warnsOfARequestWithoutEffect(String options, boolean warns) {
+        atLevel(8);
+        CommandRun run = ssctl("", "job run " + options + " -- x");
+        assertThat(run.code()).as(run.err()).isZero();
+        assertThat(run.err().contains("has no effect")).isEqualTo(warns);
     }
 
     @Test

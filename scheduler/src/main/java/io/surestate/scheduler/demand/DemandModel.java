@@ -62,6 +62,11 @@ public final class DemandModel implements JobModel<List<Holding>> {
         }
     }
 
+    /** Whether it remembers a finished job of this tenant. */
+    public synchronized boolean knows(String tenant) {
+        return ofTenants.keySet().stream().anyMatch(series -> series.tenant().equals(tenant));
+    }
+
     private static HourlyUsage touch(Map<Series, HourlyUsage> all, Series series, int limit) {
         HourlyUsage usage = Objects.requireNonNullElseGet(all.remove(series), () -> new HourlyUsage(KEPT_HOURS));
         all.put(series, usage);

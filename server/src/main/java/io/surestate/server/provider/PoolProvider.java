@@ -18,11 +18,24 @@ public interface PoolProvider {
         }
     }
 
+    /**
+     * The nodes that a provider cannot start now.
+     *
+     * @param message its reason; may be empty
+     */
+    record NoCapacity(Set<String> nodes, String message) {
+        public static final NoCapacity NONE = new NoCapacity(Set.of(), "");
+
+        public NoCapacity {
+            nodes = Set.copyOf(nodes);
+        }
+    }
+
     /** The nodes of a pool that are known to run, at least those among the given ones. */
     Set<String> list(String pool, List<String> nodes) throws IOException;
 
-    /** Begins to start nodes, and returns those for which there is no capacity. */
-    Set<String> add(Request request) throws IOException;
+    /** Begins to start nodes, except those for which there is no capacity. */
+    NoCapacity add(Request request) throws IOException;
 
     /** Begins to stop nodes. */
     void remove(Request request) throws IOException;

@@ -14,6 +14,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.eclipse.jetty.server.Request;
 
 /**
  * Machines that are switched one by one, several at a time. One that does not answer holds up no other.
@@ -41,7 +42,7 @@ record PowerProvider(PowerSwitch power, ExecutorService threads, Duration timeLi
     }
 
     @Override
-    public Set<String> add(Request request) throws IOException {
+    public NoCapacity add(Request request) throws IOException {
         ask(request.nodes(), node -> {
                     if (power.isOff(node)) {
                         power.on(node);
@@ -49,7 +50,7 @@ record PowerProvider(PowerSwitch power, ExecutorService threads, Duration timeLi
                     return true;
                 })
                 .requireAll();
-        return Set.of();
+        return NoCapacity.NONE;
     }
 
     @Override

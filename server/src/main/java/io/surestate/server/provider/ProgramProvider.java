@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.eclipse.jetty.server.Request;
 
 /** An operator's program that speaks JSON, run as a hook. */
 record ProgramProvider(Hook hook) implements PoolProvider {
@@ -16,14 +17,14 @@ record ProgramProvider(Hook hook) implements PoolProvider {
     }
 
     @Override
-    public Set<String> add(Request request) throws IOException {
+    public NoCapacity add(Request request) throws IOException {
         Hook.Result result =
                 run("add", request.idempotencyKey(), Map.of("pool", request.pool(), "nodes", request.nodes()));
         Set<String> refused = result.answer().has("noCapacity") ? names(result, "noCapacity") : Set.of();
         if (refused.isEmpty()) {
             passed(result);
         }
-        return refused;
+        return new NoCapacity(refused, result.answer().path("message").asText(""));
     }
 
     @Override

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import org.eclipse.jetty.server.Request;
 
 /**
  * Slurm's ResumeProgram and SuspendProgram. They cannot say what runs, so as in Slurm a node counts as off some time
@@ -42,7 +43,7 @@ final class SlurmProvider implements PoolProvider {
 
     /** No job has nodes before they register, so the file lists none. */
     @Override
-    public Set<String> add(Request request) throws IOException {
+    public NoCapacity add(Request request) throws IOException {
         request.nodes().forEach(suspendedNanos::remove);
         Path file = Files.createTempFile("surestate-resume-", ".json");
         try {
@@ -51,7 +52,7 @@ final class SlurmProvider implements PoolProvider {
         } finally {
             Files.deleteIfExists(file);
         }
-        return Set.of();
+        return NoCapacity.NONE;
     }
 
     @Override

@@ -61,7 +61,7 @@ class Ec2ExampleTest {
         ec2(
                 python,
                 "create_launch_template(LaunchTemplateName='test-gpu', LaunchTemplateData={'ImageId': 'ami-1', 'InstanceType': 'm5.large'})");
-        assertThat(provider.add(request(false, "n1"))).isEmpty();
+        assertThat(provider.add(request(false, "n1")).nodes()).isEmpty();
         provider.add(request(false, "n1", "n2"));
         assertThat(ec2(python, "describe_instances()['Reservations'].__len__()"))
                 .isEqualTo("2");

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,10 +32,11 @@ class ProgramProvidersTest {
                 case $SURESTATE_HOOK in
                   list) echo '{"running": ["n1"]}' ;;
                   status) echo '{"off": ["n2"]}' ;;
-                  add) echo '{"noCapacity": ["n2"]}'; exit 1 ;;
+                  add) echo '{"noCapacity": ["n2"], "message": "sold out"}'; exit 1 ;;
                 esac
                 """, "");
-        assertThat(provider.add(request(false, "n1", "n2"))).containsExactly("n2");
+        assertThat(provider.add(request(false, "n1", "n2")))
+                .isEqualTo(new PoolProvider.NoCapacity(Set.of("n2"), "sold out"));
         provider.remove(request(true, "n1"));
         assertThat(provider.list("gpu", List.of())).containsExactly("n1");
         assertThat(provider.status("gpu", List.of("n1", "n2"))).containsExactly("n2");

@@ -12,6 +12,11 @@ public record PeriodicTenant(int processors, long run, long period) {
     private static final int JITTER_MAX = 300;
     private static final int PERIODS_PER_JITTER = 50;
 
+    /** How many runs arrive during a log of this length. */
+    public long runs(long span) {
+        return (span + period - period / 2) / period;
+    }
+
     /** Its job's time limit. */
     long limit() {
         return run + run / 2;

@@ -28,6 +28,7 @@ public record NextflowTrace(Map<String, List<SizeSample>> processes, int skipped
     public static final int TASKS_MIN = 34;
 
     private static final String NUMBER = "(\\d{1,16}(?:[.,]\\d{1,9})?)";
+    private static final Pattern GROUPED = Pattern.compile("(?<![\\d.,])[1-9]\\d{0,2}(?:,\\d{3}){1,5}(?![\\d,])");
     private static final Pattern BYTES = Pattern.compile(NUMBER + " ?(?:([KMGT])i?)?B?", Pattern.CASE_INSENSITIVE);
     private static final Pattern TIME = Pattern.compile("\\G" + NUMBER + " ?(ms|s|m|h|d|$) ?");
     private static final Map<String, Long> MILLIS =
@@ -41,16 +42,14 @@ public record NextflowTrace(Map<String, List<SizeSample>> processes, int skipped
             for (Optional<TraceRow> next = table.next(); next.isPresent(); next = table.next(), rows++) {
                 TraceRow row = next.get();
                 SizeSample task = SizeSample.ofMemory(bytes(row, "peak_rss"), bytes(row, "memory"), millis(row));
-                if (task.memoryBytes() > 0 && task.requestedBytes() > 0) {
+                if (task.memoryBytes() > 0 && task.requestedBytes() > 0 && task.millis() > 0) {
                     processes
                             .computeIfAbsent(row.name("process"), name -> new ArrayList<>())
                             .add(task);
                 }
             }
         }
-        processes
-                .values()
-                .removeIf(tasks -> tasks.size() < TASKS_MIN || tasks.stream().anyMatch(task -> task.millis() == 0));
+        processes.values().removeIf(tasks -> tasks.size() < TASKS_MIN);
         if (processes.isEmpty()) {
             throw new TraceException(file + ": " + rows + " tasks (expected: a process with at least " + TASKS_MIN
                     + " tasks that have memory, peak_rss and realtime)");
@@ -65,7 +64,7 @@ public record NextflowTrace(Map<String, List<SizeSample>> processes, int skipped
         if (isAbsent(text)) {
             return 0;
         }
-        Matcher parts = BYTES.matcher(text);
+        Matcher parts = BYTES.matcher(ungrouped(text));
         if (parts.matches()) {
             int power =
                     parts.group(2) == null ? 0 : "KMGT".indexOf(parts.group(2).toUpperCase(Locale.ROOT)) + 1;
@@ -80,17 +79,27 @@ public record NextflowTrace(Map<String, List<SizeSample>> processes, int skipped
 
     private static long millis(TraceRow row) {
         String text = row.text("realtime");
-        Matcher part = TIME.matcher(text);
+        if (isAbsent(text)) {
+            return 0;
+        }
+        String plain = ungrouped(text);
+        Matcher part = TIME.matcher(plain);
         double millis = 0;
         int end = 0;
         while (part.find()) {
             millis += number(part.group(1)) * MILLIS.getOrDefault(part.group(2), 1L);
             end = part.end();
         }
-        if (end < text.length() && !isAbsent(text)) {
+        if (end < plain.length()) {
             throw row.wrong("realtime", text, "milliseconds or a duration such as 1h 2m 3s");
         }
-        return (long) millis;
+        // Nextflow writes 0ms for a task that was faster than its clock.
+        return Math.max(1, (long) millis);
+    }
+
+    /** A comma before three digits separates thousands, since Nextflow writes fewer decimals. */
+    private static String ungrouped(String text) {
+        return GROUPED.matcher(text).replaceAll(number -> number.group().replace(",", ""));
     }
 
     private static boolean isAbsent(String text) {

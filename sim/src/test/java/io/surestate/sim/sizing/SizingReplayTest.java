@@ -31,6 +31,7 @@ class SizingReplayTest {
     @ValueSource(
             strings = {
                 "a,4294967296,1610612736,3723500\n",
+                "a,\"4,096 MB\",\"1,536.0 MB\",\"3,723,500\"\n",
                 "a,4 GB,1.5 GB,1h 2m 3.5s\r\n",
                 "a,4Gi,1536 MB,62m3500ms\n,,,\n",
                 "a,4 GB,\"1,5 GB\",3723.5s\nb,-,-,-\n"
@@ -55,6 +56,13 @@ class SizingReplayTest {
         assertThatThrownBy(() -> read(HEADING + row))
                 .isInstanceOf(TraceException.class)
                 .hasMessageContaining(message);
+    }
+
+    @Test
+    void aRowWithoutATimeCostsOnlyItself() throws IOException {
+        NextflowTrace trace = read(HEADING + "a,4 GB,1 GB,1h\n".repeat(40) + "a,4 GB,1 GB,-\na,4 GB,1 GB,0ms\n");
+        assertThat(trace.processes().get("a")).hasSize(41);
+        assertThat(trace.skipped()).isEqualTo(1);
     }
 
     @Test

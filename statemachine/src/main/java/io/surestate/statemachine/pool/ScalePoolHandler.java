@@ -77,12 +77,12 @@ public final class ScalePoolHandler {
         String name = change.getNode();
         Optional<NodeEntry> found = txn.state().node(name);
         if (found.isEmpty()) {
-            if (change.getTo() == PoolPhase.POOL_PHASE_STARTING
+            if (change.getTo() == PoolPhase.POOL_PHASE_STOPPING
                     && NodePools.covers(pool, name)
                     && txn.state().counts().nodes() < NodeLimits.NODES_MAX) {
                 Node.Builder stray =
                         PoolMembership.planned(txn, pool, name, PoolMembership.expected(txn.state(), pool));
-                txn.put(enter(txn, stray, PoolPhase.POOL_PHASE_STARTING));
+                stop(txn, pool, stray, false);
             }
             return;
         }
@@ -95,8 +95,9 @@ public final class ScalePoolHandler {
         PoolPhase from = member.getPhase();
         if (change.getTo() == PoolPhase.POOL_PHASE_STARTING && from == PoolPhase.POOL_PHASE_OFF && !entry.cordoned()) {
             txn.put(enter(txn, entry.node().toBuilder(), PoolPhase.POOL_PHASE_STARTING));
-        } else if (change.getTo() == PoolPhase.POOL_PHASE_STOPPING && mayStop(entry)) {
-            stop(txn, pool, entry, change.getFailed());
+        } else if (change.getTo() == PoolPhase.POOL_PHASE_STOPPING
+                && (mayStop(entry) || (from == PoolPhase.POOL_PHASE_OFF && !entry.cordoned()))) {
+            stop(txn, pool, entry.node().toBuilder(), change.getFailed());
         } else if (change.getTo() == PoolPhase.POOL_PHASE_OFF
                 && from == PoolPhase.POOL_PHASE_STOPPING
                 && !entry.ready()
@@ -120,10 +121,9 @@ public final class ScalePoolHandler {
         };
     }
 
-    private static void stop(StateTransaction txn, NodePool pool, NodeEntry entry, boolean failed) {
-        Node.Builder node = entry.node().toBuilder();
+    private static void stop(StateTransaction txn, NodePool pool, Node.Builder node, boolean failed) {
         NodeStatus.Builder status = node.getStatusBuilder();
-        if (PoolMembers.phase(entry) != PoolPhase.POOL_PHASE_STOPPING) {
+        if (status.getPoolMember().getPhase() != PoolPhase.POOL_PHASE_STOPPING) {
             enter(txn, node, PoolPhase.POOL_PHASE_STOPPING);
         }
         if (failed) {

@@ -23,7 +23,7 @@ public final class BudgetKind extends ResourceKind<PowerBudget> {
         long limit = budget.getLimitWatts();
         require(Names.subdomainProblem("name", budget.getName()));
         require(Ranges.problem("limit (watts)", limit, 1, BudgetLimits.WATTS_MAX));
-        require(Ranges.problem("reserved (watts)", budget.getReservedWatts(), 0, BudgetLimits.WATTS_MAX));
+        require(Ranges.problem("reserved (watts)", budget.getReservedWatts(), 0, limit));
         require(Ranges.problem("unratedNode (watts)", budget.getUnratedNodeWatts(), 0, BudgetLimits.PART_WATTS_MAX));
         require(Ranges.problem("emergencyLimit (watts)", budget.getEmergencyLimitWatts(), 0, limit));
         if (!budget.getCoolingUnit().isEmpty()) {

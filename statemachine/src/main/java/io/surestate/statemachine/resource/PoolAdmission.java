@@ -12,6 +12,7 @@ import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.limits.PoolLimits;
 import io.surestate.api.v1.Label;
 import io.surestate.api.v1.NodePool;
+import io.surestate.api.v1.NodePoolOrBuilder;
 import io.surestate.api.v1.NodeTemplate;
 import java.util.Set;
 import java.util.TreeSet;
@@ -31,6 +32,8 @@ final class PoolAdmission {
         if (!NodePools.isElastic(pool)) {
             // Its other keys stay as they are, so that a provider can be removed for a while.
             require(Ranges.problem("maximum", pool.getMaximum(), 0, PoolLimits.NODES_PER_POOL_MAX));
+            int named = pool.getNodesCount() > 0 ? pool.getNodesCount() : PoolLimits.NODES_PER_POOL_MAX;
+            floors(pool, pool.hasMaximum() ? pool.getMaximum() : named);
         } else {
             require(Names.subdomainProblem("provider", pool.getProvider()));
             scaling(admitted);
@@ -72,13 +75,17 @@ final class PoolAdmission {
         }
         int maximum = pool.hasMaximum() ? pool.getMaximum() : pool.getNodesCount();
         require(Ranges.problem("maximum", maximum, 0, listed ? pool.getNodesCount() : PoolLimits.NODES_PER_POOL_MAX));
-        require(Ranges.problem("minimum", pool.getMinimum(), 0, maximum));
-        require(Ranges.problem("warmReserve", pool.getWarmReserve(), 0, maximum));
+        floors(pool, maximum);
         pool.setMaximum(maximum)
                 .setIdleTimeMillis(time("idleTime", pool.getIdleTimeMillis(), PoolLimits.IDLE_TIME_MILLIS_DEFAULT))
                 .setBootTimeoutMillis(
                         time("bootTimeout", pool.getBootTimeoutMillis(), PoolLimits.BOOT_TIMEOUT_MILLIS_DEFAULT))
                 .setBackoffMillis(time("backoff", pool.getBackoffMillis(), PoolLimits.BACKOFF_MILLIS_DEFAULT));
+    }
+
+    private static void floors(NodePoolOrBuilder pool, int maximum) {
+        require(Ranges.problem("minimum", pool.getMinimum(), 0, maximum));
+        require(Ranges.problem("warmReserve", pool.getWarmReserve(), 0, maximum));
     }
 
     private static long time(String field, long given, long otherwise) {

@@ -14,7 +14,6 @@ import io.surestate.statemachine.pool.PoolMembership;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.PoolMembers;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -84,21 +83,30 @@ public final class PoolKind extends ResourceKind<NodePool> {
     private Optional<Outcome> overlap(ClusterState state, NodePool pool) {
         return in(state).values().stream()
                 .filter(other -> !other.getName().equals(pool.getName()))
-                .filter(other -> overlaps(pool, other))
-                .findFirst()
-                .map(other -> rejected(
-                        ErrorCode.ERROR_CODE_ILLEGAL_STATE,
-                        pool.getName(),
-                        "shares nodes with pool " + other.getName() + " (expected: each node in one pool)"));
+                .flatMap(other -> sharedNode(pool, other)
+                        .map(node -> rejected(
+                                ErrorCode.ERROR_CODE_ILLEGAL_STATE,
+                                pool.getName(),
+                                "shares node " + node + " with pool " + other.getName()
+                                        + " (expected: each node in one pool)"))
+                        .stream())
+                .findFirst();
     }
 
-    private static boolean overlaps(NodePool one, NodePool other) {
+    private static Optional<String> sharedNode(NodePool one, NodePool other) {
         if (one.getNodePrefix().isEmpty() && other.getNodePrefix().isEmpty()) {
-            return !Collections.disjoint(new TreeSet<>(one.getNodesList()), other.getNodesList());
+            return other.getNodesList().stream()
+                    .filter(new TreeSet<>(one.getNodesList())::contains)
+                    .findFirst();
         }
-        return one.getNodePrefix().equals(other.getNodePrefix())
-                || one.getNodesList().stream().anyMatch(name -> NodePools.covers(other, name))
-                || other.getNodesList().stream().anyMatch(name -> NodePools.covers(one, name));
+        if (one.getNodePrefix().equals(other.getNodePrefix())) {
+            return NodePools.names(one.toBuilder().setMaximum(1).build()).stream()
+                    .findFirst();
+        }
+        return Stream.concat(
+                        one.getNodesList().stream().filter(name -> NodePools.covers(other, name)),
+                        other.getNodesList().stream().filter(name -> NodePools.covers(one, name)))
+                .findFirst();
     }
 
     /** Removing the provider, or the name of a node that is on, is how an operator takes nodes over. */

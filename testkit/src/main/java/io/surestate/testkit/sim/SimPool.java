@@ -26,6 +26,7 @@ import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.eclipse.jetty.server.Request;
 
 /**
  * A node pool whose provider hangs, acts late, lies, runs out of capacity and starts machines without an agent. It must
@@ -110,12 +111,12 @@ final class SimPool implements PoolProvider {
     }
 
     @Override
-    public Set<String> add(Request request) throws IOException {
+    public NoCapacity add(Request request) throws IOException {
         if (fault("no-capacity")) {
-            return Set.copyOf(request.nodes());
+            return new NoCapacity(Set.copyOf(request.nodes()), "");
         }
         act(() -> request.nodes().forEach(this::powerOn));
-        return Set.of();
+        return NoCapacity.NONE;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.surestate.cli.slurm.batch;
 
+import io.surestate.api.CpuFrequency;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -12,11 +13,12 @@ public final class CpuFrequencies {
 
     private CpuFrequencies() {}
 
-    /** As a task's {@code cpuFrequency}; empty if the text names no frequency. */
+    /** As a task's {@code cpuFrequency}; empty if the text names no frequency that a processor could have. */
     public static Optional<String> ofSlurm(String text) {
         return Optional.of(FORM.matcher(text))
                 .filter(Matcher::matches)
                 .map(form -> form.group(1).toLowerCase(Locale.ROOT))
-                .map(value -> value.matches("[0-9]+") ? value + "kHz" : value.replace("m1", ""));
+                .map(value -> value.matches("[0-9]+") ? value + "kHz" : value.replace("m1", ""))
+                .filter(value -> CpuFrequency.problem("--cpu-freq", value).isEmpty());
     }
 }

@@ -48,15 +48,23 @@ public final class Step {
     /** Returns the highest exit code of the tasks. */
     public int run() {
         StepRequest request = StepRequest.of(options, job);
-        if (options.has("test-only")) {
-            return ExitCode.DONE;
-        }
         List<String> ofJobs = Stream.of(
-                        "stop-grace", "type", "begin", "deadline", "dependency", "signal", "constraint", "pty")
+                        "stop-grace",
+                        "type",
+                        "begin",
+                        "deadline",
+                        "dependency",
+                        "signal",
+                        "constraint",
+                        "pty",
+                        "cpu-freq")
                 .filter(options::has)
                 .toList();
         if (!ofJobs.isEmpty()) {
             warn("ignored in a step: --" + String.join(", --", ofJobs));
+        }
+        if (options.has("test-only")) {
+            return ExitCode.DONE;
         }
         try (Slots slots = new Slots(
                 job.state(),

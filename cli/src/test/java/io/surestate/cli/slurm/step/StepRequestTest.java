@@ -3,6 +3,7 @@ package io.surestate.cli.slurm.step;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.surestate.cli.CommandRun;
 import io.surestate.cli.slurm.batch.SbatchOptions;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,6 +34,16 @@ class StepRequestTest {
         assertThat(nodesFor()).containsExactly("n1", "n2", "n3");
         assertThat(nodesFor("-N2", "--gpus-per-node=4")).containsExactly("n2", "n3");
         assertThat(nodesFor("-N1", "--gpus-per-node=8")).containsExactly("n2");
+    }
+
+    @Test
+    void aStepSaysThatItCannotChangeTheFrequency() throws IOException {
+        nodesFor();
+        CommandRun run = CommandRun.of(
+                Map.of("SURESTATE_HOSTFILE", work + "/.surestate/hostfile"),
+                "",
+                "slurm srun --test-only --cpu-freq=low true".split(" ", -1));
+        assertThat(run.err()).contains("ignored in a step: --cpu-freq");
     }
 
     @Test

@@ -139,9 +139,13 @@ public final class PoolController implements Controller {
             present.nextDecision = decision.nextMillis();
         }
         for (ScalePool command : decision.commands()) {
-            log(command);
+            ScalePool explained = command;
+            for (ProviderCalls calls : present.calls.values()) {
+                explained = calls.withCause(explained);
+            }
+            log(explained);
             present.pending++;
-            propose(withProviderError(command), () -> present.pending--);
+            propose(withProviderError(explained), () -> present.pending--);
         }
     }
 

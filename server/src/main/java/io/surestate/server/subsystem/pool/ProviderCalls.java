@@ -8,6 +8,7 @@ import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.NodePool;
 import io.surestate.api.v1.PoolPhase;
 import io.surestate.log.v1.Envelope;
+import io.surestate.log.v1.PoolChange;
 import io.surestate.log.v1.ScalePool;
 import io.surestate.scheduler.autoscale.Autoscaler;
 import io.surestate.server.controller.ControllerContext;
@@ -28,6 +29,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,19 +60,21 @@ final class ProviderCalls {
         private long nextCall;
         private long nextStatus;
         private long quietUntil;
+        /** Of the last call to add or remove the node. */
+        private String error = "";
 
         Attempt(long intent) {
             this.intent = intent;
         }
     }
 
-    private interface Call {
-        Set<String> run() throws IOException;
+    private interface Call<T> {
+        T run() throws IOException;
     }
 
     /** Takes a call's result, which is empty if it failed, and adds to what is proposed. */
-    private interface Then {
-        void accept(Optional<Set<String>> result, ScalePool.Builder command);
+    private interface Then<T> {
+        void accept(Optional<T> result, ScalePool.Builder command);
     }
 
     private final ControllerContext at;
@@ -115,6 +119,20 @@ final class ProviderCalls {
         }
     }
 
+    /** Adds to the error of a timeout why the last call for one of its nodes failed, if it did. */
+    ScalePool withCause(ScalePool command) {
+        return command.getChangesList().stream()
+                .filter(PoolChange::getFailed)
+                .flatMap(change -> Stream.ofNullable(attempts.get(change.getNode())))
+                .map(attempt -> attempt.error)
+                .filter(error -> !error.isEmpty())
+                .findFirst()
+                .map(error -> command.toBuilder()
+                        .setError(line(command.getError() + "; " + error))
+                        .build())
+                .orElse(command);
+    }
+
     private void follow(List<NodeEntry> members) {
         Map<String, Attempt> before = attempts;
         attempts = new HashMap<>();
@@ -136,7 +154,10 @@ final class ProviderCalls {
             return;
         }
         PoolProvider.Request request = request(pool, due, false);
-        call(pool, "add", () -> runner.provider().add(request), (refused, command) -> {
+        call(pool, "add", due, () -> runner.provider().add(request), (answer, command) -> {
+            Optional<Set<String>> refused = answer.map(PoolProvider.NoCapacity::nodes);
+            String reason =
+                    answer.map(PoolProvider.NoCapacity::message).orElse("").strip();
             for (NodeEntry entry : due) {
                 boolean taken = refused.isPresent() && !has(refused, entry);
                 attempt(entry).nextCall = taken ? Long.MAX_VALUE : now() + RETRY_MILLIS;
@@ -144,7 +165,8 @@ final class ProviderCalls {
                     command.addChanges(Autoscaler.change(entry, PoolPhase.POOL_PHASE_STOPPING)
                                     .setFailed(true))
                             .setBackoff(true)
-                            .setError("no capacity for " + Words.counted(command.getChangesCount(), "node"));
+                            .setError(line("no capacity for " + Words.counted(command.getChangesCount(), "node")
+                                    + (reason.isEmpty() ? "" : ": " + reason)));
                 }
             }
         });
@@ -161,11 +183,11 @@ final class ProviderCalls {
         // A node that never registered may hang in its firmware, which ignores a request to shut down.
         boolean force = due.stream().allMatch(entry -> attempt(entry).called || !entry.registered());
         PoolProvider.Request request = request(pool, due, force);
-        Call removal = () -> {
+        Call<Set<String>> removal = () -> {
             runner.provider().remove(request);
             return Set.of();
         };
-        call(pool, "remove", removal, (done, command) -> {
+        call(pool, "remove", due, removal, (done, command) -> {
             long pause = Math.min(SHUTDOWN_MILLIS, pool.getBootTimeoutMillis());
             for (NodeEntry entry : due) {
                 Attempt attempt = attempt(entry);
@@ -194,7 +216,7 @@ final class ProviderCalls {
             return;
         }
         long asked = now();
-        call(pool, "status", () -> runner.provider().status(pool.getName(), names(due)), (off, command) -> {
+        call(pool, "status", List.of(), () -> runner.provider().status(pool.getName(), names(due)), (off, command) -> {
             for (NodeEntry entry : due) {
                 Attempt attempt = attempt(entry);
                 attempt.nextStatus = now() + (off.isPresent() ? STATUS_MILLIS : RETRY_MILLIS);
@@ -206,28 +228,40 @@ final class ProviderCalls {
         });
     }
 
-    /** A node that runs although it should be off gets one boot timeout to register, like any that starts. */
+    /**
+     * A node that runs although it should be off gets one boot timeout to register, like any that starts. Beyond the
+     * pool's maximum it is stopped at once.
+     */
     private void list(NodePool pool, List<NodeEntry> members) {
         if (nextList.getOrDefault(pool.getName(), 0L) > now()) {
             return;
         }
         List<NodeEntry> off = select(members, PoolPhase.POOL_PHASE_OFF, entry -> !entry.cordoned());
-        call(pool, "list", () -> runner.provider().list(pool.getName(), names(off)), (running, command) -> {
+        call(pool, "list", List.of(), () -> runner.provider().list(pool.getName(), names(off)), (running, command) -> {
             nextList.put(pool.getName(), now() + LIST_MILLIS);
+            ClusterState state = at.views().newest().state();
+            long room =
+                    PoolMembers.pools(state).getOrDefault(pool.getName(), pool).getMaximum()
+                            - PoolMembers.of(state, pool).stream()
+                                    .filter(entry -> PoolMembers.phase(entry) != PoolPhase.POOL_PHASE_OFF)
+                                    .count();
             off.stream()
                     .filter(entry -> has(running, entry))
-                    .forEach(entry -> command.addChanges(Autoscaler.change(entry, PoolPhase.POOL_PHASE_STARTING)));
-            ClusterState state = at.views().newest().state();
+                    .forEach(entry -> command.addChanges(Autoscaler.change(
+                            entry,
+                            command.getChangesCount() < room
+                                    ? PoolPhase.POOL_PHASE_STARTING
+                                    : PoolPhase.POOL_PHASE_STOPPING)));
             running.orElse(Set.of()).stream()
                     .filter(name -> state.node(name).isEmpty() && NodePools.covers(pool, name))
                     .sorted()
                     .limit(Math.max(0, PoolLimits.NODES_PER_POOL_MAX - members.size()))
-                    .forEach(name -> command.addChangesBuilder().setNode(name).setTo(PoolPhase.POOL_PHASE_STARTING));
+                    .forEach(name -> command.addChangesBuilder().setNode(name).setTo(PoolPhase.POOL_PHASE_STOPPING));
         });
     }
 
     /** The call is made only after a majority has confirmed that this server still leads. */
-    private void call(NodePool pool, String verb, Call call, Then then) {
+    private <T> void call(NodePool pool, String verb, List<NodeEntry> switched, Call<T> call, Then<T> then) {
         busy = true;
         long askedNanos = at.monotonicNanos().getAsLong();
         var unused = at.readIndex()
@@ -235,8 +269,9 @@ final class ProviderCalls {
                 .thenApplyAsync(confirmed -> run(call, askedNanos), runner.executor())
                 .whenComplete((result, failure) -> at.proposals().onLoop(term, () -> {
                     ScalePool.Builder command = ScalePool.newBuilder().setPool(pool.getName());
+                    String error = failure == null ? "" : line("provider " + pool.getProvider() + ", " + verb, failure);
+                    switched.forEach(entry -> attempt(entry).error = error);
                     if (failure != null) {
-                        String error = line("provider " + pool.getProvider() + ", " + verb, failure);
                         LOG.warn("Pool {}: {}", pool.getName(), error);
                         command.setError(error.equals(pool.getStatus().getLastError()) ? "" : error);
                     }
@@ -245,7 +280,7 @@ final class ProviderCalls {
                 }));
     }
 
-    private Set<String> run(Call call, long askedNanos) {
+    private <T> T run(Call<T> call, long askedNanos) {
         try {
             if (ended
                     || at.monotonicNanos().getAsLong() - askedNanos > TimeUnit.MILLISECONDS.toNanos(CONFIRMED_MILLIS)) {
@@ -266,7 +301,11 @@ final class ProviderCalls {
 
     private static String line(String what, Throwable failure) {
         Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
-        String line = (what + ": " + cause.getMessage()).replaceAll("[\\p{Cc}\\p{Cf}\\p{Cs}]", " ");
+        return line(what + ": " + cause.getMessage());
+    }
+
+    private static String line(String text) {
+        String line = text.replaceAll("[\\p{Cc}\\p{Cf}\\p{Cs}]", " ");
         return line.substring(0, Math.min(line.length(), ApiLimits.REASON_CHARS_MAX));
     }
 

@@ -1,5 +1,6 @@
 package io.surestate.server.subsystem.prediction;
 
+import io.surestate.api.Names;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.GetForecastRequest;
 import io.surestate.api.v1.GetForecastResponse;
@@ -8,8 +9,10 @@ import io.surestate.scheduler.demand.DemandModel;
 import io.surestate.scheduler.demand.DemandReport;
 import io.surestate.scheduler.demand.Holding;
 import io.surestate.scheduler.tenant.QuotaMeter;
+import io.surestate.server.api.Authorizer;
 import io.surestate.server.controller.ControllerContext;
 import io.surestate.server.error.Refused;
+import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
 import java.time.Duration;
 import java.util.List;
@@ -43,7 +46,21 @@ public final class DemandForecasts {
                     "forecast: the leader is reading the job history (expected: a retry in a few seconds)");
         }
         ClusterState state = at.views().newest().state();
+        if (!request.getTenant().isEmpty() && !isKnown(state, request.getTenant())) {
+            throw Refused.of(
+                    ErrorCode.ERROR_CODE_NOT_FOUND,
+                    Names.message("tenant", request.getTenant(), "one that was created or has run a job"));
+        }
         return DemandReport.of(model.get(), request, live(state), now(state)).setRevision(state.revision());
+    }
+
+    /** A tenant needs no setup, so its jobs show that it exists. */
+    private boolean isKnown(ClusterState state, String tenant) {
+        return tenant.equals(Authorizer.DEFAULT_TENANT)
+                || ResourceKinds.TENANT.in(state).containsKey(tenant)
+                || model.get().knows(tenant)
+                || state.jobs().stream()
+                        .anyMatch(entry -> entry.job().getTenant().equals(tenant));
     }
 
     private static List<Holding> live(ClusterState state) {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.eclipse.jetty.server.Request;
 
 /** Machines that start and stop at once, unless a test says otherwise. */
 final class FakeProvider implements PoolProvider {
@@ -25,12 +26,12 @@ final class FakeProvider implements PoolProvider {
     }
 
     @Override
-    public Set<String> add(Request request) throws IOException {
+    public NoCapacity add(Request request) throws IOException {
         added.add(request);
         check();
         Set<String> refused = new TreeSet<>();
         request.nodes().forEach(node -> (running.size() < capacity ? running : refused).add(node));
-        return refused;
+        return new NoCapacity(refused, "sold out");
     }
 
     @Override

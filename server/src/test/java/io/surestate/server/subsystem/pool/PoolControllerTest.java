@@ -1,6 +1,7 @@
 package io.surestate.server.subsystem.pool;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.surestate.api.NodePools;
 import io.surestate.api.v1.Job;
@@ -315,7 +316,7 @@ class PoolControllerTest {
         cluster.submit("job", nodes(1));
         pass(BACKOFF_SECONDS - 5);
         assertThat(provider.added).hasSize(1);
-        assertThat(reason("job")).contains("pool n does not grow until", "no capacity for 1 node");
+        assertThat(reason("job")).contains("pool n does not grow until", "no capacity for 1 node: sold out");
         provider.capacity = 9;
         cluster.submit("named", nodes(1).andThen(spec -> spec.addPools("n")));
         put("dear", pool -> pool.setPrice("9"));
@@ -450,6 +451,39 @@ class PoolControllerTest {
     }
 
     @Test
+    void machinesThatRunBeyondTheMaximumAreStoppedAndNeverStarted() {
+        put("m", pool -> pool.setMaximum(1));
+        pool(pool -> pool.clearNodePrefix().addAllNodes(List.of("a", "b", "c")).setMaximum(1));
+        boots = false;
+        provider.running.addAll(List.of("a", "b", "c", "m7"));
+        pass(BOOT_TIMEOUT_SECONDS - 5);
+        assertThat(provider.added).flatExtracting(PoolProvider.Request::nodes).containsExactly("a");
+        assertThat(provider.running).containsExactly("a");
+        assertThat(status().getOff()).isEqualTo(2);
+        assertThat(cluster.server.state().node("m7")).isEmpty();
+    }
+
+    @Test
+    void aBootTimeoutKeepsTheErrorOfTheCallThatFailed() {
+        pool(pool -> pool.setMinimum(1));
+        provider.fails = true;
+        pass(BOOT_TIMEOUT_SECONDS - 1);
+        provider.fails = false;
+        hangs = true;
+        untilStopping("n1");
+        assertThat(status().getLastError())
+                .isEqualTo("node n1 did not register within 1 min; provider p, add: timed out");
+    }
+
+    @Test
+    void contradictorySizesAreRefusedWithoutAProviderToo() {
+        assertThatThrownBy(() -> pool(pool -> pool.clearProvider().setMinimum(5)))
+                .hasMessageContaining("minimum");
+        assertThatThrownBy(() -> pool(pool -> pool.clearProvider().setWarmReserve(5)))
+                .hasMessageContaining("warmReserve");
+    }
+
+    @Test
     void noChangeOfAPoolForgetsANodeThatIsOn() {
         pool(pool -> {});
         cluster.submit("job", nodes(2));
@@ -458,7 +492,7 @@ class PoolControllerTest {
         assertThat(put("n", pool -> pool.setNodePrefix("m")).hasRejected()).isTrue();
         assertThat(put("n", pool -> pool.setProvider("q")).hasRejected()).isTrue();
         assertThat(put("other", pool -> pool.setNodePrefix("n")).getRejected().getMessage())
-                .contains("shares nodes with pool n");
+                .contains("shares node n1 with pool n");
         pool(pool -> pool.setMaximum(0));
         pass(IDLE_SECONDS * 2);
         assertThat(cluster.running()).containsExactly("job");

@@ -1,6 +1,7 @@
 package io.surestate.server.subsystem.power;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.CoolingState;
@@ -87,6 +88,11 @@ class PowerBudgetTest {
                                                 ResourceKinds.BUDGET.wrap(ResourceKinds.BUDGET.admit(budget.build())))))
                         .hasRejected())
                 .isFalse();
+    }
+
+    @Test
+    void moreCannotBeReservedThanTheLimit() {
+        assertThatThrownBy(() -> apply("{name: a, limit: 1kW, reserved: 2kW}")).hasMessageContaining("reserved");
     }
 
     private void limit(int watts) {

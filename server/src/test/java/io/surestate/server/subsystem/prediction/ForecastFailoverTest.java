@@ -69,6 +69,19 @@ class ForecastFailoverTest {
     }
 
     @Test
+    void aTenantIsUnknownUntilItHasAJob() {
+        cluster.advanceSeconds(5);
+        GetForecastRequest own = REQUEST.toBuilder().setTenant("cron").build();
+        assertThatThrownBy(() -> forecasts.report(own)).hasMessageContaining("tenant: \"cron\"");
+        cluster.submit("cron", "run", spec -> {});
+        assertThat(forecasts.report(own).getRevision()).isPositive();
+        cluster.advanceSeconds(5);
+        cluster.succeed("run");
+        cluster.advanceSeconds(5);
+        assertThat(forecasts.report(own).getRevision()).isPositive();
+    }
+
+    @Test
     void runsFromBeforeTheOptInAndTheElectionCount() {
         recur(20, 100);
         assertThat(preallocations()).isEmpty();

@@ -68,6 +68,8 @@ public final class AgentHub implements Controller {
     /** Nodes with a suspicion proposal in flight. */
     private final Set<String> suspicions = new HashSet<>();
 
+    /** Nodes that are not ready and whose registration is in flight: the state may show it before its answer arrives. */
+    private final Set<String> joining = new HashSet<>();
     /** Heartbeats for which no read-index round has begun. */
     private final List<Beat> beats = new ArrayList<>();
 
@@ -153,6 +155,7 @@ public final class AgentHub implements Controller {
         byLink.clear();
         heardNanos.clear();
         suspicions.clear();
+        joining.clear();
         beats.clear();
         telemetry.forget();
         refusedAgents.forget();
@@ -191,7 +194,22 @@ public final class AgentHub implements Controller {
         }
         Envelope.Builder command =
                 Envelope.newBuilder().setRegisterNode(RegisterNode.newBuilder().setHello(hello));
-        proposals.propose(command, (outcome, failure) -> registered(link, hello, outcome, failure));
+        if (views.newest()
+                .state()
+                .node(hello.getNodeName())
+                .filter(NodeEntry::ready)
+                .isEmpty()) {
+            joining.add(hello.getNodeName());
+        }
+        proposals.propose(command, (outcome, failure) -> {
+            joining.remove(hello.getNodeName());
+            registered(link, hello, outcome, failure);
+        });
+    }
+
+    /** Whether a node has missed its heartbeats; one that is just joining could not send any. */
+    boolean isOverdue(String node) {
+        return !joining.contains(node) && silentNanos(node) > silenceNanos();
     }
 
     private void refuse(AgentLink link, Hello hello, Refused reason) {

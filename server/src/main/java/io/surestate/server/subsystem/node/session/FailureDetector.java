@@ -94,7 +94,7 @@ public final class FailureDetector implements Controller {
             if (status.getState() == NodeState.NODE_STATE_SUSPECTED) {
                 loseIfDue(entry.node());
             } else if (status.getState() == NodeState.NODE_STATE_READY
-                    && hub.silentNanos(entry.node().getName()) > hub.silenceNanos()) {
+                    && hub.isOverdue(entry.node().getName())) {
                 silent.add(entry.node());
             }
         }

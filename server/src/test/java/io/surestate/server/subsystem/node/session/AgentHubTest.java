@@ -16,6 +16,8 @@ import io.surestate.api.v1.ServerMessage;
 import io.surestate.api.v1.StatusReport;
 import io.surestate.api.v1.TaskReport;
 import io.surestate.api.v1.TaskState;
+import io.surestate.log.v1.Envelope;
+import io.surestate.log.v1.LogEntry;
 import io.surestate.server.error.Refused;
 import io.surestate.server.fixture.LoneServer;
 import java.util.ArrayList;
@@ -145,6 +147,22 @@ class AgentHubTest {
         assertThat(state("n1")).isEqualTo(NodeState.NODE_STATE_READY);
         server.advance(1_000);
         assertThat(state("n1")).isEqualTo(NodeState.NODE_STATE_SUSPECTED);
+    }
+
+    @Test
+    void aNewNodeIsNotSuspectedBetweenItsRegistrationAndTheAnswer() {
+        server.advance(2 * SILENCE_MILLIS);
+        server.log().hold();
+        Heard link = register("n1", "a");
+        server.pass(LoneServer.HEARTBEAT_MILLIS / 2);
+        server.log().release();
+        server.applyAheadOfAnswers();
+        server.settle();
+        beat(link);
+        assertThat(link.leases()).containsExactly(LoneServer.LEASE_MILLIS);
+        assertThat(server.log().proposed())
+                .flatExtracting(LogEntry::getCommandsList)
+                .noneMatch(Envelope::hasSuspectNode);
     }
 
     @Test
