@@ -55,6 +55,7 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <hipparchus.version>4.0.1</hipparchus.version>
     <jackson.version>2.23.0</jackson.version>
+    <jdeb.version>1.15</jdeb.version>
     <jetty.version>12.1.13</jetty.version>
     <jmh.version>1.37</jmh.version>
     <jqwik.version>1.9.3</jqwik.version>
@@ -68,6 +69,7 @@
     <nullaway.version>0.14.3</nullaway.version>
     <operator-sdk.version>5.2.3</operator-sdk.version>
     <oshi.version>7.5.0</oshi.version>
+    <packager.version>0.21.0</packager.version>
     <pcollections.version>5.0.0</pcollections.version>
     <picocli.version>4.7.7</picocli.version>
     <progressbar.version>0.10.1</progressbar.version>
@@ -367,9 +369,9 @@
           <version>3.2.0</version>
         </plugin>
         <plugin>
-          <groupId>org.vafer</groupId>
-          <artifactId>jdeb</artifactId>
-          <version>1.15</version>
+          <groupId>org.cyclonedx</groupId>
+          <artifactId>cyclonedx-maven-plugin</artifactId>
+          <version>2.9.3</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>

@@ -10,7 +10,7 @@
 
   <artifactId>surestate-dist</artifactId>
   <name>Surestate dist</name>
-  <description>The installable directory: bin, lib, conf</description>
+  <description>The installable directory, and the packages and the archive made from it</description>
 
   <dependencies>
     <dependency>
@@ -36,6 +36,7 @@
   </dependencies>
 
   <properties>
+    <sbom.name>surestate-${project.version}.cdx</sbom.name>
     <skipTests>false</skipTests>
   </properties>
 
@@ -72,6 +73,13 @@
                 <fileset>
                   <directory>${project.build.directory}/surestate</directory>
                 </fileset>
+                <fileset>
+                  <!-- A build that writes no SBOM must not list an old one. -->
+                  <directory>${project.build.directory}</directory>
+                  <includes>
+                    <include>*.cdx.json</include>
+                  </includes>
+                </fileset>
               </filesets>
             </configuration>
           </execution>
@@ -101,6 +109,30 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
+        <!-- For the programs in src/build/java. -->
+        <dependencies>
+          <dependency>
+            <groupId>org.apache.commons</groupId>
+            <artifactId>commons-compress</artifactId>
+            <version>${commons-compress.version}</version>
+          </dependency>
+          <dependency>
+            <groupId>org.eclipse.packager</groupId>
+            <artifactId>packager-rpm</artifactId>
+            <version>${packager.version}</version>
+          </dependency>
+          <dependency>
+            <groupId>org.vafer</groupId>
+            <artifactId>jdeb</artifactId>
+            <version>${jdeb.version}</version>
+            <exclusions>
+              <exclusion>
+                <groupId>*</groupId>
+                <artifactId>*</artifactId>
+              </exclusion>
+            </exclusions>
+          </dependency>
+        </dependencies>
         <executions>
           <execution>
             <id>python-wheel</id>
@@ -120,439 +152,28 @@
             </configuration>
           </execution>
           <execution>
-            <id>compressed-pages</id>
+            <id>release-files</id>
             <goals>
               <goal>run</goal>
             </goals>
-            <phase>prepare-package</phase>
+            <phase>package</phase>
             <configuration>
               <target>
-                <copy todir="${project.build.directory}/deb" flatten="true">
-                  <fileset dir="src/main/deb" includes="share/changelog, */*.1, */*.8" />
-                </copy>
-                <apply executable="gzip" failonerror="true">
-                  <arg value="-9nf" />
-                  <fileset dir="${project.build.directory}/deb" excludes="*.gz" />
-                </apply>
+                <mkdir dir="${project.build.directory}/build-classes" />
+                <javac classpathref="maven.plugin.classpath" debug="true" destdir="${project.build.directory}/build-classes" includeantruntime="false" srcdir="src/build/java" />
+                <java classname="Release" failonerror="true" fork="true">
+                  <classpath>
+                    <pathelement location="${project.build.directory}/build-classes" />
+                    <path refid="maven.plugin.classpath" />
+                  </classpath>
+                  <jvmarg value="-Duser.timezone=UTC" />
+                  <jvmarg value="-Dslf4j.internal.verbosity=ERROR" />
+                  <arg file="." />
+                  <arg value="${project.version}" />
+                  <arg value="${project.build.outputTimestamp}" />
+                  <arg value="${sbom.name}.json" />
+                </java>
               </target>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.vafer</groupId>
-        <artifactId>jdeb</artifactId>
-        <configuration>
-          <verbose>false</verbose>
-          <attach>false</attach>
-          <!-- Nearly all of it are jars, which are compressed. -->
-          <compression>none</compression>
-        </configuration>
-        <executions>
-          <execution>
-            <id>surestate-common</id>
-            <goals>
-              <goal>jdeb</goal>
-            </goals>
-            <phase>package</phase>
-            <configuration>
-              <deb>${project.build.directory}/surestate-common_${project.version}_all.deb</deb>
-              <controlDir>${project.basedir}/src/main/deb/common/control</controlDir>
-              <dataSet>
-                <data>
-                  <type>directory</type>
-                  <src>${project.build.directory}/surestate/lib</src>
-                  <mapper>
-                    <type>perm</type>
-                    <prefix>/usr/lib/surestate/lib</prefix>
-                    <filemode>644</filemode>
-                  </mapper>
-                </data>
-                <data>
-                  <type>directory</type>
-                  <src>${project.build.directory}/surestate/proto</src>
-                  <mapper>
-                    <type>perm</type>
-                    <prefix>/usr/lib/surestate/proto</prefix>
-                    <filemode>644</filemode>
-                  </mapper>
-                </data>
-                <data>
-                  <type>directory</type>
-                  <src>${project.build.directory}/surestate/python</src>
-                  <mapper>
-                    <type>perm</type>
-                    <prefix>/usr/lib/surestate/python</prefix>
-                    <filemode>644</filemode>
-                  </mapper>
-                </data>
-                <data>
-                  <type>directory</type>
-                  <src>${project.build.directory}/surestate</src>
-                  <includes>*.md,docs/**,testkit/**,conf/*.yaml,conf/examples/**,conf/providers/**,conf/ansible/**,conf/prometheus/**,conf/grafana/**</includes>
-                  <mapper>
-                    <type>perm</type>
-                    <prefix>/usr/share/doc/surestate-common</prefix>
-                    <filemode>644</filemode>
-                  </mapper>
-                </data>
-                <data>
-                  <type>file</type>
-                  <src>${project.basedir}/src/main/bin/surestate-java</src>
-                  <dst>/usr/lib/surestate/bin/surestate-java</dst>
-                  <mapper>
-                    <type>perm</type>
-                    <filemode>644</filemode>
-                  </mapper>
-                </data>
-                <data>
-                  <type>file</type>
-                  <src>${project.basedir}/src/main/deb/share/copyright</src>
-                  <dst>/usr/share/doc/surestate-common/copyright</dst>
-                  <mapper>
-                    <type>perm</type>
-                    <filemode>644</filemode>
-                  </mapper>
-                </data>
-                <data>
-                  <type>file</type>
-                  <src>${project.build.directory}/deb/changelog.gz</src>
-                  <dst>/usr/share/doc/surestate-common/changelog.gz</dst>
-                  <mapper>
-                    <type>perm</type>
-                    <filemode>644</filemode>
-                  </mapper>
-                </data>
-              </dataSet>
-            </configuration>
-          </execution>
-          <execution>
-            <id>surestate-server</id>
-            <goals>
-              <goal>jdeb</goal>
-            </goals>
-            <phase>package</phase>
-            <configuration>
-              <deb>${project.build.directory}/surestate-server_${project.version}_all.deb</deb>
-              <controlDir>${project.basedir}/src/main/deb/server/control</controlDir>
-              <dataSet>
-                <data>
-                  <type>file</type>
-                  <src>${project.basedir}/src/main/bin/surestated</src>
-                  <dst>/usr/lib/surestate/bin/surestated</dst>
-                  <mapper>
-                    <type>perm</type>
-                    <filemode>755</filemode>
-                  </mapper>
-                </data>
-                <data>
-                  <type>link</type>
-                  <linkName>/usr/bin/surestated</linkName>
-                  <linkTarget>../lib/surestate/bin/surestated</linkTarget>
-                  <symlink>true</symlink>
-                </data>
-                <data>
-                  <type>file</type>
-                  <!-- Not the secure sample: an upgrade replaces an unedited conffile, and the service must still start. -->
-                  <src>${project.basedir}/src/main/deb/server/surestated.yaml</src>
-                  <dst>/etc/surestate/surestated.yaml</dst>
-                  <conffile>true</conffile>
-                  <mapper>
-                    <type>perm</type>
-                    <filemode>644</filemode>
-                  </mapper>
-                </data>
-                <data>
-                  <type>file</type>
-                  <src>${project.basedir}/src/main/deb/server/default</src>
-                  <dst>/etc/default/surestated</dst>
-                  <conffile>true</conffile>
-                  <mapper>
-                    <type>perm</type>
-                    <filemode>644</filemode>
-                  </mapper>
-                </data>
-                <data>
-                  <type>file</type>
-                  <src>${project.basedir}/../conf/systemd/surestated.service</src>
-                  <dst>/usr/lib/systemd/system/surestated.service</dst>
-                  <mapper>
-                    <type>perm</type>
-                    <filemode>644</filemode>
-                  </mapper>
-                </data>
-                <data>
-                  <type>file</type>
-                  <src>${project.basedir}/src/main/deb/server/sysusers.conf</src>
-                  <dst>/usr/lib/sysusers.d/surestate-server.conf</dst>
-                  <mapper>
-                    <type>perm</type>
-                    <filemode>644</filemode>
-                  </mapper>
-                </data>
-                <data>
-                  <type>file</type>
-                  <src>${project.build.directory}/deb/surestated.8.gz</src>
-                  <dst>/usr/share/man/man8/surestated.8.gz</dst>
-                  <mapper>
-                    <type>perm</type>
-                    <filemode>644</filemode>
-                  </mapper>
-                </data>
-                <data>
-                  <type>file</type>
-                  <src>${project.basedir}/src/main/deb/share/copyright</src>
-                  <dst>/usr/share/doc/surestate-server/copyright</dst>
-                  <mapper>
-                    <type>perm</type>
-                    <filemode>644</filemode>
-                  </mapper>
-                </data>
-                <data>
-                  <type>file</type>
-                  <src>${project.build.directory}/deb/changelog.gz</src>
-                  <dst>/usr/share/doc/surestate-server/changelog.gz</dst>
-                  <mapper>
-                    <type>perm</type>
-                    <filemode>644</filemode>
-                  </mapper>
-                </data>
-              </dataSet>
-            </configuration>
-          </execution>
-          <execution>
-            <id>surestate-agent</id>
-            <goals>
-              <goal>jdeb</goal>
-            </goals>
-            <phase>package</phase>
-            <configuration>
-              <deb>${project.build.directory}/surestate-agent_${project.version}_all.deb</deb>
-              <controlDir>${project.basedir}/src/main/deb/agent/control</controlDir>
-              <dataSet>
-                <data>
-                  <type>file</type>
-                  <src>${project.basedir}/src/main/bin/surestate-agent</src>
-                  <dst>/usr/lib/surestate/bin/surestate-agent</dst>
-                  <mapper>
-                    <type>perm</type>
-                    <filemode>755</filemode>
-                  </mapper>
-                </data>
-                <data>
-                  <type>link</type>
-                  <linkName>/usr/bin/surestate-agent</linkName>
-                  <linkTarget>../lib/surestate/bin/surestate-agent</linkTarget>
-                  <symlink>true</symlink>
-                </data>
-                <data>
-                  <type>file</type>
-                  <src>${project.basedir}/../node-agent/src/main/resources/io/surestate/agent/watchdog/keeper.pl</src>
-                  <dst>/usr/lib/surestate/keeper.pl</dst>
-                  <mapper>
-                    <type>perm</type>
-                    <filemode>644</filemode>
-                  </mapper>
-                </data>
-                <data>
-                  <type>file</type>
-                  <src>${project.basedir}/src/main/deb/agent/surestate-agent.yaml</src>
-                  <dst>/etc/surestate/surestate-agent.yaml</dst>
-                  <conffile>true</conffile>
-                  <mapper>
-                    <type>perm</type>
-                    <filemode>644</filemode>
-                  </mapper>
-                </data>
-                <data>
-                  <type>file</type>
-                  <src>${project.basedir}/src/main/deb/agent/default</src>
-                  <dst>/etc/default/surestate-agent</dst>
-                  <conffile>true</conffile>
-                  <mapper>
-                    <type>perm</type>
-                    <filemode>644</filemode>
-                  </mapper>
-                </data>
-                <data>
-                  <type>file</type>
-                  <src>${project.basedir}/../conf/systemd/surestate-agent.service</src>
-                  <dst>/usr/lib/systemd/system/surestate-agent.service</dst>
-                  <mapper>
-                    <type>perm</type>
-                    <filemode>644</filemode>
-                  </mapper>
-                </data>
-                <data>
-                  <type>file</type>
-                  <src>${project.basedir}/../conf/systemd/surestate-keeper.service</src>
-                  <dst>/usr/lib/systemd/system/surestate-keeper.service</dst>
-                  <mapper>
-                    <type>perm</type>
-                    <filemode>644</filemode>
-                  </mapper>
-                </data>
-                <data>
-                  <type>file</type>
-                  <src>${project.build.directory}/deb/surestate-agent.8.gz</src>
-                  <dst>/usr/share/man/man8/surestate-agent.8.gz</dst>
-                  <mapper>
-                    <type>perm</type>
-                    <filemode>644</filemode>
-                  </mapper>
-                </data>
-                <data>
-                  <type>file</type>
-                  <src>${project.basedir}/src/main/deb/share/copyright</src>
-                  <dst>/usr/share/doc/surestate-agent/copyright</dst>
-                  <mapper>
-                    <type>perm</type>
-                    <filemode>644</filemode>
-                  </mapper>
-                </data>
-                <data>
-                  <type>file</type>
-                  <src>${project.build.directory}/deb/changelog.gz</src>
-                  <dst>/usr/share/doc/surestate-agent/changelog.gz</dst>
-                  <mapper>
-                    <type>perm</type>
-                    <filemode>644</filemode>
-                  </mapper>
-                </data>
-              </dataSet>
-            </configuration>
-          </execution>
-          <execution>
-            <id>surestate-cli</id>
-            <goals>
-              <goal>jdeb</goal>
-            </goals>
-            <phase>package</phase>
-            <configuration>
-              <deb>${project.build.directory}/surestate-cli_${project.version}_all.deb</deb>
-              <controlDir>${project.basedir}/src/main/deb/cli/control</controlDir>
-              <dataSet>
-                <data>
-                  <type>file</type>
-                  <src>${project.basedir}/src/main/bin/ssctl</src>
-                  <dst>/usr/lib/surestate/bin/ssctl</dst>
-                  <mapper>
-                    <type>perm</type>
-                    <filemode>755</filemode>
-                  </mapper>
-                </data>
-                <data>
-                  <type>file</type>
-                  <src>${project.basedir}/src/main/bin/make-archives</src>
-                  <dst>/usr/lib/surestate/bin/make-archives</dst>
-                  <mapper>
-                    <type>perm</type>
-                    <filemode>755</filemode>
-                  </mapper>
-                </data>
-                <data>
-                  <type>link</type>
-                  <linkName>/usr/bin/ssctl</linkName>
-                  <linkTarget>../lib/surestate/bin/ssctl</linkTarget>
-                  <symlink>true</symlink>
-                </data>
-                <data>
-                  <type>link</type>
-                  <linkName>/usr/lib/surestate/slurm/sacct</linkName>
-                  <linkTarget>../bin/ssctl</linkTarget>
-                  <symlink>true</symlink>
-                </data>
-                <data>
-                  <type>link</type>
-                  <linkName>/usr/lib/surestate/slurm/sbatch</linkName>
-                  <linkTarget>../bin/ssctl</linkTarget>
-                  <symlink>true</symlink>
-                </data>
-                <data>
-                  <type>link</type>
-                  <linkName>/usr/lib/surestate/slurm/scancel</linkName>
-                  <linkTarget>../bin/ssctl</linkTarget>
-                  <symlink>true</symlink>
-                </data>
-                <data>
-                  <type>link</type>
-                  <linkName>/usr/lib/surestate/slurm/scontrol</linkName>
-                  <linkTarget>../bin/ssctl</linkTarget>
-                  <symlink>true</symlink>
-                </data>
-                <data>
-                  <type>link</type>
-                  <linkName>/usr/lib/surestate/slurm/sinfo</linkName>
-                  <linkTarget>../bin/ssctl</linkTarget>
-                  <symlink>true</symlink>
-                </data>
-                <data>
-                  <type>link</type>
-                  <linkName>/usr/lib/surestate/slurm/squeue</linkName>
-                  <linkTarget>../bin/ssctl</linkTarget>
-                  <symlink>true</symlink>
-                </data>
-                <data>
-                  <type>link</type>
-                  <linkName>/usr/lib/surestate/slurm/srun</linkName>
-                  <linkTarget>../bin/ssctl</linkTarget>
-                  <symlink>true</symlink>
-                </data>
-                <data>
-                  <type>file</type>
-                  <src>${project.basedir}/src/main/deb/cli/completion</src>
-                  <dst>/usr/share/bash-completion/completions/ssctl</dst>
-                  <mapper>
-                    <type>perm</type>
-                    <filemode>644</filemode>
-                  </mapper>
-                </data>
-                <data>
-                  <type>file</type>
-                  <src>${project.basedir}/../conf/ssctl.yaml</src>
-                  <dst>/usr/share/doc/surestate-cli/examples/ssctl.yaml</dst>
-                  <mapper>
-                    <type>perm</type>
-                    <filemode>644</filemode>
-                  </mapper>
-                </data>
-                <data>
-                  <type>directory</type>
-                  <src>${project.basedir}/../conf/examples</src>
-                  <mapper>
-                    <type>perm</type>
-                    <prefix>/usr/share/doc/surestate-cli/examples/jobs</prefix>
-                    <filemode>644</filemode>
-                  </mapper>
-                </data>
-                <data>
-                  <type>file</type>
-                  <src>${project.build.directory}/deb/ssctl.1.gz</src>
-                  <dst>/usr/share/man/man1/ssctl.1.gz</dst>
-                  <mapper>
-                    <type>perm</type>
-                    <filemode>644</filemode>
-                  </mapper>
-                </data>
-                <data>
-                  <type>file</type>
-                  <src>${project.basedir}/src/main/deb/share/copyright</src>
-                  <dst>/usr/share/doc/surestate-cli/copyright</dst>
-                  <mapper>
-                    <type>perm</type>
-                    <filemode>644</filemode>
-                  </mapper>
-                </data>
-                <data>
-                  <type>file</type>
-                  <src>${project.build.directory}/deb/changelog.gz</src>
-                  <dst>/usr/share/doc/surestate-cli/changelog.gz</dst>
-                  <mapper>
-                    <type>perm</type>
-                    <filemode>644</filemode>
-                  </mapper>
-                </data>
-              </dataSet>
             </configuration>
           </execution>
         </executions>
@@ -599,4 +220,35 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- The SBOM takes too long for every build. -->
+    <profile>
+      <id>packaging</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>sbom</id>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+                <phase>prepare-package</phase>
+                <configuration>
+                  <includeProvidedScope>false</includeProvidedScope>
+                  <outputFormat>json</outputFormat>
+                  <outputName>${sbom.name}</outputName>
+                  <projectType>application</projectType>
+                  <skipAttach>true</skipAttach>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

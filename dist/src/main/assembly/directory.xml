@@ -27,6 +27,9 @@
     <fileSet>
       <directory>../conf</directory>
       <outputDirectory>conf</outputDirectory>
+      <excludes>
+        <exclude>**/__pycache__/**</exclude>
+      </excludes>
     </fileSet>
     <fileSet>
       <directory>../proto/src/main/protobuf</directory>

@@ -1,4 +1,6 @@
-# Required: surestate_version, and surestate_packages, the directory with that version's Debian packages.
+# Required: surestate_version, and surestate_packages, the directory with that version's packages.
+
+surestate_package_format: "{{ 'deb' if ansible_facts.pkg_mgr == 'apt' else 'rpm' }}"
 
 surestate_cluster_id: surestate
 # On the control machine. It holds the certificate authority and the admin token: keep it private, and back it up.

@@ -1,6 +1,9 @@
+- name: Find the package manager
+  ansible.builtin.setup: {gather_subset: ["!all", "!min", pkg_mgr]}
+
 - name: Read the installed versions
   ansible.builtin.command:
-    argv: "{{ ['dpkg-query', '--show', '--showformat=${db:Status-Status} ${Version}\n'] + surestate_package_names }}"
+    argv: "{{ surestate_format.query + surestate_package_names }}"
   register: surestate_installed
   changed_when: false
   failed_when: false
@@ -9,8 +12,16 @@
 - name: Install the packages
   when: surestate_installed.rc != 0 or surestate_installed.stdout_lines | unique | list != ['installed ' ~ surestate_version]
   vars:
-    surestate_files: "{{ surestate_package_names | map('regex_replace', '$', '_' ~ surestate_version ~ '_all.deb') | list }}"
+    surestate_files: "{{ surestate_package_names | map('regex_replace', '$', surestate_format.suffix) | list }}"
   block:
+    - name: Check that this is no downgrade
+      ansible.builtin.assert:
+        quiet: true
+        that: >-
+          surestate_installed.stdout_lines | select('match', 'installed ') | map('replace', 'installed ', '')
+          | select('version', surestate_version, '>') | list == []
+        fail_msg: This host has a newer version than {{ surestate_version }}. To downgrade, see docs/operate/upgrade.md.
+
     - name: Copy the packages
       ansible.builtin.copy:
         src: "{{ surestate_packages }}/{{ item }}"
@@ -18,12 +29,12 @@
         mode: "0644"
       loop: "{{ surestate_files }}"
 
-    # All at once, because they depend on each other's version. This restarts running services, and refuses a downgrade.
+    # All at once, because they depend on each other's version. This restarts running services.
     - name: Install them with their dependencies
       ansible.builtin.command:
         argv: >-
-          {{ ['apt-get', 'install', '--yes', '--option=Dpkg::Options::=--force-confold']
-             + (['--no-install-recommends'] if not surestate_install_recommends | bool else [])
+          {{ surestate_format.install
+             + ([surestate_format.no_recommends] if not surestate_install_recommends | bool else [])
              + surestate_files | map('regex_replace', '^', '/var/cache/surestate/') | list }}
       environment: {DEBIAN_FRONTEND: noninteractive}
 

@@ -5,6 +5,18 @@ surestate_package_names: >-
   {{ ['surestate-common', 'surestate-cli']
      + (['surestate-server'] if surestate_is_server | bool else [])
      + (['surestate-agent'] if surestate_is_agent | bool else []) }}
+surestate_formats:
+  deb:
+    suffix: _{{ surestate_version }}_all.deb
+    query: [dpkg-query, --show, "--showformat=${db:Status-Status} ${Version}\n"]
+    install: [apt-get, install, --yes, "--option=Dpkg::Options::=--force-confold"]
+    no_recommends: --no-install-recommends
+  rpm:
+    suffix: -{{ surestate_version }}-1.noarch.rpm
+    query: [rpm, --query, "--queryformat=installed %{VERSION}\n"]
+    install: [dnf, install, --assumeyes]
+    no_recommends: --setopt=install_weak_deps=False
+surestate_format: "{{ surestate_formats[surestate_package_format] }}"
 surestate_admin:
   SSCTL_CONFIG: "{{ surestate_cluster_dir }}/ssctl.yaml"
 # NAME=ADDRESS by host, as ssctl takes it.

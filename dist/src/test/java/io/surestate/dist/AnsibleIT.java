@@ -19,7 +19,18 @@ class AnsibleIT {
     private static final Path SOURCE = Shell.source().toAbsolutePath().normalize();
     private static final Path TOOLS = SOURCE.resolveSibling("shared/tools");
     private static final Path SSCTL = SOURCE.resolve("dist/target/surestate/bin/ssctl");
-    private static final List<Integer> HOSTS = List.of(1, 2, 3);
+    private static final String THREE_HOSTS = """
+            surestate_servers:
+              hosts: {h1: {ansible_host: 10.77.0.1}, h2: {ansible_host: 10.77.0.2}, h3: {ansible_host: 10.77.0.3}}
+            surestate_agents:
+              hosts: {h3: {}}
+            """;
+    private static final String ONE_RPM_HOST = """
+            surestate_servers:
+              hosts: {h1: {ansible_host: 10.77.0.1, surestate_package_format: rpm}}
+            surestate_agents:
+              hosts: {h1: {}}
+            """;
     private static final String VERSION = "0.3.0";
     private static final String NEXT = VERSION + "+1";
 
@@ -28,10 +39,15 @@ class AnsibleIT {
 
     private Shell shell;
     private boolean networked;
+    private List<Integer> hosts = List.of();
 
     @Test
     void installsChangesNothingTheSecondTimeUpgradesAndRefusesAnEmptyServer() throws IOException {
-        boot();
+        boot(THREE_HOSTS, 1, 2, 3);
+        makeDebianPackages();
+        // Class-data archives are optional, and making them six times would take most of this test's time.
+        hosts.forEach(host -> run(tool("exec " + host
+                + " sh -c 'echo path-exclude=/usr/lib/surestate/bin/make-archives >/etc/dpkg/dpkg.cfg.d/test'")));
         assertThat(play(VERSION).exit()).isZero();
         run(ssctl("job run --name long -- sleep 3000"));
         assertThat(run(ssctl("job run --follow -- echo hello"))).contains("hello");
@@ -44,7 +60,7 @@ class AnsibleIT {
 
         assertThat(play(VERSION).output().lines().filter(line -> line.contains("changed=")))
                 .hasSize(3)
-                .allMatch(line -> line.contains("changed=0"));
+                .allMatch(line -> line.contains("changed=0") && line.contains("failed=0"));
 
         Shell.Result upgrade = play(NEXT);
         assertThat(upgrade.exit()).as(upgrade.output()).isZero();
@@ -61,15 +77,43 @@ class AnsibleIT {
         assertThat(play(NEXT).output()).contains("this server has no data").doesNotContain("changed: ");
     }
 
+    /** The host is Debian with dnf, and one empty RPM tells dnf what Debian has installed. */
+    @Test
+    void installsRpmsWithDnf() throws IOException {
+        assumeTrue(
+                new Shell(Map.of())
+                                .run("sh -c 'command -v dnf && command -v rpmbuild'", 60)
+                                .exit()
+                        == 0,
+                "no dnf here (Debian: dnf, rpm)");
+        boot(ONE_RPM_HOST, 1);
+        Path system = SystemRpm.build(directory);
+        run(tool("exec 1 sh -c 'cat >/tmp/system.rpm && rpm -i /tmp/system.rpm' <" + system));
+        run("cp " + SOURCE.resolve("dist/target") + "/*.rpm .");
+
+        assertThat(play(VERSION).exit()).isZero();
+
+        assertThat(run(ssctl("job run --follow -- echo hello"))).contains("hello");
+        run(tool("exec 1 test -s /usr/lib/surestate/lib/surestated.jsa"));
+        Shell.Result second = play(VERSION);
+        assertThat(second.exit()).isZero();
+        assertThat(second.output()).contains("changed=0");
+        assertThat(play("0.2.0").output()).contains("has a newer version").doesNotContain("changed: ");
+
+        run(tool("exec 1 rpm -e surestate-agent surestate-server surestate-cli surestate-common"));
+        run(tool("exec 1 sh -c '! systemctl is-active surestated surestate-agent && test ! -e /usr/lib/surestate'"));
+        run(tool("exec 1 test -f /var/lib/surestate/identity"));
+    }
+
     @AfterEach
     void shutDown() {
         if (networked) {
-            HOSTS.forEach(host -> shell.run(tool("stop " + host), 60));
+            hosts.forEach(host -> shell.run(tool("stop " + host), 60));
             shell.run("bash " + TOOLS.resolve("net-hosts.sh") + " down", 60);
         }
     }
 
-    private void boot() throws IOException {
+    private void boot(String groups, Integer... numbers) throws IOException {
         Path ssh = directory.resolve("ssh");
         shell = new Shell(
                 directory,
@@ -85,11 +129,7 @@ class AnsibleIT {
         // In place of SSH: its last two arguments are the host's address and the command.
         Files.writeString(
                 ssh, "#!/bin/bash\nhost=${@: -2:1}\nexec " + tool("exec ${host##*.} sh -c \"${@: -1}\"") + "\n");
-        Files.writeString(directory.resolve("inventory.yaml"), """
-                surestate_servers:
-                  hosts: {h1: {ansible_host: 10.77.0.1}, h2: {ansible_host: 10.77.0.2}, h3: {ansible_host: 10.77.0.3}}
-                surestate_agents:
-                  hosts: {h3: {}}
+        Files.writeString(directory.resolve("inventory.yaml"), groups + """
                 all:
                   vars:
                     ansible_user: root
@@ -98,19 +138,24 @@ class AnsibleIT {
                     surestate_install_recommends: false
                     surestate_ssctl: %s
                 """.formatted(SSCTL));
+        run("chmod +x ssh");
+        run("bash " + TOOLS.resolve("net-hosts.sh") + " up");
+        networked = true;
+        hosts = List.of(numbers);
+        hosts.forEach(host -> shell.run(tool("start " + host), 60));
+    }
+
+    /** Those of the build, and the same with the next version. */
+    private void makeDebianPackages() throws IOException {
         Files.writeString(directory.resolve("prepare.sh"), """
-                chmod +x ssh
                 for name in common cli server agent; do
                   cp "$1/surestate-${name}_$2_all.deb" .
                   dpkg-deb -R "surestate-${name}_$2_all.deb" $name
-                  sed -i "s/$2/$3/" $name/DEBIAN/control
+                  sed -i "/^Replaces/!s/$2/$3/" $name/DEBIAN/control
                   dpkg-deb -Znone --nocheck -b $name "surestate-${name}_$3_all.deb"
                 done
                 """);
         run("sh -e prepare.sh " + SOURCE.resolve("dist/target") + " " + VERSION + " " + NEXT);
-        networked = true;
-        run("bash " + TOOLS.resolve("net-hosts.sh") + " up");
-        HOSTS.forEach(host -> shell.run(tool("start " + host), 60));
     }
 
     private Shell.Result play(String version) {
