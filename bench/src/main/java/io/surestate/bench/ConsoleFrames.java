@@ -61,7 +61,7 @@ final class ConsoleFrames implements Callable<Integer> {
             ReadyNodes.await(() -> api.status().getNodesReady(), nodes);
             allocate(api);
             try (Browser browser = new Browser(cluster.layout().directory())) {
-                measure(browser, "http://" + cluster.layout().config(0).http() + "/ui/");
+                measure(browser, "http://" + cluster.layout().config(0).http() + "/ui/#fabric");
             }
         });
         return 0;

@@ -353,20 +353,16 @@ class OperatorIT {
         site.plane.apply(
                 Site.NAMESPACE,
                 "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: backups}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}");
-        site.change("{'backup':{'claimName':'backups','schedule':'@every\\u00205s','keep':1}}");
-        eventually()
-                .until(() -> site.kubectl("get jobs -o jsonpath={.items[*].status.succeeded}")
-                        .contains("1 1"));
+        site.change("{'backup':{'claimName':'backups','schedule':'*_*_*_*_*','keep':1}}".replace("_", "\\u0020"));
         eventually().until(() -> site.cluster().status("lastBackup").asText().endsWith("Z"));
+        List<String> earlier = backups();
+        site.kubectl("create job second --from=cronjob/main-backup");
+        site.kubectl("wait --for=condition=Complete --timeout=3m job/second");
+        site.kubectl("delete job second");
         site.change("{'backup':null}");
         eventually().until(() -> !site.kubectl("get cronjobs,pods -o name").contains("backup"));
-        List<String> files;
-        try (Stream<Path> listed = Files.list(site.kubelet.volume(Site.NAMESPACE, "backups"))) {
-            files = listed.map(file -> file.getFileName().toString())
-                    .filter(name -> name.endsWith(".backup"))
-                    .toList();
-        }
-        assertThat(files).hasSizeBetween(1, 2);
+        List<String> files = backups();
+        assertThat(files).isNotEmpty().doesNotContainAnyElementsOf(earlier);
 
         site.apply(
                 "SurestateCluster",
@@ -421,6 +417,14 @@ class OperatorIT {
         assertThat(site.awaitReason("ApiServerReachable", "Recovered")).contains("did not answer from");
         site.awaitReason("Ready", "Reconciled");
         assertThat(serverPods()).isEqualTo(pods);
+    }
+
+    private List<String> backups() throws IOException {
+        try (Stream<Path> listed = Files.list(site.kubelet.volume(Site.NAMESPACE, "backups"))) {
+            return listed.map(file -> file.getFileName().toString())
+                    .filter(name -> name.endsWith(".backup"))
+                    .toList();
+        }
     }
 
     private boolean isStep(String line) {

@@ -155,7 +155,7 @@ class ConsoleSignInTest {
                 .contains("/v1/whoami")
                 .doesNotContain(ADMIN_TOKEN);
         browser.open(console);
-        browser.awaitText("main", "8 devices");
+        browser.awaitText("main", "Devices allocated", "of 8");
         browser.click("#sign-out");
         browser.awaitText("h1", "Sign in");
         assertThat(browser.run("return sessionStorage.length").asInt()).isZero();
@@ -223,6 +223,24 @@ class ConsoleSignInTest {
         provider.route("/token", form -> Map.of("id_token", expired));
         browser.awaitText("form", "session has expired");
         assertThat(browser.text("body")).doesNotContain("alice", "Leader");
+    }
+
+    @Test
+    void offersOnlyTheActionsOfTheRole() {
+        browser.type(
+                "#token", provider.sign(provider.claims(InstantSource.system().instant())) + Browser.ENTER);
+        browser.follow("Jobs");
+        browser.awaitText("main", "Submit a job");
+        for (String view : List.of("Overview", "Queue", "Tenants", "Pools")) {
+            browser.follow(view);
+            browser.awaitText("h1", view);
+            browser.eventually(() -> assertThat(browser.text("tbody")).isNotBlank());
+            assertThat(browser.text("main > .error")).isEmpty();
+        }
+        browser.follow("Nodes");
+        browser.follow("fake-00000");
+        browser.awaitText("main", "The node is healthy", "Device use");
+        assertThat(browser.text("#actions")).isEmpty();
     }
 
     @Test

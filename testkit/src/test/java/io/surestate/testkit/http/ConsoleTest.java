@@ -83,7 +83,9 @@ class ConsoleTest {
     @BeforeEach
     void open() {
         browser.open(console);
+        browser.open(console + "/#fabric");
         browser.awaitText("header", "Live", "Authentication is off");
+        browser.awaitText("h1", "Fabric");
     }
 
     @AfterEach
@@ -138,6 +140,8 @@ class ConsoleTest {
                         "speech 240 vision 96",
                         "job",
                         "whisper 240 resnet 96",
+                        "use",
+                        "25 to 49 % busy",
                         "health",
                         "Cordoned 8",
                         "temperature",
@@ -182,14 +186,14 @@ class ConsoleTest {
     @Test
     void showsWhyAJobWaitsAndWhereAGangRuns() throws IOException {
         browser.follow("Jobs");
-        browser.eventually(() -> {
-            String reason = api.get("/v1/jobs/large?tenant=vision")
-                    .json(200)
-                    .path("pendingReason")
-                    .asText();
-            assertThat(reason).isNotEmpty();
-            assertThat(browser.text("tbody")).contains("large vision Pending 70 560", reason);
-        });
+        browser.awaitText("tbody", "large vision anonymous Pending 70 560");
+        browser.eventually(() -> assertThat(browser.run("return document.querySelector('.clipped')?.title")
+                        .asText())
+                .isNotEmpty()
+                .isEqualTo(api.get("/v1/queue?limit=1")
+                        .json(200)
+                        .at("/jobs/0/reason")
+                        .asText()));
         browser.screenshot("jobs");
         browser.follow("resnet");
         browser.awaitText("main", "12 tasks, 96 devices, 18 cores");
@@ -197,7 +201,7 @@ class ConsoleTest {
         browser.awaitText("main", "96 devices on 12 nodes", "resnet 96", "Other jobs 241");
         browser.screenshot("gang");
         browser.open(console + "/#jobs?show=finished");
-        browser.awaitText("tbody", "earlier archive Cancelled");
+        browser.awaitText("tbody", "earlier archive anonymous Cancelled");
     }
 
     @Test

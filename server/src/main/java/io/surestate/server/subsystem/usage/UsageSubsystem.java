@@ -1,10 +1,13 @@
 package io.surestate.server.subsystem.usage;
 
 import io.grpc.BindableService;
+import io.surestate.api.v1.AccountingGrpc;
+import io.surestate.api.v1.LiveJobUsage;
 import io.surestate.server.controller.Controller;
 import io.surestate.server.subsystem.ServerContext;
 import io.surestate.server.subsystem.Subsystem;
 import io.surestate.server.subsystem.node.telemetry.TelemetryCache;
+import io.surestate.server.transport.rest.Route;
 import java.util.List;
 
 /** Reports what jobs use, and enforces idle policies. */
@@ -28,6 +31,18 @@ public final class UsageSubsystem implements Subsystem {
     @Override
     public List<BindableService> services() {
         return List.of(service);
+    }
+
+    @Override
+    public List<Route<?, ?>> routes() {
+        return List.of(new Route<>(
+                        "GET /v1/jobs/{job}/usage",
+                        AccountingGrpc.getListLiveUsageMethod(),
+                        "Get what the running tasks of a job use")
+                .bind("job", "tenant")
+                .returns(
+                        LiveJobUsage.getDescriptor(),
+                        reply -> reply.getJobsCount() == 0 ? LiveJobUsage.getDefaultInstance() : reply.getJobs(0)));
     }
 
     @Override

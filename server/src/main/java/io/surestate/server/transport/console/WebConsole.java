@@ -14,7 +14,7 @@ import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 
-/** Serves the console under {@code /ui/}. Its files are public; it reads all data from the HTTP API. */
+/** Serves the console under {@code /ui/}. Its files are public; it does everything through the HTTP API. */
 public final class WebConsole extends Handler.Abstract {
     private static final String ROOT = "/ui/";
     private static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; "

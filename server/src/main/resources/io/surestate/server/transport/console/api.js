@@ -6,12 +6,12 @@ import { bearerToken } from './session.js';
 export const path = (parts, ...values) => String.raw(parts, ...values.map(encodeURIComponent));
 
 /** @param {string} route below /v1/ @param {object} query @param {AbortSignal} signal */
-export async function request(route, query, signal, headers = {}) {
+export async function request(route, query, signal, headers = {}, options = {}) {
   const token = await bearerToken();
   const params = new URLSearchParams(Object.entries(query).filter(([, value]) => value !== undefined));
   const authorization = token && { Authorization: `Bearer ${token}` };
   try {
-    return await send(`../v1/${route}?${params}`, { signal, headers: { ...headers, ...authorization } });
+    return await send(`../v1/${route}?${params}`, { ...options, signal, headers: { ...headers, ...authorization } });
   } catch (error) {
     if (error.status === 401 && !signal.aborted) dispatchEvent(new Event('unauthenticated'));
     throw error;
@@ -19,6 +19,16 @@ export async function request(route, query, signal, headers = {}) {
 }
 
 export const get = async (route, query, signal) => (await request(route, query, signal)).json();
+
+/**
+ * @param {object | string} body arguments, or the text of a job file
+ * @param {string} key repeating a change under the same key takes effect once
+ */
+export async function post(route, query, body, key, signal) {
+  const text = typeof body === 'string';
+  const headers = { 'Content-Type': text ? 'application/yaml' : 'application/json', 'Idempotency-Key': key };
+  return (await request(route, query, signal, headers, { method: 'POST', body: text ? body : JSON.stringify(body) })).json();
+}
 
 export async function* pages(route, query, signal) {
   let pageToken;

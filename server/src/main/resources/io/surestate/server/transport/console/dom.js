@@ -1,13 +1,12 @@
 // Builds elements. Strings always become text nodes, never markup.
-import { count, printable, sentence } from './format.js';
+import { duration, localTime, printable, sentence } from './format.js';
 
 /** @typedef {Node | string | number | false | null | undefined | Child[]} Child */
 
-const PAGE_ROWS = 50;
 const TONES = {
-  good: ['RUNNING', 'SUCCEEDED', 'READY', 'BOUND', 'LEADER', 'FOLLOWER', 'LIVE', 'FOLLOWING'],
-  bad: ['FAILED', 'FAILING', 'LOST', 'UNREACHABLE', 'RECONNECTING'],
-  muted: ['CANCELLED', 'RELEASED', 'REMOVED', 'PLANNED', 'END_OF_OUTPUT'],
+  good: ['RUNNING', 'SUCCEEDED', 'READY', 'BOUND', 'LEADER', 'FOLLOWER', 'LIVE', 'FOLLOWING', 'HEALTHY'],
+  bad: ['FAILED', 'FAILING', 'LOST', 'UNREACHABLE', 'RECONNECTING', 'UNHEALTHY', 'CRITICAL', 'NODE_LOST'],
+  muted: ['CANCELLED', 'RELEASED', 'REMOVED', 'PLANNED', 'NODE_PLANNED', 'END_OF_OUTPUT'],
 };
 
 /** @param {string} tag @param {object} properties @param {...Child} children */
@@ -35,7 +34,7 @@ export function update(parent, ...children) {
 export const href = (view, params) => `#${view}?${new URLSearchParams(params)}`;
 export const link = (text, view, params) => h('a', { href: href(view, params) }, text);
 export const jobLink = (job) => link(job.name, 'job', { job: job.uid, tenant: job.tenant });
-export const nodeLink = (node) => node && link(node, 'fabric', { node });
+export const nodeLink = (node) => node && link(node, 'node', { node });
 export const note = (...text) => h('p', { className: 'muted' }, text);
 export const stack = (...children) => h('div', { className: 'stack' }, children);
 export const panel = (...children) => h('div', { className: 'panel stack' }, children);
@@ -43,7 +42,30 @@ export const toolbar = (title, ...controls) => h('div', { className: 'toolbar' }
 export const spacer = () => h('span', { className: 'push' });
 export const labelled = (text, control) => h('label', {}, text, control);
 export const errorBox = (text) => h('p', { className: 'error', role: 'alert' }, text);
-export const time = (instant) => instant && h('time', { title: instant }, new Date(instant).toLocaleString());
+export const time = (instant) => instant && h('time', { title: instant }, localTime(instant));
+
+/** How long ago, or in how long. */
+export function age(instant, now = Date.now()) {
+  if (!instant) return undefined;
+  const ahead = Date.parse(instant) - now;
+  return h('time', { title: localTime(instant) }, ahead > 0 ? `in ${duration(ahead)}` : duration(-ahead));
+}
+
+/** One line of a longer text, which is the tooltip. */
+export const clipped = (text, full = text) => text && h('span', { className: 'clipped', title: printable(full) }, text);
+export const section = (title, ...children) => h('section', { className: 'stack' }, h('h2', {}, title), children);
+export const columns = (...children) => h('div', { className: 'columns' }, children);
+
+/** A bar that is filled by a part of a whole, with a text beside it. */
+export function meter(part, whole, text, tone = '') {
+  const fill = h('span', { className: tone });
+  fill.style.width = `${whole > 0 ? Math.min(100, Math.round((100 * part) / whole)) : 0}%`;
+  return h('span', { className: 'meter' }, h('span', { className: 'bar', ariaHidden: 'true' }, fill), text);
+}
+
+/** A headline figure. */
+export const tile = (title, value, detail) =>
+  h('div', { className: 'panel tile' }, h('span', { className: 'muted' }, title), h('strong', {}, value), detail);
 
 /** Links to the job of an allocation, or gives the name of one without a job. */
 export function ownerLink({ task, tenant, name }, jobName) {
@@ -83,47 +105,4 @@ export function choice(id, options, onchange) {
 export function facts(values) {
   return h('dl', {}, Object.entries(values).map(
     ([name, value]) => (value || value === 0) && [h('dt', {}, name), h('dd', {}, value)]));
-}
-
-/** A table that shows one page of its rows. @template T */
-export class Table {
-  #columns;
-  #empty;
-  #rows = [];
-  #page = 0;
-  #body = h('tbody', {});
-  #range = note();
-  #previous = h('button', { onclick: () => this.#turnTo(this.#page - 1) }, 'Previous');
-  #next = h('button', { onclick: () => this.#turnTo(this.#page + 1) }, 'Next');
-  #pager = h('div', { className: 'toolbar', hidden: true }, this.#previous, this.#next, this.#range);
-  /** @type {T[]} */
-  visible = [];
-
-  /** @param {Record<string, (row: T) => Child>} columns @param {string} empty shown without rows */
-  constructor(columns, empty) {
-    this.#columns = Object.values(columns);
-    this.#empty = empty;
-    const head = h('tr', {}, Object.keys(columns).map((name) => h('th', { scope: 'col' }, name)));
-    this.element = stack(this.#pager, h('table', {}, h('thead', {}, head), this.#body));
-  }
-
-  /** @param {T[]} rows */
-  show(rows) {
-    this.#rows = rows;
-    this.#turnTo(this.#page);
-  }
-
-  #turnTo(page) {
-    const last = Math.max(0, Math.ceil(this.#rows.length / PAGE_ROWS) - 1);
-    this.#page = Math.min(page, last);
-    const first = this.#page * PAGE_ROWS;
-    this.visible = this.#rows.slice(first, first + PAGE_ROWS);
-    this.#pager.hidden = last === 0;
-    this.#previous.disabled = this.#page === 0;
-    this.#next.disabled = this.#page === last;
-    update(this.#range, `${count(first + 1)} to ${count(first + this.visible.length)} of ${count(this.#rows.length)}`);
-    update(this.#body, this.visible.length
-      ? this.visible.map((row) => h('tr', {}, this.#columns.map((cell) => h('td', {}, cell(row)))))
-      : h('tr', {}, h('td', { colSpan: this.#columns.length, className: 'muted' }, this.#empty)));
-  }
 }

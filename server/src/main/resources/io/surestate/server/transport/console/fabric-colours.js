@@ -11,7 +11,7 @@ const NEUTRAL = {
   'Free': 'free',
   'Unschedulable': 'unavailable',
   'Not known yet': 'unknown',
-  'No reading': 'free',
+  'No reading': 'unknown',
 };
 const HEALTH = {
   'Healthy': '#6cc5a1',
@@ -33,15 +33,30 @@ const TEMPERATURES = [
   { below: 90, label: '80 to 89 °C', colour: '#e2502f' },
   { below: Infinity, label: '90 °C and above', colour: '#a8123a' },
 ];
+const IDLE_BELOW = 0.02;
+const IDLE = { 'Allocated but idle': '#e2502f' };
+const USES = [
+  { below: 0.25, label: 'Below 25 % busy', colour: '#c3e3a4' },
+  { below: 0.5, label: '25 to 49 % busy', colour: '#7cc6a2' },
+  { below: 0.75, label: '50 to 74 % busy', colour: '#359cb0' },
+  { below: Infinity, label: '75 % busy and above', colour: '#2460b0' },
+];
 const JOB_COLOURS_MAX = 200_000;
 const jobColours = new Map();
 
 const ownerKey = (allocation) => allocation.task?.jobUid ?? `${allocation.tenant}/${allocation.name}`;
 
+function useLabel(model, cell, holders) {
+  const use = model.use(cell);
+  if (use >= IDLE_BELOW) return USES.find(({ below }) => use < below).label;
+  if (!holders.length) return model.availability(cell);
+  return use === undefined ? 'No reading' : 'Allocated but idle';
+}
+
 /**
  * @param {import('./fabric-model.js').FabricModel} model
  * @param {import('./fabric-layout.js').Cell[]} cells
- * @param {'tenant' | 'job' | 'health' | 'temperature'} mode
+ * @param {'tenant' | 'job' | 'use' | 'health' | 'temperature'} mode
  * @param {string} [gang] uid of the only job to colour
  * @returns {{categories: Category[], legend: Category[], members: object[]}} members are the gang's cells
  */
@@ -49,7 +64,8 @@ export function colourCells(model, cells, mode, gang) {
   if (jobColours.size > JOB_COLOURS_MAX) jobColours.clear();
   const fixed = new Map([
     ...Object.entries(HEALTH),
-    ...TEMPERATURES.map(({ label, colour }) => [label, colour]),
+    ...Object.entries(IDLE),
+    ...[...USES, ...TEMPERATURES].map(({ label, colour }) => [label, colour]),
     ...Object.entries(NEUTRAL).map(([label, name]) => [label, themeColour(name)]),
   ].map(([label, colour]) => [label, { label, colour, cells: 0 }]));
   const owners = new Map();
@@ -77,6 +93,7 @@ export function colourCells(model, cells, mode, gang) {
       return fixed.get(TEMPERATURES.find(({ below }) => celsius < below)?.label ?? 'No reading');
     }
     holders ??= model.holders(cell);
+    if (mode === 'use') return fixed.get(useLabel(model, cell, holders));
     if (!holders.length) return fixed.get(model.availability(cell));
     if (holders !== previous.holders) previous = { holders, category: byOwner(holders) };
     return previous.category;

@@ -28,7 +28,7 @@ function holdersByOrdinal(allocations) {
 /** What is known about each cell: from the watch, and from lists for what the watch does not carry. */
 export class FabricModel {
   #tenant;
-  #temperatures = new Map();
+  #readings = new Map();
   /** By node: how many allocations and devices other tenants hold. */
   #foreign = new Map();
 
@@ -79,20 +79,31 @@ export class FabricModel {
 
   /** @param {Cell} cell @returns {number | undefined} degrees Celsius */
   temperature(cell) {
-    const reading = cell.node.status.state === 'READY' ? this.#temperatures.get(cell.node.name) : undefined;
-    return cell.device === undefined ? reading?.node : reading?.devices[deviceOf(cell).ordinal];
+    return this.#reading(cell)?.celsius;
   }
 
-  async loadTemperatures(signal) {
-    const temperatures = new Map();
+  /** @param {Cell} cell @returns {number | undefined} the fraction of time in which the device worked */
+  use(cell) {
+    return this.#reading(cell)?.use;
+  }
+
+  #reading(cell) {
+    const readings = cell.node.status.state === 'READY' ? this.#readings.get(cell.node.name) : undefined;
+    return cell.device === undefined ? readings?.node : readings?.devices[deviceOf(cell).ordinal];
+  }
+
+  async loadTelemetry(signal) {
+    const readings = new Map();
     for await (const page of pages('telemetry', {}, signal)) {
       for (const { node, last = {} } of page.nodes) {
         const devices = [];
-        last.devices?.forEach((device) => (devices[device.ordinal] = device.temperatureCelsius));
-        temperatures.set(node, { node: last.temperatureCelsius, devices });
+        for (const { ordinal, temperatureCelsius, useMilli = 0, useUnknown } of last.devices ?? []) {
+          devices[ordinal] = { celsius: temperatureCelsius, use: useUnknown ? undefined : useMilli / 1000 };
+        }
+        readings.set(node, { node: { celsius: last.temperatureCelsius }, devices });
       }
     }
-    this.#temperatures = temperatures;
+    this.#readings = readings;
   }
 
   /** Subtracts the tenant's own allocations from each node's usage. */

@@ -1,15 +1,15 @@
 import {
-  choice, errorBox, facts, h, href, jobLink, labelled, link, note, ownerLink, panel, remember, spacer, swatch, toolbar,
-  update,
+  choice, errorBox, facts, h, href, jobLink, labelled, link, nodeLink, note, ownerLink, panel, remember, spacer, swatch,
+  toolbar, update,
 } from './dom.js';
 import { FabricCanvas, ZOOM_STEP } from './fabric-canvas.js';
 import { colourCells } from './fabric-colours.js';
 import { bounds, layOut } from './fabric-layout.js';
 import { deviceOf, FabricModel, quarantineOf } from './fabric-model.js';
-import { count, plural, sum } from './format.js';
+import { count, percent, plural, sum } from './format.js';
 import { poll } from './timers.js';
 
-const MODES = { tenant: 'Tenant', job: 'Job', health: 'Health', temperature: 'Temperature' };
+const MODES = { tenant: 'Tenant', job: 'Job', use: 'Device use', health: 'Health', temperature: 'Temperature' };
 const POLL_MS = 3_000;
 const OWNERS_MAX = 10;
 
@@ -55,8 +55,8 @@ export function fabricView(context) {
     polls = new AbortController();
     const active = AbortSignal.any([signal, polls.signal]);
     update(telemetryErrors);
-    if (mode.value === 'temperature') {
-      poll(POLL_MS, active, telemetryErrors, () => model.loadTemperatures(active).then(refresh));
+    if (mode.value === 'temperature' || mode.value === 'use') {
+      poll(POLL_MS, active, telemetryErrors, () => model.loadTelemetry(active).then(refresh));
     }
     refresh();
   }
@@ -161,19 +161,20 @@ function describe(model, cell) {
   const device = deviceOf(cell);
   const holders = model.holders(cell);
   const celsius = model.temperature(cell);
+  const use = model.use(cell);
   const problems = [quarantineOf(node, device), status.cordon, status, ...(status.conditions ?? [])];
   const holder = (allocation) => h('div', {},
     ownerLink(allocation, model.store.ownerName(allocation)),
     ` (${allocation.tenant}, ${allocation.state.toLowerCase()})`);
   return [
-    h('h2', {}, node.name, device && `, device ${device.ordinal}`),
+    h('h2', {}, nodeLink(node.name), device && `, device ${device.ordinal}`),
     facts({
       'Domain': node.domain,
       'Model': device && (device.model ?? device.kind),
       'Health': model.health(cell),
       'Reason': problems.map((problem) => problem?.reason).filter(Boolean).join('; '),
       'Oversubscribed': status.oversubscribed?.map(({ what }) => what).join(', '),
-      'Last reading': celsius && `${celsius} °C`,
+      'Last reading': [use !== undefined && `${percent(use)} busy`, celsius && `${celsius} °C`].filter(Boolean).join(', '),
       'Use': holders.length ? holders.map(holder) : model.availability(cell),
       'Free on node': model.freeBesideOthers(node),
     }),

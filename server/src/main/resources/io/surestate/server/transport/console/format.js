@@ -10,6 +10,33 @@ export const plural = (number, noun) => `${count(number)} ${noun}${number === 1 
 export const sum = (items = [], amount) => items.reduce((total, item) => total + amount(item), 0);
 export const naturalOrder = new Intl.Collator('en', { numeric: true }).compare;
 
+export const percent = (fraction) => `${Math.round(100 * fraction)} %`;
+
+function scaled(value, step, units) {
+  const power = Math.min(units.length - 1, Math.max(0, Math.floor(Math.log(value) / Math.log(step) + 1e-9)));
+  return `${count(Number((value / step ** power).toPrecision(4)))} ${units[power]}`;
+}
+
+export const bytes = (value) => scaled(value, 1024, ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB']);
+export const watts = (value) => scaled(value, 1000, ['W', 'kW', 'MW']);
+export const energy = (joules) => scaled(joules / 3600, 1000, ['Wh', 'kWh', 'MWh']);
+
+/** The largest unit, and the next while it still matters: 45s, 12m, 3h20m, 14h, 2d4h. */
+export function duration(millis) {
+  const parts = [['d', millis / 864e5], ['h', (millis / 36e5) % 24], ['m', (millis / 6e4) % 60], ['s', (millis / 1e3) % 60]]
+    .map(([unit, amount]) => [Math.floor(amount), unit]);
+  const first = parts.findIndex(([amount]) => amount > 0);
+  if (first < 0) return '0s';
+  const detail = first < 2 && parts[first][0] < 10 && parts[first + 1][0] > 0;
+  return parts.slice(first, first + (detail ? 2 : 1)).flat().join('');
+}
+
+/** The first clause of a reason. */
+export const headline = (reason = '') => reason.replace(/^group main: /, '').split(/; |\. /)[0];
+
+/** Local time, as 2026-11-30 08:00:00. */
+export const localTime = (instant) => new Date(instant).toLocaleString('sv-SE');
+
 /** "NODE_LOST" becomes "Node lost". */
 export const sentence = (constant) => constant[0] + constant.slice(1).toLowerCase().replaceAll('_', ' ');
 

@@ -1,7 +1,8 @@
 import { pages, path } from './api.js';
-import { badge, errorBox, link, note, ownerLink, Table, time, toolbar, update } from './dom.js';
+import { badge, errorBox, link, note, ownerLink, time, toolbar, update } from './dom.js';
 import { shareOf } from './fabric-model.js';
 import { count } from './format.js';
+import { Table } from './table.js';
 import { poll } from './timers.js';
 
 const POLL_MS = 1_000;

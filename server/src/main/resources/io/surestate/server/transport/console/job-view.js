@@ -1,59 +1,98 @@
+import { actionButton, may } from './actions.js';
 import { get, list, path } from './api.js';
-import { badge, errorBox, facts, h, link, nodeLink, note, panel, Table, time, toolbar, update } from './dom.js';
+import {
+  badge, errorBox, facts, h, link, nodeLink, note, panel, section, spacer, time, toolbar, update,
+} from './dom.js';
+import { explanationPanel } from './explanation.js';
 import { plural, sentence } from './format.js';
+import { measured, USAGE_COLUMNS } from './job-usage.js';
 import { requested, taskCount } from './resources.js';
+import { keyed, Table } from './table.js';
 import { poll } from './timers.js';
+import { waits } from './waiting.js';
 
 const POLL_MS = 2_000;
 
 /** @param {import('./main.js').Context} context */
-export function jobView({ params, signal }) {
+export function jobView(context) {
+  const { params, signal } = context;
   const errors = errorBox();
+  const warning = errorBox();
   const name = h('span', {}, 'Job');
-  const actions = h('div', { className: 'toolbar' });
+  const state = h('div', { className: 'toolbar' });
+  const actions = h('div', { id: 'actions', className: 'toolbar' });
   const overview = panel(note('Loading…'));
+  const explanation = explanationPanel();
   const tasks = new Table({
     Task: (task) => `${task.group}/${task.index}`,
-    State: (task) => badge(task.state),
+    State: (task) => [badge(task.state), (task.signal || task.exitCode || task.reason) && note(describeEnd(task))],
     Node: (task) => nodeLink(task.node),
-    Started: (task) => time(task.started),
-    Exit: (task) => (task.signal ? `signal ${task.signal}` : task.exitCode),
-    Reason: (task) => task.reason,
+    ...USAGE_COLUMNS,
     Output: ({ node, group, index }) => node && link('Logs', 'logs', { ...params, group, index }),
   }, 'No tasks.');
   const events = new Table({
-    Time: (event) => time(event.time),
+    Time: keyed((event) => Date.parse(event.time), (event) => time(event.time)),
     Event: (event) => sentence(event.kind),
     Attempt: (event) => event.attempt,
     Task: (event) => event.task,
     Message: (event) => event.message,
   }, 'No events.');
 
-  poll(POLL_MS, signal, errors, async () => {
+  async function load() {
     const query = { tenant: params.tenant };
     const job = await get(path`jobs/${params.job}`, query, signal);
     const placed = !job.status.finished && job.status.phase !== 'PENDING';
     update(name, job.name);
-    update(actions, badge(job.status.phase), placed && link('Show on fabric', 'fabric', { job: job.uid, colour: 'job' }));
+    update(state, badge(job.status.phase), placed && link('Show on fabric', 'fabric', { job: job.uid, colour: 'job' }));
+    update(actions, jobActions(context, job).map((action) => actionButton(action, signal, () => load().catch(() => {}))));
     update(overview, describe(job));
-    tasks.show(job.tasks ?? []);
+    const usage = placed ? await get(path`jobs/${job.uid}/usage`, query, signal) : {};
+    const live = new Map(usage.tasks?.map((task) => [`${task.group}/${task.index}`, task.usage]));
+    update(warning, usage.warning);
+    tasks.show((job.tasks ?? []).map((task) => ({ ...task, use: measured(job, task, live.get(`${task.group}/${task.index}`)) })));
     events.show((await list(path`jobs/${job.uid}/events`, 'events', query, signal)).items.reverse());
-  });
+    explanation.show(waits(job) ? await get(path`jobs/${job.uid}/explanation`, query, signal) : undefined);
+  }
+
+  poll(POLL_MS, signal, errors, load);
   return [
-    toolbar(name, actions), errors, overview, h('h2', {}, 'Tasks'), tasks.element, h('h2', {}, 'Events'), events.element,
+    toolbar(name, state, spacer(), actions), errors, warning, overview, explanation.element,
+    section('Tasks and their measured use', tasks.element), section('Events', events.element),
   ];
+}
+
+function jobActions(context, job) {
+  if (job.status.finished) return [];
+  const common = { subject: job.name, query: { tenant: job.tenant } };
+  const hold = job.held
+    ? { label: 'Release job', effect: 'It returns to the queue.' }
+    : { label: 'Hold job', effect: 'It does not start until it is released.' };
+  return [
+    may(context, 'hold') && (job.held || waits(job))
+      && { ...common, ...hold, route: path`jobs/${job.uid}:update`, body: { held: !job.held } },
+    may(context, 'cancel') && job.status.phase !== 'CANCELLING' && {
+      ...common, label: 'Cancel job', effect: 'Its tasks are stopped, and it does not run again.', reason: true, danger: true,
+      route: path`jobs/${job.uid}:cancel`,
+    },
+  ].filter(Boolean);
+}
+
+function describeEnd({ signal, exitCode, reason }) {
+  return reason ?? (signal ? `signal ${signal}` : `exit code ${exitCode}`);
 }
 
 function describe(job) {
   const { devices, cores } = requested(job);
   const quoted = (word) => (/^[\w./=:-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
   return facts({
-    'Waiting because': job.pendingReason,
+    'Note': !waits(job) && job.pendingReason,
     'Reason': job.status.reason,
     'Tenant': job.tenant,
     'Submitted': [time(job.created), job.principal && ` by ${job.principal}`],
+    'Started': time(job.status.started),
     'Finished': time(job.status.finished),
     'Request': `${plural(taskCount(job), 'task')}, ${plural(devices, 'device')}, ${plural(cores, 'core')}`,
+    'Time limit': job.timeLimit,
     'Priority': job.priority,
     'Attempt': job.status.attempt,
     'Labels': Object.entries(job.labels ?? {}).map(([key, value]) => `${key}=${value}`).join(', '),

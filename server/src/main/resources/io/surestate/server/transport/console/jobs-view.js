@@ -1,35 +1,38 @@
-import { get, list, path } from './api.js';
+import { may } from './actions.js';
+import { get, list } from './api.js';
 import {
-  badge, choice, errorBox, h, jobLink, labelled, note, remember, spacer, Table, time, toolbar, update,
+  age, badge, choice, errorBox, h, jobLink, labelled, note, remember, spacer, toolbar, update,
 } from './dom.js';
 import { plural, count } from './format.js';
 import { requested, taskCount } from './resources.js';
+import { keyed, numeric, Table } from './table.js';
 import { poll } from './timers.js';
+import { QUEUE_ENTRIES_MAX, reasonOf, shortReason, waits } from './waiting.js';
 
 const POLL_MS = 2_000;
 const FINISHED_PAGES_MAX = 2;
 export const FINISHED = { includeFinished: true, phases: 'succeeded,failed,cancelled' };
 
-const waits = (job) => job.status.phase === 'PENDING' || job.status.phase === 'NOMINATED';
-
 /** @param {import('./main.js').Context} context */
-export function jobsView({ store, anonymous, params, signal }) {
+export function jobsView(context) {
+  const { store, params, signal } = context;
   const errors = errorBox();
   const summary = note();
   const scope = choice('show', { active: 'Active', waiting: 'Waiting', finished: 'Finished' }, restart);
-  const filter = h('input', { id: 'filter', type: 'search', placeholder: 'Name or tenant', value: params.filter ?? '' });
-  let reasons = new Map();
+  const filter = h('input', { id: 'filter', type: 'search', placeholder: 'Name, tenant or owner', value: params.filter ?? '' });
+  let queue = new Map();
   let finished;
   let polls = new AbortController();
+  const reason = (job) => reasonOf(job, queue.get(job.uid));
   const table = new Table({
-    Name: jobLink,
-    Tenant: (job) => job.tenant,
-    ...(!anonymous && { Owner: (job) => job.principal }),
-    Phase: (job) => badge(job.status.phase),
-    Tasks: (job) => count(taskCount(job)),
-    Devices: (job) => count(requested(job).devices),
-    Submitted: (job) => time(job.created),
-    Reason: (job) => (waits(job) && reasons.get(job.uid)) || job.status.reason,
+    Name: keyed((job) => job.name, jobLink),
+    Tenant: keyed((job) => job.tenant, (job) => job.tenant),
+    Owner: keyed((job) => job.principal, (job) => job.principal),
+    Phase: keyed((job) => job.status.phase, (job) => badge(job.status.phase)),
+    Tasks: numeric(taskCount),
+    Devices: numeric((job) => requested(job).devices),
+    Age: { key: (job) => -Date.parse(job.created), cell: (job) => age(job.created), className: 'number' },
+    Reason: keyed(reason, (job) => shortReason(reason(job))),
   }, 'No jobs match. “Show” switches between active and finished jobs.');
 
   function refresh() {
@@ -37,21 +40,20 @@ export function jobsView({ store, anonymous, params, signal }) {
     table.element.style.visibility = past && !finished ? 'hidden' : '';
     if (past ? !finished : !store.loaded) return update(summary, 'Loading…');
     const text = filter.value.trim().toLowerCase();
+    const matches = (job) => `${job.tenant}/${job.name} ${job.principal ?? ''}`.toLowerCase().includes(text);
     const jobs = (past ? finished.items : [...store.jobs.values()].reverse())
-      .filter((job) => (scope.value !== 'waiting' || waits(job)) && `${job.tenant}/${job.name}`.includes(text));
+      .filter((job) => (scope.value !== 'waiting' || waits(job)) && matches(job));
     table.show(jobs);
     update(summary, plural(jobs.length, 'job'), past
       ? finished.truncated && ` among the newest ${count(finished.items.length)}`
       : `, ${count(jobs.filter(waits).length)} waiting`);
   }
 
-  /** The scheduler's reasons are not in the watch, so they are fetched for the rows on screen. */
+  /** The scheduler's reasons are not in the watch. */
   async function loadReasons() {
-    const next = new Map();
-    for (const { uid, tenant } of table.visible.filter(waits)) {
-      next.set(uid, (await get(path`jobs/${uid}`, { tenant }, signal)).pendingReason);
-    }
-    reasons = next;
+    if (!store.jobs.values().some(waits)) return;
+    const { jobs } = await get('queue', { limit: QUEUE_ENTRIES_MAX }, signal);
+    queue = new Map(jobs.map((entry) => [entry.uid, entry]));
   }
 
   function restart() {
@@ -72,7 +74,8 @@ export function jobsView({ store, anonymous, params, signal }) {
   store.subscribe(signal, refresh);
   restart();
   return [
-    toolbar('Jobs', summary, spacer(), labelled('Show', scope), labelled('Filter', filter)),
+    toolbar('Jobs', summary, spacer(), labelled('Show', scope), labelled('Filter', filter),
+      may(context, 'submit') && h('a', { className: 'button primary', href: '#submit' }, 'Submit a job')),
     errors,
     table.element,
   ];

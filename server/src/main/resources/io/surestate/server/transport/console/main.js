@@ -6,10 +6,17 @@ import { historyView } from './history-view.js';
 import { jobView } from './job-view.js';
 import { jobsView } from './jobs-view.js';
 import { logsView } from './logs-view.js';
+import { nodeView } from './node-view.js';
+import { nodesView } from './nodes-view.js';
+import { overviewView } from './overview-view.js';
+import { poolsView } from './pools-view.js';
+import { queueView } from './queue-view.js';
 import { serversView } from './servers-view.js';
 import { clearSession, finishLogin, hasSession } from './session.js';
 import { signInView } from './sign-in-view.js';
 import { Store } from './store.js';
+import { submitView } from './submit-view.js';
+import { tenantsView } from './tenants-view.js';
 import { initTheme } from './theme.js';
 import { poll, sleep } from './timers.js';
 import { usageView } from './usage-view.js';
@@ -19,18 +26,25 @@ import { watch } from './watch.js';
  * @typedef {object} Context what a view gets
  * @property {Store} store
  * @property {string} [tenant] the only tenant that the caller can see
- * @property {boolean} anonymous whether authentication is off
+ * @property {string} role of the caller
  * @property {Record<string, string>} params of the address
  * @property {AbortSignal} signal aborts when the view closes
  */
 
 const IDENTITY_POLL_MS = 5_000;
 const VIEWS = new Map([
+  ['overview', { render: overviewView, tab: '#overview' }],
   ['fabric', { render: fabricView, tab: '#fabric' }],
   ['history', { render: historyView, tab: '#fabric' }],
+  ['nodes', { render: nodesView, tab: '#nodes' }],
+  ['node', { render: nodeView, tab: '#nodes' }],
   ['jobs', { render: jobsView, tab: '#jobs' }],
   ['job', { render: jobView, tab: '#jobs' }],
   ['logs', { render: logsView, tab: '#jobs' }],
+  ['submit', { render: submitView, tab: '#jobs' }],
+  ['queue', { render: queueView, tab: '#queue' }],
+  ['tenants', { render: tenantsView, tab: '#tenants' }],
+  ['pools', { render: poolsView, tab: '#pools' }],
   ['usage', { render: usageView, tab: '#usage' }],
   ['servers', { render: serversView, tab: '#servers' }],
 ]);
@@ -84,7 +98,7 @@ function open(identity, signal) {
   const store = new Store();
   const tenant = identity.role === 'SCHEDULER' ? undefined : identity.tenant;
   const anonymous = identity.principal === 'anonymous';
-  const shared = { store, tenant, anonymous };
+  const shared = { store, tenant, role: identity.role };
   update($('#identity'), anonymous
     ? 'Authentication is off'
     : `${identity.principal} (${identity.role.toLowerCase()}${identity.tenant ? ` in ${identity.tenant}` : ''})`);
@@ -108,7 +122,7 @@ function route(shared) {
   view.abort();
   view = new AbortController();
   const [name, query] = location.hash.slice(1).split('?');
-  const { render, tab } = VIEWS.get(name) ?? VIEWS.get('fabric');
+  const { render, tab } = VIEWS.get(name) ?? VIEWS.get('overview');
   const params = Object.fromEntries(new URLSearchParams(query));
   show(render({ ...shared, params, signal: AbortSignal.any([view.signal, session.signal]) }));
   for (const link of $('nav').children) link.ariaCurrent = link.hash === tab ? 'page' : null;

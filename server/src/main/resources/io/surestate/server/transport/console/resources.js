@@ -1,10 +1,9 @@
 // Amounts of devices and CPU cores.
 import { sum } from './format.js';
+import { quantity } from './quantity.js';
 
 /** @typedef {{devices: number, cores: number}} Amounts */
 
-/** Reads 2, "0.5" or "500m". */
-const quantity = (value) => parseFloat(value) / (String(value).endsWith('m') ? 1000 : 1);
 const tasksOf = (group) => group.targetCount ?? group.count;
 
 export const taskCount = (job) => sum(job.groups, tasksOf);
@@ -16,6 +15,22 @@ export function requested(job) {
     devices: total(({ devices }) => sum(devices, ({ count = 0, share = 1 }) => count * quantity(share))),
     cores: total(({ cpu = 0 }) => quantity(cpu)),
   };
+}
+
+/** What a node has and what is allocated of it, in devices, cores and bytes. */
+export function capacity({ usage }) {
+  const of = (total, free, withheld = 0) => ({ total, allocated: Math.max(0, total - free - withheld) });
+  return {
+    devices: of(usage.devicesTotal, usage.devicesFree, usage.devicesQuarantined),
+    cores: of(quantity(usage.cpuTotal), quantity(usage.cpuFree)),
+    memory: of(quantity(usage.memoryTotal), quantity(usage.memoryFree)),
+  };
+}
+
+/** The mean of the readings that tell a device's use, as a fraction. @returns {number | undefined} */
+export function meanUse(readings = []) {
+  const known = readings.filter((device) => !device.useUnknown);
+  return known.length ? sum(known, (device) => device.useMilli ?? 0) / known.length / 1000 : undefined;
 }
 
 /** @returns {Amounts} */

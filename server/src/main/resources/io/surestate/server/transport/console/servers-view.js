@@ -1,6 +1,7 @@
 import { get } from './api.js';
-import { badge, errorBox, facts, h, note, panel, Table, toolbar, update } from './dom.js';
+import { badge, errorBox, facts, h, note, panel, toolbar, update } from './dom.js';
 import { count, naturalOrder } from './format.js';
+import { Table } from './table.js';
 import { poll } from './timers.js';
 
 const POLL_MS = 2_000;

@@ -1,5 +1,6 @@
-import { choice, errorBox, h, labelled, note, spacer, swatch, Table, toolbar, update } from './dom.js';
+import { choice, errorBox, h, labelled, note, spacer, swatch, toolbar, update } from './dom.js';
 import { count, naturalOrder, sum } from './format.js';
+import { numeric, Table } from './table.js';
 import { tenantColour, themeColour } from './theme.js';
 import { poll } from './timers.js';
 import uPlot from './uplot.js';
@@ -23,10 +24,11 @@ export function usageView({ store, params, signal }) {
   const resource = choice('resource', RESOURCES, draw);
   const table = new Table({
     'Tenant': ({ tenant }) => [swatch(tenantColour(tenant)), tenant],
-    'Now': (row) => count(row.now),
-    'Mean': (row) => count(row.mean),
-    'Highest point': (row) => count(Math.max(...row.values)),
-    'Total': (row) => `${count(row.mean * HOURS[range.value])} ${resource.value === 'cores' ? 'core' : 'device'}-hours`,
+    'Now': numeric((row) => row.now),
+    'Mean': numeric((row) => row.mean),
+    'Highest point': numeric((row) => Math.max(...row.values)),
+    'Total': numeric((row) => row.mean * HOURS[range.value],
+      (hours) => `${count(hours)} ${resource.value === 'cores' ? 'core' : 'device'}-hours`),
   }, 'Nothing was allocated in this period.');
   const since = (now) => now - HOURS[range.value] * HOUR_MS;
   /** Released since the history was read. */

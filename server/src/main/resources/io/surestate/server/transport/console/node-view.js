@@ -1,0 +1,99 @@
+import { actionButton, may } from './actions.js';
+import { get, path } from './api.js';
+import {
+  age, badge, errorBox, facts, h, link, meter, note, ownerLink, panel, section, spacer, toolbar, update,
+} from './dom.js';
+import { shareOf } from './fabric-model.js';
+import { bytes, count, percent, watts } from './format.js';
+import { nodeCharts } from './node-charts.js';
+import { conditionsOf, nodeState } from './node-health.js';
+import { quantity } from './quantity.js';
+import { capacity, claimed } from './resources.js';
+import { keyed, numeric, Table } from './table.js';
+import { poll } from './timers.js';
+
+const POLL_MS = 2_000;
+
+/** @param {import('./main.js').Context} context */
+export function nodeView(context) {
+  const { store, params, signal } = context;
+  const errors = errorBox();
+  const state = h('div', { className: 'toolbar' });
+  const actions = h('div', { id: 'actions', className: 'toolbar' });
+  const overview = panel(note('Loading…'));
+  const owner = (allocation) => ownerLink(allocation, store.ownerName(allocation));
+  const conditions = new Table({
+    Severity: (each) => badge(each.severity),
+    Condition: (each) => each.condition,
+    Detail: (each) => each.detail,
+    Age: (each) => age(each.since),
+  }, 'The node is healthy.');
+  const devices = new Table({
+    'Device': (device) => link(device.ordinal, 'history', { node: params.node, device: device.ordinal }),
+    'Model': (device) => device.model ?? device.kind,
+    'Health': (device) => badge(device.health ?? 'HEALTHY'),
+    'Allocated to': ({ ordinal }) =>
+      store.allocationsOn(params.node).filter((each) => shareOf(each, ordinal)).map((each) => h('div', {}, owner(each))),
+    'Use': keyed(({ use }) => use, ({ use }) => use !== undefined && meter(use, 1, percent(use))),
+    'Memory used': numeric(({ reading }) => reading && quantity(reading.memoryUsed), bytes),
+    'Temperature': numeric(({ reading }) => reading?.temperatureCelsius, (degrees) => `${degrees} °C`),
+    'Power': numeric(({ reading }) => reading?.powerWatts, watts),
+  }, 'The node has no devices.');
+  const allocations = new Table({
+    'Owner': owner,
+    'Tenant': (allocation) => allocation.tenant,
+    'State': (allocation) => badge(allocation.state),
+    'Devices': numeric((allocation) => claimed(allocation).devices),
+    'CPU cores': numeric((allocation) => claimed(allocation).cores),
+    'Age': keyed((allocation) => -Date.parse(allocation.created), (allocation) => age(allocation.created)),
+  }, 'No allocation that you can see is on this node.');
+  const telemetry = section('Telemetry since this page was opened');
+  let charts;
+
+  async function load() {
+    const node = await get(path`nodes/${params.node ?? ''}`, {}, signal);
+    update(state, badge(nodeState(node.status)), link('Show on fabric', 'fabric', { node: node.name }));
+    update(actions, may(context, 'cordon')
+      && nodeActions(node).map((action) => actionButton(action, signal, () => load().catch(() => {}))));
+    update(overview, describe(node));
+    conditions.show(conditionsOf(node.status));
+    allocations.show(store.allocationsOn(node.name));
+    const { nodes: [latest] } = node.status.state === 'READY' ? await get('telemetry', { node: node.name }, signal) : { nodes: [] };
+    if (!charts) telemetry.append((charts = nodeCharts(node.spec ?? {}, signal)).element);
+    charts.add(latest?.last);
+    devices.show((node.spec?.devices ?? []).map((device) => {
+      const reading = latest?.last?.devices?.find(({ ordinal }) => ordinal === device.ordinal);
+      return { ...device, reading, use: reading && !reading.useUnknown ? (reading.useMilli ?? 0) / 1000 : undefined };
+    }));
+  }
+
+  poll(POLL_MS, signal, errors, load);
+  return [
+    toolbar(params.node ?? 'Node', state, spacer(), actions), errors, overview, section('Conditions', conditions.element),
+    telemetry, section('Devices', devices.element), section('Allocations', allocations.element),
+  ];
+}
+
+function nodeActions({ name, status: { cordon } }) {
+  const action = (label, effect, more) =>
+    ({ label, effect, subject: `node ${name}`, route: path`nodes/${name}:${label.toLowerCase()}`, ...more });
+  return [
+    !cordon && action('Cordon', 'Nothing new is placed on it. What runs there goes on.', { reason: true }),
+    cordon && action(cordon.drain ? 'Undrain' : 'Uncordon', 'Jobs can be placed on it again.'),
+    !cordon?.drain && action('Drain', 'It is cordoned, and its jobs are stopped and restarted on other nodes.', { reason: true, danger: true }),
+  ].filter(Boolean);
+}
+
+function describe(node) {
+  const { spec = {}, status } = node;
+  const { devices, cores, memory } = capacity(node);
+  const part = ({ allocated, total }, text, noun) => total > 0 && `${text(allocated)} of ${text(total)} ${noun}`;
+  return facts({
+    'Allocated': [part(devices, count, 'devices'), part(cores, count, 'cores'), part(memory, bytes, 'of memory')].filter(Boolean).join(', '),
+    'Domain': spec.domains?.map(({ level, name }) => `${level} ${name}`).join(', '),
+    'Pool': spec.pool,
+    'Agent': status.agentVersion && [status.agentVersion, ', registered ', age(status.registered), ' ago'],
+    'Labels': Object.entries(spec.labels ?? {}).map(([key, value]) => `${key}=${value}`).join(', '),
+    'Drain waits for': node.drainWaits?.map(({ what, reason }) => h('div', {}, what, reason && `: ${reason}`)),
+  });
+}

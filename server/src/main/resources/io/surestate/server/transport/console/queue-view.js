@@ -1,0 +1,45 @@
+import { get } from './api.js';
+import { age, errorBox, jobLink, link, note, toolbar, update } from './dom.js';
+import { count, duration, plural } from './format.js';
+import { millis } from './quantity.js';
+import { requested } from './resources.js';
+import { keyed, numeric, Table } from './table.js';
+import { poll } from './timers.js';
+import { expectedStart, QUEUE_ENTRIES_MAX, shortReason } from './waiting.js';
+
+const POLL_MS = 3_000;
+
+/** @param {import('./store.js').Store} store */
+export function queueColumns(store) {
+  const created = (entry) => store.jobs.get(entry.uid)?.created;
+  return {
+    '#': numeric((entry) => entry.position),
+    'Name': jobLink,
+    'Tenant': (entry) => entry.tenant,
+    'Owner': (entry) => store.jobs.get(entry.uid)?.principal,
+    'Priority': numeric((entry) => entry.priority),
+    'Devices': numeric((entry) => (store.jobs.has(entry.uid) ? requested(store.jobs.get(entry.uid)).devices : undefined)),
+    'Time limit': numeric((entry) => entry.timeLimit && millis(entry.timeLimit), duration),
+    'Age': { key: (entry) => -Date.parse(created(entry)), cell: (entry) => age(created(entry)), className: 'number' },
+    'Expected start': keyed((entry) => Date.parse(entry.expectedStart), expectedStart),
+    'Reason': (entry) => shortReason(entry.reason),
+    'Details': ({ uid, tenant }) => link('Explain', 'job', { job: uid, tenant }),
+  };
+}
+
+/** @param {import('./main.js').Context} context */
+export function queueView({ store, signal }) {
+  const errors = errorBox();
+  const summary = note('Loading…');
+  const table = new Table(queueColumns(store), 'No job is queued.');
+  poll(POLL_MS, signal, errors, async () => {
+    const { jobs, pendingJobs } = await get('queue', { limit: QUEUE_ENTRIES_MAX }, signal);
+    table.show(jobs);
+    update(summary, plural(pendingJobs, 'job'), jobs.length < pendingJobs && `; the first ${count(jobs.length)} are shown`);
+  });
+  return [
+    toolbar('Queue', summary), errors, table.element,
+    note('Expected starts assume predicted run times and no new jobs. Jobs that are held or wait for other jobs are not queued; ',
+      link('see all waiting jobs', 'jobs', { show: 'waiting' }), '.'),
+  ];
+}

@@ -1,0 +1,48 @@
+import { get } from './api.js';
+import { errorBox, h, link, meter, note, swatch, toolbar } from './dom.js';
+import { bytes, count, percent, sum } from './format.js';
+import { keyed, numeric, Table } from './table.js';
+import { tenantColour } from './theme.js';
+import { poll } from './timers.js';
+
+const POLL_MS = 3_000;
+
+const amount = (resource, value) => (resource === 'memory' ? bytes(Number(value)) : count(value / 1000));
+const isDevice = ({ resource }) => resource !== 'cpu' && resource !== 'memory';
+
+/** Use beside the maximum, or else the guarantee. */
+function quota({ resource, used, guaranteed, max }) {
+  const limits = [Number(guaranteed) && `${amount(resource, guaranteed)} guaranteed`, max !== undefined && `${amount(resource, max)} at most`];
+  const text = `${amount(resource, used)}${isDevice({ resource }) ? ` ${resource.toUpperCase()}` : ''}`;
+  const whole = Number(max ?? guaranteed);
+  return h('div', {}, whole ? meter(Number(used), whole, text) : text, whole > 0 && note(limits.filter(Boolean).join(', ')));
+}
+
+function quotaColumn(selects) {
+  const own = (tenant) => tenant.resources?.filter(selects) ?? [];
+  return keyed((tenant) => sum(own(tenant), ({ used }) => Number(used)), (tenant) => own(tenant).map(quota));
+}
+
+export const TENANT_COLUMNS = {
+  'Tenant': ({ name, parent }) =>
+    [swatch(tenantColour(name)), link(name, 'jobs', { filter: `${name}/` }), parent && note(`in ${parent}`)],
+  'Weight': numeric((tenant) => Number(tenant.weight ?? 1)),
+  'Share': keyed((tenant) => tenant.sharePpm, ({ sharePpm }) => meter(sharePpm, 1e6, percent(sharePpm / 1e6))),
+  'Fair share': numeric((tenant) => tenant.fairSharePpm / 1e6, percent),
+  'Devices': quotaColumn(isDevice),
+  'CPU cores': quotaColumn(({ resource }) => resource === 'cpu'),
+  'Memory': quotaColumn(({ resource }) => resource === 'memory'),
+  'Queued': numeric((tenant) => tenant.pendingJobs),
+};
+
+/** @param {import('./main.js').Context} context */
+export function tenantsView({ signal }) {
+  const errors = errorBox();
+  const table = new Table(TENANT_COLUMNS, 'No tenant was created, and none has jobs.');
+  poll(POLL_MS, signal, errors, async () => table.show((await get('queue', {}, signal)).tenants));
+  return [
+    toolbar('Tenants'), errors, table.element,
+    note('Share is the mean of present and recent use of the resource that a tenant uses most. ',
+      'Fair share is what its weight entitles it to among the tenants that have jobs.'),
+  ];
+}

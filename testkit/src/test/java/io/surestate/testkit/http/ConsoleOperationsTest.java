@@ -1,0 +1,229 @@
+package io.surestate.testkit.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.surestate.testkit.browser.Browser;
+import io.surestate.testkit.cluster.ClusterLayout;
+import io.surestate.testkit.cluster.JvmCluster;
+import io.surestate.testkit.cluster.ProcessCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The console's overview, queue, tenants, nodes and pools, and its actions, in Chromium on 16 simulated nodes. */
+@Tag("http")
+@Timeout(300)
+class ConsoleOperationsTest {
+    private static final String MARKUP = "<img src=x onerror=alert(1)>";
+
+    private static JvmCluster server;
+    private static ProcessCluster agents;
+    private static Browser browser;
+    private static Http api;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws IOException {
+        assumeTrue(Browser.installed(), Browser.MISSING);
+        ClusterLayout layout = ClusterLayout.of(directory, 1).with(ClusterLayout.Timing.ofLease(Duration.ofMinutes(2)));
+        server = JvmCluster.start(layout);
+        agents = ProcessCluster.of(layout);
+        agents.startFakeNodes("gpus", "16x8");
+        browser = new Browser(directory);
+        api = new Http(layout, 0, "");
+        awaitValue("/v1/status", "/nodesReady", "16");
+        api.post("/v1/resources:apply", """
+                {'resources': [
+                 {'tenant': {'name': 'vision', 'weight': 3, 'guaranteed': {'devices': {'gpu': 64}}, 'max': {'devices': {'gpu': 120}}}},
+                 {'budget': {'name': 'hall', 'limit': '120kW', 'reserved': '4kW'}},
+                 {'pool': {'name': 'spare', 'nodes': ['fake-00014', 'fake-00015']}},
+                 {'fabricpool': {'name': 'scratch', 'type': 'STORAGE', 'capacity': '2Ti'}}]}""").json(200);
+        api.post("/v1/nodes/fake-00015:cordon", "{'reason': '" + MARKUP + "'}").json(200);
+        submit("vision", "resnet", 10, "RUNNING");
+        submit("speech", "whisper", 2, "RUNNING");
+        submit("speech", "large", 9, "PENDING");
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        for (AutoCloseable each : Arrays.asList(browser, agents, server)) {
+            if (each != null) {
+                each.close();
+            }
+        }
+    }
+
+    @BeforeEach
+    void open() {
+        browser.open(api.url + "/ui");
+        browser.awaitText("header", "Live");
+    }
+
+    @AfterEach
+    void pageIsClean() {
+        assertThat(browser.errors()).isEmpty();
+        assertThat(browser.run("return ['header', 'main'].map((name) => document.querySelector(name))"
+                                + ".some((part) => part.scrollWidth > part.clientWidth)")
+                        .asBoolean())
+                .isFalse();
+    }
+
+    private static void awaitValue(String path, String pointer, String value) {
+        await().atMost(Http.PATIENCE)
+                .untilAsserted(() ->
+                        assertThat(api.get(path).json(200).at(pointer).asText()).isEqualTo(value));
+    }
+
+    private static void submit(String tenant, String name, int nodes, String phase) {
+        api.post("/v1/jobs?tenant=" + tenant, """
+                {'name': '%s', 'count': %d, 'command': ['train'], 'timeLimit': '2h', 'env': {'FAKE_RUN_MILLIS': '3600000'},
+                 'resources': {'cpu': 16, 'memory': '64Gi', 'gpu': 8}}""".formatted(name, nodes)).json(201);
+        awaitValue("/v1/jobs/" + name + "?tenant=" + tenant, "/status/phase", phase);
+    }
+
+    /** Presses the button of an action and confirms it. */
+    private static void act(String verb, String reason) {
+        browser.click("#actions button[value$=':" + verb + "']");
+        if (!reason.isEmpty()) {
+            browser.type("#reason", reason);
+        }
+        browser.click("#confirm");
+        browser.eventually(() -> assertThat(browser.text("dialog")).isEmpty());
+    }
+
+    @Test
+    void theOverviewShowsCapacityAlertsAndTheQueue() throws IOException {
+        browser.awaitText(".tiles", "Devices allocated 75 % 96 of 128", "Nodes ready 16", "Jobs running 2 1 waiting");
+        browser.awaitText("#alerts", "Warning Cordoned fake-00015 " + MARKUP);
+        browser.awaitText(".columns", "large speech 72", "vision");
+        browser.screenshot("overview");
+    }
+
+    @Test
+    void theQueueLeadsToTheExplanation() throws IOException {
+        browser.follow("Queue");
+        browser.eventually(() ->
+                assertThat(browser.text("tbody")).containsPattern("1 large speech anonymous 0 72 2h \\w+ in \\d"));
+        browser.screenshot("queue");
+        browser.follow("Explain");
+        browser.awaitText("main", "Why it waits", "(binding)", "Position 1 in the queue");
+        browser.screenshot("explanation");
+    }
+
+    @Test
+    void showsQuotasPoolsAndPower() throws IOException {
+        browser.follow("Tenants");
+        browser.awaitText("tbody", "vision 3", "75 %", "80 GPU 64 guaranteed, 120 at most", "640 GiB");
+        browser.screenshot("tenants");
+        browser.follow("Pools");
+        browser.awaitText("main", "spare None", "hall All nodes 16 87.2 kW of 120 kW", "0 B of 2 TiB");
+        browser.screenshot("pools");
+    }
+
+    @Test
+    void showsWhatAJobUsesBesideItsRequest() throws IOException {
+        browser.follow("Jobs");
+        browser.follow("whisper");
+        browser.awaitText("section", "16 of 16 32 GiB of 64 GiB");
+        browser.screenshot("job-usage");
+    }
+
+    @Test
+    void sortsByNumbersInBothDirections() {
+        browser.follow("Jobs");
+        browser.click("th:nth-child(5) button");
+        browser.eventually(() -> assertThat(browser.text("tbody")).containsSubsequence("whisper", "large", "resnet"));
+        browser.click("th:nth-child(5) button");
+        browser.eventually(() -> assertThat(browser.text("tbody")).containsSubsequence("resnet", "large", "whisper"));
+    }
+
+    @Test
+    void chartsANodeAndCordonsAndDrainsIt() throws IOException {
+        browser.follow("Nodes");
+        browser.awaitText("tbody", "fake-00015 Cordoned");
+        browser.screenshot("nodes");
+        String node = api.get("/v1/jobs/resnet?tenant=vision")
+                .json(200)
+                .at("/tasks/0/node")
+                .asText();
+        browser.follow(node);
+        browser.awaitText("main", "8 of 8 devices", "resnet", "Highest temperature 70 °C");
+        act("cordon", MARKUP);
+        browser.awaitText("section", "Cordoned " + MARKUP);
+        assertThat(browser.run("return document.querySelectorAll('.charts canvas').length")
+                        .asInt())
+                .isEqualTo(6);
+        browser.screenshot("node");
+        act("uncordon", "");
+        awaitValue("/v1/nodes/" + node, "/status/cordon/reason", "");
+
+        browser.open(api.url + "/ui/#node?node=fake-00015");
+        browser.awaitText("h1", "fake-00015");
+        act("drain", "fan");
+        awaitValue("/v1/nodes/fake-00015", "/status/cordon/drain", "true");
+        act("undrain", "");
+        browser.awaitText("section", "The node is healthy");
+        api.post("/v1/nodes/fake-00015:cordon", "{'reason': '" + MARKUP + "'}").json(200);
+    }
+
+    @Test
+    void submitsHoldsReleasesAndCancelsAJob() throws IOException {
+        browser.follow("Jobs");
+        browser.follow("Submit a job");
+        Map.of("name", "mine", "command", "echo \"$HOME\" 'a b'", "count", "8", "gpu", "8", "memory", "lots")
+                .forEach((field, value) -> browser.type("#" + field, value));
+        browser.click("#submit");
+        browser.awaitText("form .error", "memory", "lots");
+        browser.screenshot("submit");
+        browser.run("document.querySelector('#memory').value = ''");
+        browser.type("#memory", "1Gi" + Browser.ENTER);
+        browser.awaitText("main", "Pending", "8 tasks, 64 devices");
+        awaitValue("/v1/jobs/mine", "/groups/0/command/2", "echo \"$HOME\" 'a b'");
+
+        act("update", "");
+        awaitValue("/v1/jobs/mine", "/held", "true");
+        browser.awaitText("#actions", "Release");
+        act("update", "");
+        awaitValue("/v1/jobs/mine", "/held", "");
+        browser.click("#actions .danger");
+        browser.screenshot("confirm");
+        browser.click("dialog button[type=button]");
+        awaitValue("/v1/jobs/mine", "/status/phase", "PENDING");
+        act("cancel", "wrong data");
+        browser.awaitText("main", "Cancelled", "wrong data");
+    }
+
+    @Test
+    void aSubmissionWhoseAnswerWasLostIsNotMadeTwice() {
+        browser.open(api.url + "/ui/#submit?from=file");
+        browser.type("#file", "{name: once, command: [train], env: {FAKE_RUN_MILLIS: '1'}}");
+        browser.run("""
+                const real = fetch;
+                window.fetch = async (url, options) => {
+                  const response = await real(url, options);
+                  if (options.method !== 'POST') return response;
+                  window.fetch = real;
+                  throw new TypeError('lost');
+                };""");
+        browser.click("#submit");
+        browser.awaitText("form .error", "does not answer");
+        awaitValue("/v1/jobs/once", "/status/phase", "SUCCEEDED");
+        browser.click("#submit");
+        browser.awaitText("h1", "once");
+        assertThat(api.get("/v1/jobs?includeFinished=true&namePrefix=once")
+                        .json(200)
+                        .path("jobs"))
+                .hasSize(1);
+    }
+}
