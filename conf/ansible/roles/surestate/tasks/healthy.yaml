@@ -9,9 +9,11 @@
   check_mode: false
   retries: 40
   delay: 3
+  # Ansible evaluates these even if the command failed.
   vars:
     surestate_voters: >-
-      {{ (surestate_members.stdout | from_json).servers | selectattr('role', 'in', ['LEADER', 'FOLLOWER'])
+      {{ ((surestate_members.stdout | from_json).servers if surestate_members.rc == 0 else [])
+         | selectattr('role', 'in', ['LEADER', 'FOLLOWER'])
          | selectattr('appliedRevision', 'defined') | list }}
     surestate_revisions: "{{ surestate_voters | map(attribute='appliedRevision') | map('int') | list }}"
   until: >-

@@ -27,9 +27,9 @@ class AnsibleIT {
             """;
     private static final String ONE_RPM_HOST = """
             surestate_servers:
-              hosts: {h1: {ansible_host: 10.77.0.1, surestate_package_format: rpm}}
+              hosts: {h4: {ansible_host: 10.77.0.4, surestate_package_format: rpm}}
             surestate_agents:
-              hosts: {h1: {}}
+              hosts: {h4: {}}
             """;
     private static final String VERSION = "0.3.0";
     private static final String NEXT = VERSION + "+1";
@@ -86,29 +86,29 @@ class AnsibleIT {
                                 .exit()
                         == 0,
                 "no dnf here (Debian: dnf, rpm)");
-        boot(ONE_RPM_HOST, 1);
+        boot(ONE_RPM_HOST, 4);
         Path system = SystemRpm.build(directory);
-        run(tool("exec 1 sh -c 'cat >/tmp/system.rpm && rpm -i /tmp/system.rpm' <" + system));
+        run(tool("exec 4 sh -c 'cat >/tmp/system.rpm && rpm -i /tmp/system.rpm' <" + system));
         run("cp " + SOURCE.resolve("dist/target") + "/*.rpm .");
 
         assertThat(play(VERSION).exit()).isZero();
 
         assertThat(run(ssctl("job run --follow -- echo hello"))).contains("hello");
-        run(tool("exec 1 test -s /usr/lib/surestate/lib/surestated.jsa"));
+        run(tool("exec 4 test -s /usr/lib/surestate/lib/surestated.jsa"));
         Shell.Result second = play(VERSION);
         assertThat(second.exit()).isZero();
         assertThat(second.output()).contains("changed=0");
         assertThat(play("0.2.0").output()).contains("has a newer version").doesNotContain("changed: ");
 
-        run(tool("exec 1 rpm -e surestate-agent surestate-server surestate-cli surestate-common"));
-        run(tool("exec 1 sh -c '! systemctl is-active surestated surestate-agent && test ! -e /usr/lib/surestate'"));
-        run(tool("exec 1 test -f /var/lib/surestate/identity"));
+        run(tool("exec 4 rpm -e surestate-agent surestate-server surestate-cli surestate-common"));
+        run(tool("exec 4 sh -c '! systemctl is-active surestated surestate-agent && test ! -e /usr/lib/surestate'"));
+        run(tool("exec 4 test -f /var/lib/surestate/identity"));
     }
 
     @AfterEach
     void shutDown() {
+        hosts.forEach(host -> shell.run(tool("stop " + host), 60));
         if (networked) {
-            hosts.forEach(host -> shell.run(tool("stop " + host), 60));
             shell.run("bash " + TOOLS.resolve("net-hosts.sh") + " down", 60);
         }
     }
@@ -139,8 +139,10 @@ class AnsibleIT {
                     surestate_ssctl: %s
                 """.formatted(SSCTL));
         run("chmod +x ssh");
-        run("bash " + TOOLS.resolve("net-hosts.sh") + " up");
-        networked = true;
+        if (!run("ip netns list").contains("rh4")) {
+            run("bash " + TOOLS.resolve("net-hosts.sh") + " up");
+            networked = true;
+        }
         hosts = List.of(numbers);
         hosts.forEach(host -> shell.run(tool("start " + host), 60));
     }
