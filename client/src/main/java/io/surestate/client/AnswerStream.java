@@ -2,8 +2,12 @@ package io.surestate.client;
 
 import io.grpc.StatusRuntimeException;
 import io.surestate.api.v1.ErrorDetail;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
  * A blocking iterator over the responses of a streaming call. Read by one thread; any thread may {@link #close} it.
@@ -41,6 +45,28 @@ public final class AnswerStream<R> implements Iterator<R>, AutoCloseable {
                 }
             }
         }
+    }
+
+    /** As {@link #hasNext()}, but closes the stream if it stays silent for so long. */
+    public boolean hasNext(Duration silenceMax) throws TimeoutException {
+        CompletableFuture<Boolean> inTime = new CompletableFuture<>();
+        inTime.completeOnTimeout(false, silenceMax.toMillis(), TimeUnit.MILLISECONDS)
+                .thenAccept(answered -> {
+                    if (!answered) {
+                        close();
+                    }
+                });
+        try {
+            boolean more = hasNext();
+            if (inTime.complete(true)) {
+                return more;
+            }
+        } catch (SurestateException failed) {
+            if (inTime.complete(true)) {
+                throw failed;
+            }
+        }
+        throw new TimeoutException("no answer within " + silenceMax.toSeconds() + " s");
     }
 
     @Override

@@ -48,6 +48,7 @@ import io.surestate.agent.output.SimulatedStreams;
 import io.surestate.agent.output.TaskStreams;
 import io.surestate.agent.power.PowerEnforcer;
 import io.surestate.agent.proc.ProcessScans;
+import io.surestate.agent.staging.Staging;
 import io.surestate.agent.supervision.ProcessDriver;
 import io.surestate.agent.telemetry.CertificateCheck;
 import io.surestate.agent.telemetry.DiskSpaceCheck;
@@ -191,11 +192,13 @@ final class AgentAssembly {
                 devices::telemetry,
                 new PackageEnergy(Path.of(set(config.sysfsRoot()))));
         threads.repeatPoll("usage", () -> usage.sample(clock.nowMillis()), AgentLimits.USAGE_SAMPLE_MILLIS);
+        ClusterClient client = client();
         ProcessDriver driver = new ProcessDriver(
                 settings,
                 scans,
                 new ProcessDriver.Workers(threads.files(), threads.images(), threads.housekeeping()),
-                usage::measured);
+                usage::measured,
+                new Staging(client, dataDir.tasks(), threads.commands()));
         threads.repeat("retention", () -> driver.expire(Instant.now()), RETENTION_MILLIS);
         ProcessWatchdog watchdog = new ProcessWatchdog(
                 new ProcessWatchdog.Settings(
@@ -221,7 +224,6 @@ final class AgentAssembly {
                 settings,
                 () -> devices.snapshot().spec(),
                 pools);
-        ClusterClient client = client();
         Set<String> running = ConcurrentHashMap.newKeySet();
         OutputStreams output = new OutputStreams(
                 client,

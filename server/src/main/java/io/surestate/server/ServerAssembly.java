@@ -2,6 +2,7 @@ package io.surestate.server;
 
 import io.grpc.MethodDescriptor;
 import io.surestate.api.v1.ConfigResource;
+import io.surestate.api.v1.Job;
 import io.surestate.daemon.ServiceManager;
 import io.surestate.manifest.config.ConfigFile;
 import io.surestate.server.api.ApiContext;
@@ -41,10 +42,13 @@ import io.surestate.server.subsystem.request.RequestSubsystem;
 import io.surestate.server.subsystem.resource.ResourceSubsystem;
 import io.surestate.server.subsystem.secret.SecretSubsystem;
 import io.surestate.server.subsystem.settings.SettingsSubsystem;
+import io.surestate.server.subsystem.staging.StagingSubsystem;
 import io.surestate.server.subsystem.usage.UsageSubsystem;
 import io.surestate.server.subsystem.watch.WatchSubsystem;
+import io.surestate.server.subsystem.webhook.WebhookSubsystem;
 import io.surestate.server.thread.ServerThreads;
 import io.surestate.server.transport.rest.Route;
+import io.surestate.statemachine.state.ClusterState;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -92,12 +96,14 @@ public final class ServerAssembly implements AutoCloseable {
         ForecastSubsystem forecasts =
                 new ForecastSubsystem(server, prediction.feed(), core.scheduling(), core.historyReader());
         subsystems = List.of(
-                new JobSubsystem(server, core.scheduling(), nodes, prediction::admit),
+                new JobSubsystem(server, core.scheduling(), nodes, this::admit),
                 prediction,
                 forecasts,
                 new PoolSubsystem(server, core.scheduling(), forecasts.demand(), config.poolProviders()),
                 nodes,
                 new AttestationSubsystem(server, core.agents()),
+                new StagingSubsystem(server, nodes.outputs(), config.dataDir().resolve("uploads")),
+                new WebhookSubsystem(server, config.webhooks(), core::addApplyListener),
                 new LedgerSubsystem(server),
                 new UsageSubsystem(server, core.agents().telemetry()),
                 new PowerSubsystem(server, core.agents().telemetry(), config.coolingUnits()),
@@ -128,6 +134,14 @@ public final class ServerAssembly implements AutoCloseable {
                 .toList();
         return new SettingsSubsystem(
                 server, LogAssembly.initCluster(config).getSettings(), ids, config.electionTimeout());
+    }
+
+    private Job admit(ClusterState state, Job submitted) {
+        Job job = submitted;
+        for (Subsystem subsystem : subsystems) {
+            job = subsystem.admit(state, job);
+        }
+        return job;
     }
 
     private Optional<String> problem(ConfigResource resource) {

@@ -31,6 +31,7 @@ import io.surestate.statemachine.StateEngine;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -81,6 +82,7 @@ public final class ServerCore {
     private final MigrationLoop migration;
     private final ControllerManager controllers;
     private final FinishedJobs finishedJobs = new FinishedJobs();
+    private final List<ApplyListeners> listeners = new CopyOnWriteArrayList<>();
     private final Executor historyReader;
 
     /** {@code openLog} gets the consumer of the log and gives back the log, not started yet. */
@@ -91,11 +93,12 @@ public final class ServerCore {
         ChangedJobs jobsToReconcile = new ChangedJobs();
         ChangedJobs jobsToSchedule = new ChangedJobs();
         watchFeed = new WatchFeed(at.memory().watchedChanges());
+        listeners.addAll(List.of(watchFeed, changedNodes, jobsToReconcile, jobsToSchedule, finishedJobs, at.applied()));
         applyLoop = new ApplyLoop(
                 at.memory().committedEntries(),
                 at.engineOpener(),
                 clock::follow,
-                ApplyListeners.of(watchFeed, changedNodes, jobsToReconcile, jobsToSchedule, finishedJobs, at.applied()),
+                ApplyListeners.of(listeners),
                 at.onFault());
         log = openLog.apply(applyLoop);
         readIndex = new ReadIndexRounds(log::readIndex);
@@ -136,6 +139,11 @@ public final class ServerCore {
     /** Subsystems add theirs before the server starts. */
     public ControllerManager controllers() {
         return controllers;
+    }
+
+    /** For a subsystem, before the server starts. */
+    public void addApplyListener(ApplyListeners listener) {
+        listeners.add(listener);
     }
 
     public ControllerContext controllerContext() {

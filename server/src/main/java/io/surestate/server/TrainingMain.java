@@ -131,6 +131,7 @@ public final class TrainingMain {
                 null,
                 null,
                 null,
+                null,
                 null);
     }
 

@@ -53,6 +53,11 @@ public final class Session implements AutoCloseable {
         return explaining(() -> client.call(method, request, timeout), onSlowCall);
     }
 
+    /** For a large request, which may take long on a slow link: with at least this timeout. */
+    public <Q, R> R call(MethodDescriptor<Q, R> method, Q request, Duration atLeast) {
+        return client.call(method, request, timeout.compareTo(atLeast) < 0 ? atLeast : timeout);
+    }
+
     /** Runs a blocking call. The session's first that lasts {@link #UNEXPLAINED_MAX} gets its explanation run, on another thread. */
     public <T> T explaining(Supplier<T> call, Runnable explanation) {
         CompletableFuture<Boolean> slow = new CompletableFuture<>();

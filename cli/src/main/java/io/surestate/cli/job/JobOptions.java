@@ -81,6 +81,9 @@ final class JobOptions {
     @Mixin
     private final ImageOptions container = new ImageOptions();
 
+    @Mixin
+    private final NotifyOptions notifications = new NotifyOptions();
+
     /** A job of one task with the default CPU; {@link Submission} adds the default memory. */
     static Job.Builder newJob(String name, List<String> command) {
         Job.Builder job = Job.newBuilder().setName(name);
@@ -145,6 +148,7 @@ final class JobOptions {
             job.setName(name);
         }
         scheduling.applyTo(job.getSpecBuilder(), submitter);
+        notifications.applyTo(job.getSpecBuilder());
         if (isolate) {
             job.getSpecBuilder().getNetworkBuilder().setIsolate(true);
         }

@@ -26,6 +26,7 @@ import picocli.CommandLine.Parameters;
             "  ssctl job run --name train --count 4 --cpu 2 --memory 8Gi --gpus 1 -- python3 train.py",
             "  ssctl job run --image nvcr.io/nvidia/pytorch:25.01-py3 --gpus 1 --mount /data:ro -- python3 /data/train.py",
             "  ssctl job run --array 0-99%%5 --time 2h --chdir . --output out/%%a.log -- ./sweep",
+            "  ssctl job run --upload . --follow -- python3 train.py",
             "  ssctl job run --gpus 1 --gpu-share 250m -- python3 notebook.py",
             "  ssctl job run --count 64 --min-count 32 --spares 1 --gpus 8 -- ./train",
             "  ssctl job run --count 16 --gpus 4 --pack supernode --require-pack -- ./train"
@@ -55,6 +56,9 @@ public final class JobRun extends ClusterCommand {
     @Mixin
     private final RequestIdOption mutation = new RequestIdOption();
 
+    @Mixin
+    private final UploadOption upload = new UploadOption();
+
     @Parameters(
             arity = "0..*",
             paramLabel = "COMMAND",
@@ -83,7 +87,8 @@ public final class JobRun extends ClusterCommand {
         RequestHeader header = session.header(mutation.requestId()).toBuilder()
                 .setValidateOnly(dryRun)
                 .build();
-        Job job = new Submission(request.build(), !options.hasMemory()).send(session, header, allowFuture, submitter);
+        Job job = upload.addTo(new Submission(request.build(), !options.hasMemory()), session, dryRun, submitter)
+                .send(session, header, allowFuture, submitter);
         if (dryRun) {
             return Submission.printDryRun(context, session, List.of(job), options.format());
         }

@@ -75,6 +75,9 @@ public final class JobSubmit extends ClusterCommand {
     private final RequestIdOption mutation = new RequestIdOption();
 
     @Mixin
+    private final UploadOption upload = new UploadOption();
+
+    @Mixin
     private final JobOptions options = new JobOptions();
 
     @Mixin
@@ -150,6 +153,6 @@ public final class JobSubmit extends ClusterCommand {
         RequestHeader header = session.header(mutation.requestId()).toBuilder()
                 .setValidateOnly(checkOnly)
                 .build();
-        return requested.send(session, header, allowFuture, submitter);
+        return upload.addTo(requested, session, checkOnly, submitter).send(session, header, allowFuture, submitter);
     }
 }

@@ -48,6 +48,13 @@ final class ProcessOptions {
     @Option(names = "--error", paramLabel = "FILE", description = "File for standard error. Default: that of --output.")
     private Optional<String> error = Optional.empty();
 
+    @Option(
+            names = "--input",
+            paramLabel = "JOB[:PATH]",
+            description =
+                    "Wait for this job or array to succeed, and copy a file or directory that it left to inputs/JOB; may be repeated.")
+    private List<String> inputs = List.of();
+
     /** The values of {@code --output} that are not files. */
     static final class Formats implements Iterable<String> {
         @Override
@@ -73,6 +80,10 @@ final class ProcessOptions {
     void applyFiles(TaskGroup.Builder group, Submitter submitter) {
         chdir.map(submitter::absolute).ifPresent(group::setWorkingDir);
         error.ifPresent(group::setError);
+        for (String input : inputs) {
+            String[] parts = input.split(":", 2);
+            group.addInputsBuilder().setJob(parts[0]).setPath(parts.length == 2 ? parts[1] : "");
+        }
         secrets.stream().map(SecretOption::parse).forEach(group::addSecrets);
         for (String word : output) {
             // A bare word is more likely a mistyped format than a file.

@@ -4,12 +4,10 @@ import io.surestate.cli.CliException;
 import io.surestate.cli.ExitCode;
 import io.surestate.cli.connect.Session;
 import io.surestate.client.AnswerStream;
-import io.surestate.client.SurestateException;
 import io.surestate.manifest.Quantity;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 /** Bounds the wait for an agent's next response. Only waiting counts: a long stream or a slow pager does not. */
 final class StreamTimeout {
@@ -17,26 +15,17 @@ final class StreamTimeout {
 
     static boolean hasNext(Session session, AnswerStream<?> answers, Optional<Runnable> explanation)
             throws TimeoutException {
-        CompletableFuture<Boolean> inTime = new CompletableFuture<>();
-        inTime.completeOnTimeout(false, session.timeout().toMillis(), TimeUnit.MILLISECONDS)
-                .thenAccept(answered -> {
-                    if (!answered) {
-                        answers.close();
-                    }
-                });
-        try {
-            boolean more = explanation.isPresent()
-                    ? session.explaining(answers::hasNext, explanation.get())
-                    : answers.hasNext();
-            if (inTime.complete(true)) {
-                return more;
+        Supplier<Optional<Boolean>> wait = () -> {
+            try {
+                return Optional.of(answers.hasNext(session.timeout()));
+            } catch (TimeoutException silent) {
+                return Optional.empty();
             }
-        } catch (SurestateException failed) {
-            if (inTime.complete(true)) {
-                throw failed;
-            }
-        }
-        throw new TimeoutException();
+        };
+        return explanation
+                .map(told -> session.explaining(wait, told))
+                .orElseGet(wait)
+                .orElseThrow(TimeoutException::new);
     }
 
     static CliException noAnswer(Session session, String what) {

@@ -89,6 +89,11 @@ record Submission(Job job, boolean defaultMemory) {
         if (spec.getPoolsCount() > 0 || spec.getGroupsList().stream().anyMatch(group -> group.getPoolsCount() > 0)) {
             return Optional.of("ILLEGAL_STATE: pools: set");
         }
+        if (spec.getNotifyCount() > 0
+                || spec.getGroupsList().stream()
+                        .anyMatch(group -> !group.getUpload().isEmpty() || group.getInputsCount() > 0)) {
+            return Optional.of("ILLEGAL_STATE: notify, upload or inputs: set");
+        }
         if (spec.hasNetwork()) {
             return Optional.of("ILLEGAL_STATE: network: set");
         }

@@ -198,7 +198,7 @@ public final class AgentCore implements AgentLink.Events {
                         power.follow(desired),
                         task -> power.isReady(task) && mayStart(task, nowMillis),
                         reports::forget));
-        reports.resolved(driver.images().resolutions());
+        reports.resolved(driver.downloads().resolutions());
         reports.next(reconciler.reports(), now, health.report(), nowMillis)
                 .ifPresent(report -> link.send(
                         serving.stream(),

@@ -85,7 +85,7 @@ final class Reconciler {
         Set<String> listed = new HashSet<>();
         desired.getTasksList().forEach(task -> listed.add(task.getAllocation().getId()));
         isListed = listed::contains;
-        driver.images().retain(wanted(desired));
+        driver.downloads().retain(wanted(desired));
         learnEpochs(desired, known);
         List<Claim> leftovers = leftovers(known, listed);
         Set<Member> running = running(known);
@@ -181,7 +181,7 @@ final class Reconciler {
 
     private boolean canStart(DesiredTask task, List<Claim> leftovers, Predicate<DesiredTask> mayStart) {
         return task.getAllocation().getState() == AllocationState.ALLOCATION_STATE_BOUND
-                && driver.images().isReady(task)
+                && driver.downloads().isReady(task)
                 && driver.acceptsStarts()
                 && leftovers.stream().noneMatch(used -> Claims.overlap(used, SharedDevices.accessible(task)))
                 && mayStart.test(task);

@@ -24,8 +24,8 @@ public interface TaskDriver {
     }
 
     /** What a task must wait for before {@link #start}. */
-    default ImageService images() {
-        return ImageService.NONE;
+    default DownloadService downloads() {
+        return DownloadService.NONE;
     }
 
     /** The time between signal and kill that this node gives the task. */

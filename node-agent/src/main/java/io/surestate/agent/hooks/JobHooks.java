@@ -1,6 +1,6 @@
 package io.surestate.agent.hooks;
 
-import io.surestate.agent.driver.ImageService;
+import io.surestate.agent.driver.DownloadService;
 import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.driver.TaskDriver;
 import io.surestate.agent.hooks.JobRun.Phase;
@@ -290,8 +290,8 @@ final class JobHooks implements TaskDriver {
     }
 
     @Override
-    public ImageService images() {
-        return driver.images();
+    public DownloadService downloads() {
+        return driver.downloads();
     }
 
     @Override

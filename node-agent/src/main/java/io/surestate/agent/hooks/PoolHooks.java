@@ -1,6 +1,6 @@
 package io.surestate.agent.hooks;
 
-import io.surestate.agent.driver.ImageService;
+import io.surestate.agent.driver.DownloadService;
 import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.driver.TaskDriver;
 import io.surestate.agent.hooks.Attachment.Phase;
@@ -170,8 +170,8 @@ public final class PoolHooks implements TaskDriver {
     }
 
     @Override
-    public ImageService images() {
-        return driver.images();
+    public DownloadService downloads() {
+        return driver.downloads();
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.surestate.agent.host.DurableFiles;
 import io.surestate.agent.host.Tools;
 import io.surestate.agent.proc.ProcessTable;
 import io.surestate.agent.segment.NetworkSegments;
+import io.surestate.agent.staging.StagingDirectory;
 import io.surestate.api.Names;
 import io.surestate.api.v1.CoreShare;
 import io.surestate.api.v1.DesiredTask;
@@ -117,6 +118,9 @@ public final class TaskStart {
             sandbox.get().prepare(hostFiles(directory));
         } else {
             prepareAnonymous(task, directory, checkpoints, account);
+        }
+        if (StagingDirectory.isNeededBy(task.getGroup())) {
+            StagingDirectory.of(settings.tasksDir(), directory.id()).moveInto(directory.work());
         }
         if (task.getGang().getMasterPort() == 0
                 && task.getGang().getTasks() > 1

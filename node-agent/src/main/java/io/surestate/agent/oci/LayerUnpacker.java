@@ -22,7 +22,7 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
  * <p>What a layer says stays within the directory, whatever its names and links are. Device nodes are left out:
  * a task gets its own {@code /dev}. Source: OCI Image Format Specification 1.1, image layer filesystem changeset.
  */
-final class LayerUnpacker {
+public final class LayerUnpacker {
     private static final String WHITEOUT = ".wh.";
     private static final String OPAQUE = ".wh..wh..opq";
     private static final long ENTRIES_MAX = 5_000_000;
@@ -36,6 +36,7 @@ final class LayerUnpacker {
     private final Path root;
     private final boolean owners;
     private final long bytesMax;
+    private final long entriesMax;
     /** Device nodes that were left out, for hard links to them. */
     private final Set<Path> skipped = new HashSet<>();
 
@@ -49,7 +50,13 @@ final class LayerUnpacker {
      * @param owners files are given to whom the layers say; takes root
      * @param bytesMax of all files of all layers
      */
-    LayerUnpacker(Path root, boolean owners, long bytesMax) {
+    public LayerUnpacker(Path root, boolean owners, long bytesMax) {
+        this(root, owners, bytesMax, ENTRIES_MAX);
+    }
+
+    /** As above, for at most so many files and directories. */
+    public LayerUnpacker(Path root, boolean owners, long bytesMax, long entriesMax) {
+        this.entriesMax = entriesMax;
         this.root = root.toAbsolutePath().normalize();
         this.owners = owners;
         this.bytesMax = bytesMax;
@@ -60,7 +67,7 @@ final class LayerUnpacker {
      *
      * @throws ImageException if it is malformed or over a limit
      */
-    void lay(InputStream layer) throws IOException {
+    public void lay(InputStream layer) throws IOException {
         LayerChanges made = new LayerChanges(root);
         LayerEntries tar = new LayerEntries(layer);
         for (Optional<TarArchiveEntry> next = tar.next(); next.isPresent(); next = tar.next()) {
@@ -78,12 +85,22 @@ final class LayerUnpacker {
         }
     }
 
+    /** Of all layers so far. */
+    public long bytes() {
+        return bytes;
+    }
+
+    /** Of all layers so far. */
+    public long entries() {
+        return entries;
+    }
+
     private void count(TarArchiveEntry entry) throws ImageException {
         // A sparse file is written out in full.
         bytes += Math.min(Long.MAX_VALUE - bytes, Math.max(0, Math.max(entry.getSize(), entry.getRealSize())));
-        if (++entries > ENTRIES_MAX || bytes > bytesMax) {
+        if (++entries > entriesMax || bytes > bytesMax) {
             throw new ImageException("layers: " + entries + " files, " + bytes + " bytes (expected: at most "
-                    + ENTRIES_MAX + " files, " + bytesMax + " bytes)");
+                    + entriesMax + " files, " + bytesMax + " bytes)");
         }
     }
 

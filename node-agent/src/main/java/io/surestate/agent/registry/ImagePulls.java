@@ -1,6 +1,6 @@
 package io.surestate.agent.registry;
 
-import io.surestate.agent.driver.ImageService;
+import io.surestate.agent.driver.DownloadService;
 import io.surestate.agent.oci.ImageException;
 import io.surestate.agent.oci.RootFs;
 import io.surestate.api.ImageReference;
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * have sent the job's digest, which another node may have found first. Thread-safe; only {@link #maintain}
  * reads the disk.
  */
-public final class ImagePulls implements ImageService {
+public final class ImagePulls implements DownloadService {
     private static final Logger LOG = LoggerFactory.getLogger(ImagePulls.class);
 
     private final RegistryImages images;

@@ -4,13 +4,12 @@ import io.surestate.agent.cgroup.ControlGroup;
 import io.surestate.agent.checkpoint.CheckpointDirectory;
 import io.surestate.agent.checkpoint.CheckpointPreflight;
 import io.surestate.agent.checkpoint.CheckpointWatch;
-import io.surestate.agent.driver.ImageService;
+import io.surestate.agent.driver.DownloadService;
 import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.driver.TaskDriver;
 import io.surestate.agent.host.Scripts;
 import io.surestate.agent.host.TaskDeniedException;
 import io.surestate.agent.launch.BatchScripts;
-import io.surestate.agent.launch.Containers;
 import io.surestate.agent.launch.DriverSettings;
 import io.surestate.agent.launch.Spawner;
 import io.surestate.agent.launch.TaskDirectory;
@@ -52,6 +51,7 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
     private final TaskRetention retention;
     private final Spawner spawner;
     private final TaskStart starts;
+    private final DownloadService downloads;
     private final NetworkSegments segments;
     private final TreeMap<String, ProcessTask> tasks = new TreeMap<>();
     /** Tasks that a worker is preparing and that are not forgotten. */
@@ -76,12 +76,19 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
      * @param workers do what may take long
      */
     public ProcessDriver(DriverSettings settings, ProcessScans scans, Workers workers) {
-        this(settings, scans, workers, UnaryOperator.identity());
+        this(settings, scans, workers, UnaryOperator.identity(), DownloadService.NONE);
     }
 
-    /** As above, with a meter that adds to the tasks what they have used. */
+    /** As above, with a meter that adds to the tasks what they have used, and what stages their files. */
     public ProcessDriver(
-            DriverSettings settings, ProcessScans scans, Workers workers, UnaryOperator<List<KnownTask>> measured) {
+            DriverSettings settings,
+            ProcessScans scans,
+            Workers workers,
+            UnaryOperator<List<KnownTask>> measured,
+            DownloadService staging) {
+        this.downloads = settings.containers()
+                .map(containers -> containers.pulls().and(staging))
+                .orElse(staging);
         this.measured = measured;
         this.settings = settings;
         this.scans = scans;
@@ -175,8 +182,8 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
     }
 
     @Override
-    public ImageService images() {
-        return settings.containers().<ImageService>map(Containers::pulls).orElse(ImageService.NONE);
+    public DownloadService downloads() {
+        return downloads;
     }
 
     @Override

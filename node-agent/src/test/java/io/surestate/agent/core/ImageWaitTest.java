@@ -2,7 +2,7 @@ package io.surestate.agent.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.surestate.agent.driver.ImageService;
+import io.surestate.agent.driver.DownloadService;
 import io.surestate.agent.driver.TaskDriver;
 import io.surestate.agent.driver.Tasks;
 import io.surestate.agent.fake.SimulatedDriver;
@@ -37,7 +37,7 @@ class ImageWaitTest {
     private boolean ready;
     private long now = 1_000_000;
 
-    private final ImageService images = new ImageService() {
+    private final DownloadService images = new DownloadService() {
         @Override
         public boolean isReady(DesiredTask task) {
             return ready;

@@ -2,6 +2,9 @@ package io.surestate.api.limits;
 
 /** Limits of jobs and their tasks. */
 public interface JobLimits {
+    /** Webhooks of one job. */
+    int NOTIFICATIONS_MAX = 4;
+
     int LABELS_PER_JOB_MAX = 64;
 
     int GROUPS_PER_JOB_MAX = 1_000;

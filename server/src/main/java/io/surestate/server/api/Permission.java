@@ -24,7 +24,9 @@ public enum Permission {
             Configuration/GetResource Configuration/ListResources Configuration/DiffResources Secrets/ListSecrets
             Watch/WatchChanges ServerReflection/ServerReflectionInfo"""),
     OWN_REQUESTS("admin operator scheduler user", "Requests/GetOutcome Requests/AcknowledgeOutcomes"),
-    JOBS("admin user", "Jobs/SubmitJob Jobs/ResizeJob Jobs/UpdateJob Jobs/ReadOutput Jobs/FetchFiles"),
+    JOBS(
+            "admin user",
+            "Jobs/SubmitJob Jobs/ResizeJob Jobs/UpdateJob Jobs/ReadOutput Jobs/FetchFiles Staging/PutUploadPart"),
     SECRETS("admin user", "Secrets/SetSecret Secrets/DeleteSecret"),
     CANCEL("admin operator user", "Jobs/CancelJob"),
     EXEC("admin user", "Jobs/Exec"),
@@ -42,8 +44,12 @@ public enum Permission {
     TOKENS("admin", "Access/CreateToken Access/ListTokens Access/RevokeToken"),
     AUDIT("admin server", "Access/ListAuditRecords"),
     BACKUP("admin server", "Backups/CreateBackup"),
-    AGENT("agent", "Agents/Connect Agents/SendOutput Agents/AttachExec"),
-    PEER("server", "Peers/CheckLeader Peers/GetTerm Peers/GetReadIndex Peers/Welcome Peers/ReportDivergence"),
+    AGENT(
+            "agent",
+            "Agents/Connect Agents/SendOutput Agents/AttachExec Staging/GetUploadPart Staging/ListInputSources Staging/FetchInput"),
+    PEER(
+            "server",
+            "Peers/CheckLeader Peers/GetTerm Peers/GetReadIndex Peers/Welcome Peers/ReportDivergence Staging/WriteUploadReplica Staging/ReadUploadReplica"),
     /** Of whatever is not listed above. */
     NONE("", "");
 

@@ -13,6 +13,7 @@ import io.surestate.server.provider.ProviderConfig;
 import io.surestate.server.redfish.CoolingUnitConfig;
 import io.surestate.server.replication.log.Voter;
 import io.surestate.server.subsystem.backup.BackupConfig;
+import io.surestate.server.subsystem.webhook.WebhookConfig;
 import io.surestate.tls.TlsFiles;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -56,6 +57,7 @@ import org.jspecify.annotations.Nullable;
  *     relative path starts at this file's directory; a changed file is reloaded. Default: none, so no secrets.
  * @param coolingUnits Cooling units that power budgets can name, the same on all servers. Default: none.
  * @param poolProviders Providers that node pools can name, the same on all servers. Default: none.
+ * @param webhooks Where notifications of jobs may go.
  */
 public record ServerConfig(
         String clusterId,
@@ -82,7 +84,8 @@ public record ServerConfig(
 
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Path secretKeyFile,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<CoolingUnitConfig> coolingUnits,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<ProviderConfig> poolProviders) {
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<ProviderConfig> poolProviders,
+        WebhookConfig webhooks) {
     private static final String HTTP_DEFAULT = "127.0.0.1:7302";
     public static final Duration ELECTION_TIMEOUT_DEFAULT = Duration.ofSeconds(1);
 
@@ -135,7 +138,8 @@ public record ServerConfig(
             @Nullable AuthConfig auth,
             @Nullable Path secretKeyFile,
             @Nullable List<CoolingUnitConfig> coolingUnits,
-            @Nullable List<ProviderConfig> poolProviders) {
+            @Nullable List<ProviderConfig> poolProviders,
+            @Nullable WebhookConfig webhooks) {
         this.clusterId = clusterId == null ? "" : clusterId;
         this.serverId = serverId == null ? "" : serverId;
         this.servers = servers == null ? List.of() : List.copyOf(servers);
@@ -156,6 +160,7 @@ public record ServerConfig(
         this.secretKeyFile = secretKeyFile;
         this.coolingUnits = coolingUnits == null ? List.of() : List.copyOf(coolingUnits);
         this.poolProviders = poolProviders == null ? List.of() : List.copyOf(poolProviders);
+        this.webhooks = webhooks == null ? WebhookConfig.NONE : webhooks;
         check();
     }
 
@@ -286,7 +291,8 @@ public record ServerConfig(
                 auth,
                 keyFile,
                 coolingUnits,
-                poolProviders);
+                poolProviders,
+                webhooks);
     }
 
     public long logSegmentBytes() {

@@ -29,6 +29,11 @@ public enum Metric {
             "budget_charged_watts",
             "Reserved power, base loads and caps that a power budget is charged",
             "budget"),
+    WEBHOOK_CALLS(
+            Type.COUNTER,
+            "webhook_calls_total",
+            "Webhooks of jobs that were delivered, failed for good, or were dropped",
+            "result"),
     REVISION(Type.GAUGE, "revision", "Newest applied log index"),
     APPLY_BACKLOG(Type.GAUGE, "apply_backlog", "Committed entries not applied yet"),
     COMMANDS_PENDING(Type.GAUGE, "commands_pending", "Commands accepted and not answered"),

@@ -2,8 +2,10 @@ package io.surestate.server.subsystem;
 
 import io.grpc.BindableService;
 import io.surestate.api.v1.ConfigResource;
+import io.surestate.api.v1.Job;
 import io.surestate.server.controller.Controller;
 import io.surestate.server.transport.rest.Route;
+import io.surestate.statemachine.state.ClusterState;
 import java.util.List;
 import java.util.Optional;
 
@@ -30,6 +32,11 @@ public interface Subsystem extends AutoCloseable {
     /** Why this server's configuration forbids an object that its kind has admitted. */
     default Optional<String> problem(ConfigResource resource) {
         return Optional.empty();
+    }
+
+    /** Completes a job that is being submitted, or throws {@code Refused}. On the leader. */
+    default Job admit(ClusterState state, Job job) {
+        return job;
     }
 
     /** Registers its meters and starts its periodic work, before the ports open. */

@@ -39,6 +39,7 @@ class ServerAddressesTest {
                 null,
                 null,
                 null,
+                null,
                 null);
     }
 

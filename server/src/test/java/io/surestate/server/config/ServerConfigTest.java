@@ -59,6 +59,7 @@ public class ServerConfigTest {
                 null,
                 null,
                 null,
+                null,
                 null);
     }
 
@@ -142,6 +143,7 @@ public class ServerConfigTest {
                 null,
                 null,
                 0,
+                null,
                 null,
                 null,
                 null,

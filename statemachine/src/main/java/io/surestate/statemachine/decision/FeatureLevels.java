@@ -97,6 +97,9 @@ public final class FeatureLevels {
     /** Device requests can require capabilities. */
     public static final int DEVICE_CAPABILITIES = 8;
 
+    /** Jobs can have an upload, inputs and webhooks. */
+    public static final int STAGING_AND_WEBHOOKS = 8;
+
     /** Highest level whose entries this build applies; of new clusters. */
     public static final int NEWEST = 8;
 

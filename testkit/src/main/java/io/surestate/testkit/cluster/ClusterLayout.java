@@ -5,10 +5,12 @@ import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.client.Credentials;
 import io.surestate.client.Endpoint;
+import io.surestate.manifest.config.ConfigFile;
 import io.surestate.server.access.auth.AuthConfig;
 import io.surestate.server.config.ServerConfig;
 import io.surestate.server.config.ServerConfig.ServerAddress;
 import io.surestate.server.subsystem.backup.BackupConfig;
+import io.surestate.server.subsystem.webhook.WebhookConfig;
 import io.surestate.tls.TlsFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -175,7 +177,13 @@ public record ClusterLayout(
                 security.map(Security::auth).orElse(null),
                 Files.exists(secretKeyFile()) ? secretKeyFile() : null,
                 null,
-                null);
+                null,
+                Files.exists(webhooksFile()) ? ConfigFile.read(webhooksFile(), WebhookConfig.class) : null);
+    }
+
+    /** The section {@code webhooks} of servers that start after a test has written it. */
+    public Path webhooksFile() {
+        return directory.resolve("webhooks.yaml");
     }
 
     /** Servers that start after a test has written it use it. */

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 public final class CallAudit {
     private static final int NAME_CHARS_MAX = 256;
 
-    /** An agent's side of a client's call. */
-    private static final Set<String> RELAYS = Set.of("SendOutput", "AttachExec");
+    /** An agent's side of a client's call or job. */
+    private static final Set<String> RELAYS = Set.of("SendOutput", "AttachExec", "GetUploadPart", "FetchInput");
 
     private final AuditLog log;
     private final Permission permission;

@@ -15,7 +15,11 @@ public interface ApplyListeners {
     void restored(StateView view);
 
     static ApplyListeners of(ApplyListeners... all) {
-        List<ApplyListeners> each = List.of(all);
+        return of(List.of(all));
+    }
+
+    /** Also reaches those that are added to the list later. */
+    static ApplyListeners of(List<ApplyListeners> each) {
         return new ApplyListeners() {
             @Override
             public void applied(List<AppliedEntry> entries) {

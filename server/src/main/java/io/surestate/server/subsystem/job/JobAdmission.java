@@ -74,6 +74,7 @@ public final class JobAdmission {
             spec.setOnLeaseEnd(LeaseEnd.LEASE_END_KEEP);
         }
         PoolNames.admit(spec);
+        spec.getGroupsBuilderList().forEach(StagingAdmission::admit);
         if (request.hasTimeLimitSignal()) {
             spec.setTimeLimitSignal(RuntimeEnvironmentAdmission.timeLimitSignal(request.getTimeLimitSignal()));
         }

@@ -16,13 +16,13 @@ import java.util.function.BiFunction;
 /**
  * Submitting, inspecting and stopping jobs.
  *
- * @param predictions adds the recognised type and the learned size to a submitted job
+ * @param subsystemAdmission lets the other subsystems complete or refuse a submitted job
  */
 public record JobSubsystem(
         ServerContext server,
         SchedulingLoop scheduling,
         NodeSubsystem nodes,
-        BiFunction<ClusterState, Job, Job> predictions)
+        BiFunction<ClusterState, Job, Job> subsystemAdmission)
         implements Subsystem {
     @Override
     public List<BindableService> services() {
@@ -33,7 +33,7 @@ public record JobSubsystem(
                 nodes.outputs(),
                 nodes.execs(),
                 nodes.telemetry(),
-                predictions,
+                subsystemAdmission,
                 server.api()));
     }
 

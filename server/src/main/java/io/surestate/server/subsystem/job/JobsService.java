@@ -87,7 +87,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
     private final JobLists lists;
     private final Feasibility feasibility;
     private final PullProgress pulls;
-    private final BiFunction<ClusterState, Job, Job> predictions;
+    private final BiFunction<ClusterState, Job, Job> subsystemAdmission;
 
     public JobsService(
             Mutations mutations,
@@ -96,9 +96,9 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
             OutputRelay outputs,
             ExecRelay execs,
             TelemetryCache telemetry,
-            BiFunction<ClusterState, Job, Job> predictions,
+            BiFunction<ClusterState, Job, Job> subsystemAdmission,
             ApiContext api) {
-        this.predictions = predictions;
+        this.subsystemAdmission = subsystemAdmission;
         this.pulls = new PullProgress(telemetry::pulls);
         this.feasibility = feasibility;
 
@@ -126,7 +126,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
             return mutations.submit(
                     JobsGrpc.getSubmitJobMethod(),
                     request,
-                    view -> JobTarget.dependenciesAreLive(view, admitted),
+                    view -> JobTarget.dependenciesAreLive(view, admitted) && !StagingAdmission.hasInputs(admitted),
                     view -> submission(request, completed(view, admitted)));
         });
     }
@@ -134,8 +134,9 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
     /** Fills in what depends on the cluster's state and history. */
     private Job completed(StateView view, Job admitted) {
         ClusterState state = view.state();
-        Job resolved = NetworkAdmission.admit(state, JobTarget.withDependencyUids(view, admitted));
-        return predictions.apply(state, SubmissionLimits.withDefaults(state, resolved));
+        Job resolved = NetworkAdmission.admit(
+                state, StagingAdmission.withInputUids(view, JobTarget.withDependencyUids(view, admitted)));
+        return subsystemAdmission.apply(state, SubmissionLimits.withDefaults(state, resolved));
     }
 
     private Mutations.Mutation<SubmitJobRequest, SubmitJobResponse> submission(SubmitJobRequest request, Job admitted) {

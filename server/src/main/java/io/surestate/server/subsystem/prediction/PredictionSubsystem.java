@@ -29,6 +29,7 @@ public final class PredictionSubsystem implements Subsystem {
     }
 
     /** Adds what is predicted to a valid job that is being submitted. On the leader, any thread. */
+    @Override
     public Job admit(ClusterState state, Job job) {
         return sizing.admit(state, classify(state, job));
     }

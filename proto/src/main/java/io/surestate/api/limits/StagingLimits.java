@@ -1,0 +1,31 @@
+package io.surestate.api.limits;
+
+/** Limits of the files that tasks start with: uploads, and results of earlier jobs. */
+public interface StagingLimits {
+    /** Each part of an upload but the last. */
+    int PART_BYTES = 1 << 20;
+
+    /** Parts of one upload. */
+    int PARTS_MAX = 256;
+
+    /** All uploads of a tenant on one server. */
+    long TENANT_BYTES_MAX = 1L << 30;
+
+    /** All uploads on one server. */
+    long SERVER_BYTES_MAX = 4L << 30;
+
+    /** An upload that no live job names is deleted after this time. */
+    long UNUSED_MILLIS = 600_000;
+
+    /** The upload and the inputs of one task, unpacked. */
+    long UNPACKED_BYTES_MAX = 4L << 30;
+
+    /** Files and directories of the same. */
+    int ENTRIES_MAX = 100_000;
+
+    /** Inputs of one group. */
+    int INPUTS_MAX = 16;
+
+    /** Tasks that the inputs of one group are copied from. */
+    int SOURCES_MAX = 10_000;
+}

@@ -1,0 +1,128 @@
+package io.surestate.server.subsystem.staging;
+
+import io.grpc.CallOptions;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.StreamObserver;
+import io.surestate.api.limits.StagingLimits;
+import io.surestate.api.v1.FetchFilesResponse;
+import io.surestate.api.v1.FetchInputRequest;
+import io.surestate.api.v1.GetUploadPartRequest;
+import io.surestate.api.v1.ListInputSourcesRequest;
+import io.surestate.api.v1.ListInputSourcesResponse;
+import io.surestate.api.v1.OutputRequest;
+import io.surestate.api.v1.PutUploadPartRequest;
+import io.surestate.api.v1.PutUploadPartResponse;
+import io.surestate.api.v1.ReadOptions;
+import io.surestate.api.v1.StagedAllocation;
+import io.surestate.api.v1.StagingGrpc;
+import io.surestate.api.v1.Task;
+import io.surestate.api.v1.UploadPart;
+import io.surestate.api.v1.UploadPartKey;
+import io.surestate.server.api.ApiContext;
+import io.surestate.server.api.Authorizer;
+import io.surestate.server.api.Callers;
+import io.surestate.server.api.ForwardedResponses;
+import io.surestate.server.api.Problems;
+import io.surestate.server.api.Replies;
+import io.surestate.server.subsystem.node.relay.OutputRelay;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/** The Staging gRPC service. */
+final class StagingService extends StagingGrpc.StagingImplBase {
+    private final ApiContext api;
+    private final UploadReplicas replicas;
+    private final OutputRelay outputs;
+    private final Executor historyReader;
+
+    StagingService(ApiContext api, UploadReplicas replicas, OutputRelay outputs, Executor historyReader) {
+        this.api = api;
+        this.replicas = replicas;
+        this.outputs = outputs;
+        this.historyReader = historyReader;
+    }
+
+    @Override
+    public void putUploadPart(PutUploadPartRequest request, StreamObserver<PutUploadPartResponse> caller) {
+        Replies.read(
+                caller,
+                () -> replicas.write(checked(UploadPart.newBuilder()
+                        .setKey(UploadPartKey.newBuilder()
+                                .setTenant(Authorizer.tenant(request.getTenant()))
+                                .setPrincipal(Callers.current().getPrincipal())
+                                .setDigest(request.getDigest())
+                                .setIndex(request.getIndex()))
+                        .setData(request.getData())
+                        .build())));
+    }
+
+    @Override
+    public void writeUploadReplica(UploadPart request, StreamObserver<PutUploadPartResponse> caller) {
+        Replies.read(caller, () -> replicas.writeHere(checked(request)));
+    }
+
+    private static UploadPart checked(UploadPart part) {
+        var unused = UploadStore.upload(part.getKey());
+        Problems.range("data bytes", part.getData().size(), 0, StagingLimits.PART_BYTES);
+        return part;
+    }
+
+    @Override
+    public void readUploadReplica(UploadPartKey request, StreamObserver<UploadPart> caller) {
+        Replies.read(caller, () -> replicas.readHere(request));
+    }
+
+    @Override
+    public void getUploadPart(GetUploadPartRequest request, StreamObserver<UploadPart> caller) {
+        Replies.read(
+                caller,
+                () -> task(request.getAllocation())
+                        .thenCompose(task -> replicas.read(StagedTask.uploadKey(task.job(), task.group())
+                                .setIndex(request.getIndex())
+                                .build())));
+    }
+
+    @Override
+    public void listInputSources(ListInputSourcesRequest request, StreamObserver<ListInputSourcesResponse> caller) {
+        Replies.read(
+                caller,
+                () -> task(request.getAllocation())
+                        .thenApplyAsync(
+                                task -> ListInputSourcesResponse.newBuilder()
+                                        .addAllSources(task.sources())
+                                        .build(),
+                                historyReader));
+    }
+
+    private CompletableFuture<StagedTask> task(StagedAllocation allocation) {
+        return api.reads()
+                .view(ReadOptions.getDefaultInstance())
+                .thenApply(Callers.bound(view -> StagedTask.of(view, allocation)));
+    }
+
+    @Override
+    public void fetchInput(FetchInputRequest request, StreamObserver<FetchFilesResponse> caller) {
+        try {
+            if (!api.leader().leading()) {
+                ClientCalls.asyncServerStreamingCall(
+                        api.leader().leaderChannel().newCall(StagingGrpc.getFetchInputMethod(), CallOptions.DEFAULT),
+                        request,
+                        new ForwardedResponses<>(caller));
+                return;
+            }
+            StagedTask task = StagedTask.of(api.reads().newest(), request.getAllocation());
+            Task source = task.taskOf(request.getSource());
+            outputs.fetch(
+                    source.getNode(),
+                    OutputRequest.newBuilder()
+                            .setAllocationId(source.getAllocationId())
+                            .setArchivePath(task.group()
+                                    .getInputs(request.getSource().getInput())
+                                    .getPath())
+                            .build(),
+                    caller);
+        } catch (RuntimeException refused) {
+            caller.onError(ForwardedResponses.reported(refused));
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package io.surestate.server.subsystem.webhook;
+
+import io.surestate.api.Names;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The section {@code webhooks} of a server's configuration.
+ *
+ * @param allow URLs at or below which jobs may name a webhook, such as {@code https://hooks.example.org/services}; the
+ *     same on all servers. Default: none, so no webhooks.
+ */
+public record WebhookConfig(List<String> allow) {
+    public static final WebhookConfig NONE = new WebhookConfig(null);
+
+    private static final int URL_CHARS_MAX = 1_024;
+
+    /** What a receiver might resolve to a path outside the allowed one. */
+    private static final Pattern AMBIGUOUS_PATH = Pattern.compile("(?i)(^|/)\\.\\.?([/;]|$)|%2e|%2f|%5c|%25");
+
+    public WebhookConfig(@Nullable List<String> allow) {
+        this.allow = allow == null ? List.of() : List.copyOf(allow);
+        for (String entry : this.allow) {
+            if (parse(entry).filter(url -> url.getRawQuery() == null).isEmpty()) {
+                throw new IllegalArgumentException(
+                        Names.message("webhooks.allow", entry, "an http or https URL without credentials and query"));
+            }
+        }
+    }
+
+    /** The URL, if it is well-formed and allowed. */
+    Optional<URI> allowed(String text) {
+        return parse(text).filter(url -> allow.stream().map(URI::create).anyMatch(entry -> covers(entry, url)));
+    }
+
+    private static boolean covers(URI entry, URI url) {
+        return origin(entry).equals(origin(url))
+                && (url.getRawPath() + "/").startsWith(entry.getRawPath().replaceFirst("/$", "") + "/");
+    }
+
+    /** Scheme, host and port. Unlike the rest of a URL, they hold no secret. */
+    static String origin(URI url) {
+        int usual = url.getScheme().equalsIgnoreCase("https") ? 443 : 80;
+        return (url.getScheme() + "://" + url.getHost()).toLowerCase(Locale.ROOT) + ":"
+                + (url.getPort() < 0 ? usual : url.getPort());
+    }
+
+    private static Optional<URI> parse(String text) {
+        try {
+            return Optional.of(new URI(text))
+                    .filter(url -> text.length() <= URL_CHARS_MAX
+                            && String.valueOf(url.getScheme()).matches("(?i)https?")
+                            && url.getHost() != null
+                            && url.getRawUserInfo() == null
+                            && url.getRawFragment() == null
+                            && !AMBIGUOUS_PATH.matcher(url.getRawPath()).find());
+        } catch (URISyntaxException malformed) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,118 @@
+package io.surestate.server.subsystem.webhook;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobPhase;
+import io.surestate.api.v1.NotifyOn;
+import java.net.URL;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class WebhookTest {
+    private static final String URL = "https://hooks.example.org/team/a";
+
+    private final WebhookConfig config = new WebhookConfig(List.of("https://hooks.example.org/team"));
+    private final List<String> bodies = new ArrayList<>();
+    private final List<String> results = new ArrayList<>();
+    private long now = 1_000_000;
+    private int status = 200;
+    private final WebhookController controller = new WebhookController(
+            "lab",
+            config,
+            () -> now,
+            (url, body) -> {
+                bodies.add(body);
+                return CompletableFuture.completedFuture(status);
+            },
+            results::add);
+
+    private Job job(String uid, JobPhase phase, NotifyOn... events) {
+        Job.Builder job = Job.newBuilder().setUid(uid).setName("train").setTenant("vision");
+        job.getSpecBuilder().addNotifyBuilder().setUrl(URL).addAllEvents(List.of(events));
+        job.getStatusBuilder()
+                .setPhase(phase)
+                .setStartedMillis(now)
+                .setFinishedMillis(phase == JobPhase.JOB_PHASE_RUNNING ? 0 : now);
+        return job.build();
+    }
+
+    private void pass(int seconds) {
+        for (int i = 0; i < seconds; i++) {
+            now += 1_000;
+            controller.poll();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "http://hooks.example.org/team/a",
+                "https://hooks.example.org:8443/team",
+                "https://hooks.example.org.evil.example/team",
+                "https://hooks.example.org@evil.example/team",
+                "https://hooks.example.org/teamwork",
+                "https://hooks.example.org/team/../admin",
+                "https://hooks.example.org/team/%2E%2E/admin",
+                "https://hooks.example.org/team/..;/admin",
+                "file:///team",
+                "/team",
+                "mailto:a",
+                "a b",
+                ""
+            })
+    void refusesWhatIsOutsideTheAllowedUrls(String url) {
+        assertThat(config.allowed(url)).isEmpty();
+        assertThat(config.allowed("HTTPS://Hooks.Example.org:443/team/a?key=1")).isPresent();
+    }
+
+    @Test
+    void deliversEachEventOnceAndInOrderThoughTheReceiverIsDownAtFirst() {
+        controller.begin(1);
+        status = 503;
+        Job running = job("1-0", JobPhase.JOB_PHASE_RUNNING, NotifyOn.NOTIFY_ON_START, NotifyOn.NOTIFY_ON_END);
+        controller.note(running);
+        controller.note(job(
+                "1-0",
+                JobPhase.JOB_PHASE_FAILED,
+                NotifyOn.NOTIFY_ON_START,
+                NotifyOn.NOTIFY_ON_END,
+                NotifyOn.NOTIFY_ON_FAIL));
+        pass(70);
+        assertThat(bodies).isNotEmpty().allMatch(body -> body.contains("lab/1-0/STARTED"));
+        bodies.clear();
+        status = 204;
+        pass(200);
+        controller.note(running);
+        pass(5);
+        assertThat(bodies).hasSize(2).last().asString().contains("Job vision/train failed");
+        assertThat(results).containsExactly("delivered", "delivered");
+    }
+
+    @Test
+    void givesUpAtOnceOnARefusalOrRedirectAndLaterOnErrors() {
+        controller.begin(1);
+        for (int answer : List.of(404, 302, 500)) {
+            status = answer;
+            controller.note(job(answer + "-0", JobPhase.JOB_PHASE_CANCELLED, NotifyOn.NOTIFY_ON_END));
+            pass(600);
+        }
+        assertThat(bodies).hasSize(2 + WebhookController.ATTEMPTS_MAX);
+        assertThat(results).containsExactly("failed", "failed", "failed");
+    }
+
+    @Test
+    void aNewLeaderDeliversOnlyRecentEventsThatWereAskedFor() {
+        controller.note(job("1-0", JobPhase.JOB_PHASE_FAILED, NotifyOn.NOTIFY_ON_FAIL));
+        now += WebhookController.RECENT_MILLIS;
+        controller.note(job("2-0", JobPhase.JOB_PHASE_FAILED, NotifyOn.NOTIFY_ON_FAIL));
+        controller.note(job("3-0", JobPhase.JOB_PHASE_SUCCEEDED, NotifyOn.NOTIFY_ON_FAIL));
+        controller.begin(2);
+        pass(2);
+        assertThat(bodies).singleElement().asString().contains("lab/2-0/FAILED");
+    }
+}
