@@ -611,6 +611,12 @@
       </properties>
     </profile>
     <profile>
+      <id>workflows</id>
+      <properties>
+        <groups>workflows</groups>
+      </properties>
+    </profile>
+    <profile>
       <id>security</id>
       <properties>
         <groups>security</groups>

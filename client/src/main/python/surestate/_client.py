@@ -74,9 +74,27 @@ class Client:
 
     def cancel(self, job: str | Job, *, reason: str = "", request_id: str = "") -> Job:
         """Asks a job to stop; `wait` returns once it has."""
+        return self._change(job, "cancel", {"reason": reason}, request_id)
+
+    def update(
+        self, job: str | Job, *, time_limit: str | None = None, priority: int | None = None, request_id: str = ""
+    ) -> Job:
+        """Changes what is given. `time_limit` is a duration such as "2h", or "0s" for none."""
+        given: Json = {"timeLimit": time_limit, "priority": priority}
+        return self._change(job, "update", {key: value for key, value in given.items() if value is not None}, request_id)
+
+    def requeue(self, job: str | Job, *, hold: bool = False, request_id: str = "") -> Job:
+        """Stops a running job and queues it again."""
+        return self._change(job, "requeue", {"hold": hold}, request_id)
+
+    def signal(self, job: str | Job, signal: str | int, *, target: str = "", request_id: str = "") -> Job:
+        """Sends a signal to the job's running tasks. `target` may be "SCRIPT" or "ALL"."""
+        body: Json = {"signal": signal if isinstance(signal, str) else str(int(signal))}
+        return self._change(job, "signal", {**body, "target": target} if target else body, request_id)
+
+    def _change(self, job: str | Job, verb: str, body: Json, request_id: str) -> Job:
         path, query = self._address(job)
-        key = request_id or str(uuid.uuid4())
-        return cast(Job, self._transport.call("POST", path + ":cancel", query, {"reason": reason}, key))
+        return cast(Job, self._transport.call("POST", f"{path}:{verb}", query, body, request_id or str(uuid.uuid4())))
 
     def wait(self, job: str | Job, *, timeout: float | None = None, check: bool = False) -> Job:
         """Returns the finished job. Raises TimeoutError, and with `check` JobFailed unless it succeeded."""

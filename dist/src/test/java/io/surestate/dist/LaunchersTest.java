@@ -120,7 +120,20 @@ class LaunchersTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"sacct", "sbatch", "scancel", "scontrol", "sinfo", "squeue", "srun"})
+    @ValueSource(
+            strings = {
+                "sacct",
+                "sacctmgr",
+                "sbatch",
+                "scancel",
+                "scontrol",
+                "seff",
+                "sinfo",
+                "squeue",
+                "srun",
+                "sshare",
+                "sstat"
+            })
     void aLinkRunsTheSlurmCommandOfItsName(String command) throws IOException {
         Files.copy(
                 Shell.source().resolve("dist/src/main/slurm/" + command),

@@ -113,7 +113,8 @@ final class JobView {
                 + times(", retried larger ", status.getSizingRetries())
                 + times(", lost a node ", status.getNodeLosses())
                 + times(", preempted ", status.getPreemptions())
-                + times(", moved ", status.getMoves());
+                + times(", moved ", status.getMoves())
+                + times(", requeued ", status.getRequeues());
     }
 
     /** Empty for a count of zero. */

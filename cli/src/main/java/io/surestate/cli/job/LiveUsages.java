@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Reads and formats what running jobs use. */
-final class LiveUsages {
+public final class LiveUsages {
     private static final int MILLI_DIGITS = 3;
     private static final double MILLI = 1_000;
 
@@ -41,7 +41,7 @@ final class LiveUsages {
     }
 
     /** Empty if no task runs, or the leader is too old or does not answer. */
-    static Optional<LiveJobUsage> of(Session session, GetJobResponse reply) {
+    public static Optional<LiveJobUsage> of(Session session, GetJobResponse reply) {
         if (reply.getTasksList().stream().noneMatch(task -> task.getState() == TaskState.TASK_STATE_RUNNING)) {
             return Optional.empty();
         }
@@ -58,7 +58,7 @@ final class LiveUsages {
     }
 
     /** Gives each running task its totals so far. */
-    static GetJobResponse withTotals(GetJobResponse reply, LiveJobUsage live) {
+    public static GetJobResponse withTotals(GetJobResponse reply, LiveJobUsage live) {
         Map<String, TaskUsage> totals = new HashMap<>();
         live.getTasksList().stream()
                 .filter(LiveTaskUsage::hasUsage)

@@ -132,7 +132,7 @@ final class SchedulingOptions {
         spec.clearLabels().addAllLabels(allLabels).clearAnnotations().addAllAnnotations(allAnnotations);
     }
 
-    private static long limitMillis(String text) {
+    static long limitMillis(String text) {
         long millis = Times.limitMillis("--time", text);
         if (millis == 0 && !Times.isUnlimited(text)) {
             throw Values.bad("--time", text, "a duration such as 1h30m, or infinite");

@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
 final class JobColumns {
     private final Columns<JobRecord> columns = new Columns<>();
     private final ToLongFunction<String> expectedStart;
+    private final QueueReasons reasons = new QueueReasons();
     private final long nowMillis;
     private final LongFunction<String> size;
 
@@ -104,7 +105,7 @@ final class JobColumns {
         columns.add("a Account", "ACCOUNT", row -> row.job().getTenant());
         columns.add("P Partition", "PARTITION", JobColumns::partition);
         columns.add("q QOS", "QOS", row -> "normal");
-        columns.add("Cluster", "CLUSTER", row -> "surestate");
+        columns.add("Cluster", "CLUSTER", row -> SlurmConfig.CLUSTER_NAME);
         columns.add(
                 "k Comment",
                 "COMMENT",
@@ -130,11 +131,11 @@ final class JobColumns {
     private void status() {
         columns.add("T State JobState", "STATE", JobRecord::state);
         columns.add("t StateCompact", "ST", row -> row.state().code);
-        columns.add("r Reason", "REASON", row -> row.reason(nowMillis));
+        columns.add("r Reason", "REASON", row -> row.reason(nowMillis, reasons));
         columns.add(
                 "R ReasonList",
                 "NODELIST(REASON)",
-                row -> row.nodes().isEmpty() ? "(" + row.reason(nowMillis) + ")" : HostRanges.of(row.nodes()));
+                row -> row.nodes().isEmpty() ? "(" + row.reason(nowMillis, reasons) + ")" : HostRanges.of(row.nodes()));
         columns.add("N NodeList", "NODELIST", 15, row -> HostRanges.of(row.nodes()));
         columns.add(
                 "B BatchHost",

@@ -167,7 +167,7 @@ final class JobRecord {
                 .sum();
     }
 
-    String reason(long nowMillis) {
+    String reason(long nowMillis, QueueReasons queue) {
         if (state() != SlurmState.PENDING) {
             return "None";
         }
@@ -182,6 +182,8 @@ final class JobRecord {
             return "BeginTime";
         }
         int limit = spec.getArray().getMaxRunning();
-        return limit > 0 && job.getStatus().getArray().getActive() >= limit ? "JobArrayTaskLimit" : "Resources";
+        return limit > 0 && job.getStatus().getArray().getActive() >= limit
+                ? "JobArrayTaskLimit"
+                : queue.of(job, cluster);
     }
 }

@@ -8,11 +8,8 @@ import io.surestate.cli.connect.Session;
 import io.surestate.cli.slurm.batch.ClusterQueries;
 import io.surestate.cli.slurm.batch.OptionSyntax;
 import io.surestate.cli.slurm.batch.SlurmOptions;
-import io.surestate.cli.slurm.batch.Values;
 import java.time.ZoneId;
 import java.util.List;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
@@ -35,8 +32,6 @@ final class Sacct extends SlurmCommand {
             "jobs|j+ user|uid|u+ allusers|a name+ state|s+ account|accounts|A+ partition|r+ nodelist|N+ starttime|S= endtime|E= allocations|X noheader|n brief|b long|l parsable|p parsable2|P delimiter= array format|fields|o+ duplicates|D allclusters|L clusters|M= local noconvert");
     private static final String DEFAULT = "JobID,JobName,Partition,Account,AllocCPUS,State,ExitCode";
 
-    private record Field(Columns.Column<JobRecord> column, int width) {}
-
     Sacct(CliContext context, Connection connection) {
         super(context, connection);
     }
@@ -47,20 +42,10 @@ final class Sacct extends SlurmCommand {
         options.requireNoOperands();
         Columns<JobRecord> columns =
                 JobColumns.ofAccounting(options, context.time().millis());
-        List<Field> fields = Values.list(format(options)).stream()
-                .map(item -> field(item, columns))
-                .toList();
+        AccountingTable<JobRecord> table = new AccountingTable<>(columns, format(options), options);
         try (Session session = connection.open()) {
             List<JobRecord> rows = select(options, new ClusterQueries(session, context.environment()));
-            if (!options.has("noheader")) {
-                print(fields, options, field -> field.column().name());
-                if (!isParsable(options)) {
-                    print(fields, options, field -> "-".repeat(Math.abs(field.width())));
-                }
-            }
-            columns.sort(rows, List.of("JobID"))
-                    .forEach(row ->
-                            print(fields, options, field -> field.column().text(row)));
+            table.print(columns.sort(rows, List.of("JobID")), context.out());
         }
         return ExitCode.DONE;
     }
@@ -72,12 +57,6 @@ final class Sacct extends SlurmCommand {
                         ? "," + DEFAULT + ",Elapsed,Start,End,ReqMem,NodeList,AllocTRES"
                         : "");
         return requested.isEmpty() ? context.environment().getOrDefault("SACCT_FORMAT", DEFAULT) : requested;
-    }
-
-    private static Field field(String item, Columns<JobRecord> columns) {
-        String[] parts = item.split("%(?=-?[0-9]{1,4}$)", 2);
-        Columns.Column<JobRecord> column = columns.get(parts[0]);
-        return new Field(column, parts.length == 2 ? Integer.parseInt(parts[1]) : column.width());
     }
 
     private List<JobRecord> select(SlurmOptions options, ClusterQueries cluster) {
@@ -97,19 +76,5 @@ final class Sacct extends SlurmCommand {
                 .map(ids -> selection.byId(JobSelection.ids(List.of(ids)), true))
                 .orElseGet(() -> selection.since(window.startMillis(), true));
         return selection.runs(jobs, window);
-    }
-
-    private static boolean isParsable(SlurmOptions options) {
-        return options.has("parsable") || options.has("parsable2");
-    }
-
-    private void print(List<Field> fields, SlurmOptions options, Function<Field, String> text) {
-        boolean parsable = isParsable(options);
-        String delimiter = parsable ? options.get("delimiter").orElse("|") : " ";
-        context.out()
-                .println(fields.stream()
-                        .map(field ->
-                                RowFormat.fit(text.apply(field), parsable ? 0 : field.width(), "+", field.column()))
-                        .collect(Collectors.joining(delimiter, "", options.has("parsable2") ? "" : delimiter)));
     }
 }

@@ -1,7 +1,11 @@
 package io.surestate.cli.slurm;
 
 import io.surestate.api.JobNumbers;
+import io.surestate.api.Signals;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobsGrpc;
+import io.surestate.api.v1.SignalJobRequest;
+import io.surestate.api.v1.SignalTarget;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.CliException;
 import io.surestate.cli.ExitCode;
@@ -15,16 +19,17 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
-/** Cancels jobs by id or by filter. */
+/** Cancels or signals jobs by id or by filter. */
 @Command(
         preprocessor = SlurmCommand.RawArguments.class,
         description = {
-            "Cancel jobs by id, or your jobs that match filters.",
-            "Options: -u, --me, -n, -t, -A, -p, -w, -Q."
+            "Cancel or signal jobs by id, or your jobs that match filters.",
+            "Options: -u, --me, -n, -t, -A, -p, -w, -Q, -s, -b, -f."
         },
         footer = {"", "Examples:", "  ssctl slurm scancel 17 18_3 '19_[1-5]'", "  ssctl slurm scancel --me -t PENDING"})
 final class Scancel extends SlurmCommand {
@@ -53,12 +58,10 @@ final class Scancel extends SlurmCommand {
     int run(List<String> words) {
         SlurmOptions options = SYNTAX.parse(words);
         options.addDefaults(context.environment(), VARIABLES);
-        options.get("signal")
-                .filter(signal -> !signal.matches("(?i)(SIG)?(KILL|TERM)|9|15"))
-                .ifPresent(signal -> {
-                    throw Values.bad(
-                            "--signal", signal, "TERM or KILL, which cancel the job; send others with ssctl job exec");
-                });
+        Optional<String> signal = options.get("signal").filter(name -> !name.matches("(?i)(SIG)?(KILL|TERM)|9|15"));
+        signal.filter(name -> Signals.number(name).isEmpty()).ifPresent(name -> {
+            throw Values.bad("--signal", name, "a signal such as USR1, or 1 to 31");
+        });
         List<String> ids = JobSelection.ids(options.operands());
         if (ids.isEmpty() && FILTERS.stream().noneMatch(options::has)) {
             throw CliException.usage("job: missing (expected: job ids, or a filter such as --me)");
@@ -75,12 +78,34 @@ final class Scancel extends SlurmCommand {
             ids.forEach(
                     id -> cluster.find(id).ifPresentOrElse(reply -> jobs.add(reply.getJob()), () -> unknown.add(id)));
             SlurmSubmission submission = new SlurmSubmission(context, session);
-            targets(jobs, options, cluster).forEach(job -> submission.cancel(job, "scancel"));
+            for (Job job : targets(jobs, options, cluster)) {
+                if (signal.isEmpty()) {
+                    submission.cancel(job, "scancel");
+                } else if (!ids.isEmpty() || isSignalledByFilter(job)) {
+                    signal(session, job, signal.get(), options);
+                }
+            }
             if (!unknown.isEmpty() && !options.has("quiet")) {
                 throw JobSelection.invalidId(String.join(",", unknown));
             }
         }
         return ExitCode.DONE;
+    }
+
+    /** The elements of an array are listed beside it, and must not get the signal twice. */
+    private static boolean isSignalledByFilter(Job job) {
+        return !JobSelection.isArray(job) && job.getStatus().getRunStartedMillis() != 0;
+    }
+
+    private static void signal(Session session, Job job, String signal, SlurmOptions options) {
+        SignalJobRequest.Builder request = SignalJobRequest.newBuilder()
+                .setHeader(JobControl.header(session, job.getTenant()))
+                .setJob(job.getUid())
+                .setSignal(signal);
+        if (options.has("full") || options.has("batch")) {
+            request.setTarget(options.has("full") ? SignalTarget.SIGNAL_TARGET_ALL : SignalTarget.SIGNAL_TARGET_SCRIPT);
+        }
+        session.call(JobsGrpc.getSignalJobMethod(), request.build());
     }
 
     /** Newest first, so that no job starts because its dependency was cancelled. */

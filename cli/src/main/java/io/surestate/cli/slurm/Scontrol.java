@@ -2,8 +2,6 @@ package io.surestate.cli.slurm;
 
 import io.surestate.api.HostRanges;
 import io.surestate.api.v1.Job;
-import io.surestate.api.v1.JobsGrpc;
-import io.surestate.api.v1.UpdateJobRequest;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.CliException;
 import io.surestate.cli.ExitCode;
@@ -25,11 +23,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
-/** Shows jobs, nodes and host lists, and holds and releases jobs. */
+/** Shows jobs, nodes and host lists, and changes jobs. */
 @Command(
         preprocessor = SlurmCommand.RawArguments.class,
         description = {
-            "Show a job, node, partition, hostnames or hostlist; hold or release jobs.",
+            "Show a job, node, partition, config, hostnames or hostlist; update, requeue, hold or release jobs.",
             "Options: -o for one line per record."
         },
         footer = {
@@ -37,6 +35,7 @@ import picocli.CommandLine.Command;
             "Examples:",
             "  ssctl slurm scontrol show job 17",
             "  ssctl slurm scontrol show hostnames 'n[1-4]'",
+            "  ssctl slurm scontrol update JobId=17 TimeLimit=2:00:00",
             "  ssctl slurm scontrol release 17"
         })
 final class Scontrol extends SlurmCommand {
@@ -88,6 +87,7 @@ final class Scontrol extends SlurmCommand {
         String command =
                 operands.stream().limit(verbs).collect(Collectors.joining(" ")).toLowerCase(Locale.ROOT);
         String subject = operands.stream().skip(verbs).collect(Collectors.joining(","));
+        JobControl control = new JobControl(context, connection);
         switch (command) {
             case "show hostname", "show hostnames", "show host" ->
                 hosts(subject).forEach(context.out()::println);
@@ -96,9 +96,16 @@ final class Scontrol extends SlurmCommand {
             case "show node", "show nodes" -> connected(session -> showNodes(session, subject, options));
             case "show partition", "show partitions", "show part" ->
                 connected(session -> showPartition(session, subject, options));
-            case "hold", "uhold", "release" -> connected(session -> hold(session, subject, !command.equals("release")));
+            case "show config", "show conf" -> connected(this::showConfig);
+            case "hold", "uhold", "release" -> control.hold(subject, !command.equals("release"));
+            case "requeue", "requeuehold" -> control.requeue(subject, command.equals("requeuehold"));
+            case "update" ->
+                control.update(options.operands().subList(1, options.operands().size()));
             default ->
-                throw Values.bad("command", command, "show job|node|partition|hostnames|hostlist, hold or release");
+                throw Values.bad(
+                        "command",
+                        command,
+                        "show job|node|partition|config|hostnames|hostlist, update, requeue, requeuehold, hold or release");
         }
         return ExitCode.DONE;
     }
@@ -180,23 +187,12 @@ final class Scontrol extends SlurmCommand {
                 options);
     }
 
-    private void hold(Session session, String ids, boolean held) {
-        if (ids.isEmpty()) {
-            throw CliException.usage("job: missing (expected: job ids)");
-        }
-        ClusterQueries cluster = new ClusterQueries(session, context.environment());
-        for (String id : JobSelection.ids(List.of(ids.replaceFirst("(?i)^job(id)?,", "")))) {
-            Job job = cluster.find(id)
-                    .orElseThrow(() -> JobSelection.invalidId(id))
-                    .getJob();
-            session.call(
-                    JobsGrpc.getUpdateJobMethod(),
-                    UpdateJobRequest.newBuilder()
-                            .setHeader(session.header("").toBuilder().setTenant(job.getTenant()))
-                            .setJob(job.getUid())
-                            .setHeld(held)
-                            .build());
-        }
+    private void showConfig(Session session) {
+        context.out()
+                .println("Configuration data as of "
+                        + SlurmText.time(context.time().millis(), ""));
+        SlurmConfig.of(session.status().getMeta())
+                .forEach((key, value) -> context.out().println(String.format(Locale.ROOT, "%-23s = %s", key, value)));
     }
 
     private static <T> String line(String keys, Columns<T> columns, T row) {

@@ -38,6 +38,10 @@ public abstract class SlurmCommand implements Callable<Integer> {
         commands.put("scancel", () -> new Scancel(context, connection));
         commands.put("sinfo", () -> new Sinfo(context, connection));
         commands.put("scontrol", () -> new Scontrol(context, connection));
+        commands.put("sacctmgr", () -> new Sacctmgr(context, connection));
+        commands.put("sshare", () -> new Sshare(context, connection));
+        commands.put("sstat", () -> new Sstat(context, connection));
+        commands.put("seff", () -> new Seff(context, connection));
         return commands;
     }
 

@@ -50,7 +50,7 @@ final class Squeue extends SlurmCommand {
     private static final String LONG = "%.18i %.9P %.8j %.8u %.8T %.10M %.9l %.6D %R";
     private static final String START = "%.18i %.9P %.8j %.8u %.2t %.19S %.6D %R";
     /** How long finished jobs are shown on request: Slurm's default MinJobAge. */
-    private static final Duration FINISHED_AGE_MAX = Duration.ofMinutes(5);
+    static final Duration FINISHED_AGE_MAX = Duration.ofMinutes(5);
 
     Squeue(CliContext context, Connection connection) {
         super(context, connection);

@@ -105,6 +105,8 @@ final class Reconciler {
             } else if (here != null && here.awaitsStart()) {
                 resume(withGang(task, gangs), leftovers, mayStart);
                 acted = true;
+            } else if (here != null) {
+                driver.update(task);
             }
         }
         for (KnownTask peer : new SharedDevices(now.tasks(), resolvedStates.values()).toStop()) {

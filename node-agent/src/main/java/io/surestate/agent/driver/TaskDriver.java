@@ -33,6 +33,9 @@ public interface TaskDriver {
         return task.getGraceMillis();
     }
 
+    /** Takes what may change while a task runs: its time limit and its signals. */
+    default void update(DesiredTask task) {}
+
     /** Asks it to end: signal, grace, kill of the whole tree. Ends as CANCELLED unless it had ended by itself. */
     void stop(String allocationId, long graceMillis);
 

@@ -249,6 +249,11 @@ final class JobHooks implements TaskDriver {
     }
 
     @Override
+    public void update(DesiredTask task) {
+        driver.update(task);
+    }
+
+    @Override
     public void retire(String allocationId, long graceMillis) {
         end(allocationId, TaskState.TASK_STATE_CANCELLED, "stopped before it started");
         driver.retire(allocationId, graceMillis);

@@ -146,6 +146,11 @@ public final class PoolHooks implements TaskDriver {
     }
 
     @Override
+    public void update(DesiredTask task) {
+        driver.update(task);
+    }
+
+    @Override
     public void retire(String allocationId, long graceMillis) {
         end(allocationId, TaskState.TASK_STATE_CANCELLED, STOPPED);
         driver.retire(allocationId, graceMillis);

@@ -9,8 +9,8 @@ import java.util.List;
 /** Installs the programs that sbatch jobs run in their tasks. */
 public final class BatchScripts {
     private static final String DISPATCHER = "surestate-slurm";
-    private static final List<String> COMMANDS =
-            List.of("sacct", "sbatch", "scancel", "scontrol", "sinfo", "squeue", "srun");
+    private static final List<String> COMMANDS = List.of(
+            "sacct", "sacctmgr", "sbatch", "scancel", "scontrol", "seff", "sinfo", "squeue", "srun", "sshare", "sstat");
 
     private BatchScripts() {}
 

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -128,6 +129,22 @@ public record TaskDirectory(Path path) {
     /** The signal that warns of the time limit was sent. */
     public Path warnedMark() {
         return path.resolve("warned");
+    }
+
+    /** Holds the time limit in milliseconds, once it differs from that in the journal. */
+    public Path timeLimitFile() {
+        return path.resolve("time-limit");
+    }
+
+    /** Holds the sequence number of the last requested signal that was sent. */
+    public Path signalledFile() {
+        return path.resolve("signalled");
+    }
+
+    /** Empty if the file is missing, or a crash left it empty. */
+    public Optional<Long> readNumber(Path file) throws IOException {
+        String text = Files.exists(file) ? Files.readString(file) : "";
+        return text.matches("[0-9]{1,18}") ? Optional.of(Long.parseLong(text)) : Optional.empty();
     }
 
     /** Holds a container's {@code emptyDirs}. */

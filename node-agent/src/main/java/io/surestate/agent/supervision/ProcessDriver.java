@@ -214,6 +214,11 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
     }
 
     @Override
+    public void update(DesiredTask task) {
+        attempt(task.getAllocation().getId(), known -> known.update(task));
+    }
+
+    @Override
     public void retire(String allocationId, long graceMillis) {
         attempt(allocationId, task -> task.retire(nowMillis, graceMillis));
     }

@@ -52,6 +52,7 @@ final class ProcessTask {
     private final Origin origin;
     private final OomWatch oom;
     private final TimeLimitWarning warning;
+    private final RequestedSignals requested;
     private final TreeKiller killer;
     private final Optional<CheckpointSignal> signal;
     private final Optional<File> claim;
@@ -106,6 +107,7 @@ final class ProcessTask {
         this.origin = origin;
         this.killer = new TreeKiller(!desired.getGroup().getImage().isEmpty());
         this.warning = new TimeLimitWarning(directory, desired);
+        this.requested = new RequestedSignals(directory, desired.getGroup());
         this.oom = new OomWatch(group, desired.getAllocation().getClaim().getMemoryBytes());
         this.claim = origin.claim().map(Path::toFile);
         this.signal = CheckpointSignal.of(desired);
@@ -143,6 +145,11 @@ final class ProcessTask {
     void launchFailed(String reason, boolean denied) {
         this.denied = denied;
         launchFailure = reason;
+    }
+
+    void update(DesiredTask task) {
+        warning.update(task);
+        requested.update(task);
     }
 
     void stop(long nowMillis, long graceMillis) throws IOException {
@@ -215,6 +222,7 @@ final class ProcessTask {
         askForCheckpoints(nowMillis, scans.table());
         if (record.leader().isPresent() && !killer.begun()) {
             warning.poll(nowMillis, firstPollMillis, record.leader().get(), scans.table());
+            requested.poll(record.leader().get(), scans.table());
         }
         superviseLauncher(nowMillis, scans.table());
         boolean over = record.exit().isPresent() || fencedBefore || launcherGone;

@@ -11,27 +11,45 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Optional;
 
-/** Sends a task its {@code timeLimitSignal} once, also across agent restarts. Agent thread only; times are on the boot clock. */
+/**
+ * Sends a task its {@code timeLimitSignal} once for each time limit that it has, also across agent restarts. Agent thread only;
+ * times are on the boot clock.
+ */
 final class TimeLimitWarning {
     /** USER_HZ is 100 on every supported architecture. */
     private static final long TICK_MILLIS = 10;
 
     private final TaskDirectory directory;
     private final TimeLimitSignal signal;
-    private final long afterMillis;
+    private final long firstLimitMillis;
+    /** Empty until it is read from the disk; 0 = no limit. */
+    private Optional<Long> limitMillis = Optional.empty();
+
+    private Optional<Long> desiredLimitMillis = Optional.empty();
     private boolean done;
 
     TimeLimitWarning(TaskDirectory directory, DesiredTask task) {
         this.directory = directory;
         this.signal = task.getTimeLimitSignal();
-        this.afterMillis = task.getTimeLimitMillis() - signal.getBeforeMillis();
-        // With no time before the warning, it would kill a program that has yet to install its handler.
-        this.done = !task.hasTimeLimitSignal() || afterMillis <= 0;
+        this.firstLimitMillis = task.getTimeLimitMillis();
+    }
+
+    void update(DesiredTask task) {
+        if (task.hasCurrentTimeLimitMillis()) {
+            desiredLimitMillis = Optional.of(task.getCurrentTimeLimitMillis());
+        }
     }
 
     /** Counts from when this agent first saw the task, or from its program's start if an earlier agent launched it. */
     void poll(long nowMillis, long firstSeenMillis, ProcessId leader, ProcessTable table) throws IOException {
-        if (done || nowMillis - Math.min(firstSeenMillis, leader.startTicks() * TICK_MILLIS) < afterMillis) {
+        if (signal.getSignal().isEmpty()) {
+            return;
+        }
+        long limit = limitMillis();
+        long afterMillis = limit - signal.getBeforeMillis();
+        // With no time before the first warning, it would kill a program that has yet to install its handler.
+        boolean never = limit == 0 || (afterMillis <= 0 && limit == firstLimitMillis);
+        if (done || never || nowMillis - Math.min(firstSeenMillis, leader.startTicks() * TICK_MILLIS) < afterMillis) {
             return;
         }
         done = true;
@@ -43,5 +61,21 @@ final class TimeLimitWarning {
             Kill.send(number.get(), leader.pid());
         }
         directory.mark(directory.warnedMark());
+    }
+
+    /** A changed limit is stored, because a restarted agent may have to warn before it reaches a server. */
+    private long limitMillis() throws IOException {
+        if (limitMillis.isEmpty()) {
+            limitMillis =
+                    Optional.of(directory.readNumber(directory.timeLimitFile()).orElse(firstLimitMillis));
+        }
+        if (desiredLimitMillis.isPresent() && !desiredLimitMillis.equals(limitMillis)) {
+            limitMillis = desiredLimitMillis;
+            done = false;
+            Files.writeString(
+                    directory.timeLimitFile(), limitMillis.orElseThrow().toString());
+            Files.deleteIfExists(directory.warnedMark());
+        }
+        return limitMillis.orElseThrow();
     }
 }

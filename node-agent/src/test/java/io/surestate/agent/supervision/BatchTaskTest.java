@@ -26,6 +26,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Submit directories, output files, variables and the time limit signal, with real processes. */
 class BatchTaskTest {
+    private static final long HOUR = 3_600_000;
+    private static final String TRAPS =
+            "trap 'echo one' USR1; trap 'echo two' USR2; echo ready; while :; do sleep 1 & wait; done";
+
     @TempDir
     Path root;
 
@@ -147,5 +151,49 @@ class BatchTaskTest {
         real.driver().stop("a-1", 20_000);
         real.awaitState("a-1", TaskState.TASK_STATE_CANCELLED);
         assertThat(root.resolve("log")).hasContent("ready\nwarned\nstopped");
+    }
+
+    @Test
+    void aChangedLimitMovesTheWarningAlsoForAnAgentWithoutServers() {
+        DesiredTask.Builder task = task(TRAPS, group -> {});
+        task.setTimeLimitMillis(2 * HOUR)
+                .getTimeLimitSignalBuilder()
+                .setSignal("SIGUSR1")
+                .setBeforeMillis(HOUR);
+        real.driver().start(task.build());
+        awaitOutput("ready\n");
+        real.driver().update(task.setCurrentTimeLimitMillis(4 * HOUR).build());
+        real.driver().poll(RealProcesses.nowMillis());
+
+        real.restart("two");
+        real.driver().poll(RealProcesses.nowMillis());
+        real.driver().poll(RealProcesses.nowMillis() + 2 * HOUR);
+        assertThat(root.resolve("tasks/a-1/warned")).doesNotExist();
+        real.driver().poll(RealProcesses.nowMillis() + 3 * HOUR);
+        awaitOutput("ready\none\n");
+
+        real.driver().update(task.setCurrentTimeLimitMillis(5 * HOUR).build());
+        real.driver().poll(RealProcesses.nowMillis() + 4 * HOUR);
+        awaitOutput("ready\none\none\n");
+    }
+
+    @Test
+    void aRequestedSignalIsNotRepeatedAfterARestart() {
+        DesiredTask.Builder task = task(TRAPS, group -> {});
+        real.driver().start(task.build());
+        awaitOutput("ready\n");
+        task.addSignalsBuilder().setSequence(1).setNumber(10);
+        real.driver().update(task.build());
+        awaitOutput("ready\none\n");
+
+        real.restart("two");
+        task.addSignalsBuilder().setSequence(2).setNumber(12);
+        real.driver().update(task.build());
+
+        awaitOutput("ready\none\ntwo\n");
+    }
+
+    private void awaitOutput(String text) {
+        real.await(driver -> real.output("a-1", "stdout").equals(text));
     }
 }

@@ -65,6 +65,12 @@ public interface JobLimits {
     /** Attempts that ignored exit codes and failed prologs may cost one job before it fails. */
     int IGNORED_FAILURES_MAX = 1_000;
 
+    /** How often one job may be requeued on request. */
+    int REQUEUES_MAX = 1_000;
+
+    /** Signals that a task keeps for its agent. One that is out of reach for longer misses the oldest. */
+    int SIGNALS_KEPT_MAX = 8;
+
     /** Events of one job; checkpoint events are dropped first. */
     int JOB_EVENTS_MAX = 10_000;
 

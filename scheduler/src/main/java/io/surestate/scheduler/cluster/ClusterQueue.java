@@ -57,6 +57,9 @@ public final class ClusterQueue {
     private final UsageTracker tracker;
     private final PendingJobs pending;
     private final Timers expiries = new Timers();
+    /** Running jobs without a time limit. */
+    private final Set<String> unlimited = new TreeSet<>();
+
     private final Timers delayed = new Timers();
     private final PlanBackoff backoff = new PlanBackoff();
     private final SchedulingPass.Parts parts;
@@ -149,15 +152,29 @@ public final class ClusterQueue {
                 delayed.set(uid, notBefore);
             }
         }
-        if (status.getPhase() == JobPhase.JOB_PHASE_RUNNING && status.getExpiresMillis() != 0) {
-            expiries.set(uid, status.getExpiresMillis());
-        } else if (!JobGates.isStopping(status.getPhase())) {
-            // A stopping job keeps its timer, or the job that waits for its nodes could lose its reservation.
-            expiries.clear(uid);
-        }
+        followTimeLimit(uid, status);
         preallocator.update(job);
         if (status.getFinishedMillis() != 0) {
             finished(job);
+        }
+    }
+
+    private void followTimeLimit(String uid, JobStatus status) {
+        boolean running = status.getPhase() == JobPhase.JOB_PHASE_RUNNING;
+        long expires = status.getExpiresMillis();
+        long before = unlimited.remove(uid) ? 0 : expiries.time(uid).orElse(expires);
+        if (running && expires != before) {
+            // Reservations, and what did not fit behind them, were computed from the old end.
+            tracker.released();
+        }
+        if (running && expires != 0) {
+            expiries.set(uid, expires);
+        } else if (!JobGates.isStopping(status.getPhase())) {
+            // A stopping job keeps its timer, or the job that waits for its nodes could lose its reservation.
+            expiries.clear(uid);
+            if (running) {
+                unlimited.add(uid);
+            }
         }
     }
 

@@ -24,6 +24,10 @@ final class Timers {
         byTime.add(timer);
     }
 
+    Optional<Long> time(String uid) {
+        return Optional.ofNullable(byUid.get(uid)).map(Timer::time);
+    }
+
     void clear(String uid) {
         Optional.ofNullable(byUid.remove(uid)).ifPresent(byTime::remove);
     }

@@ -22,8 +22,10 @@ public final class Authorizer {
 
     /** Checked for every call before its service sees it. */
     public static void requireRole(Identity caller, Permission permission, String action) {
-        if (caller.getMethod() == AuthMethod.AUTH_METHOD_JOB && permission != Permission.EXEC) {
-            throw denied(action + ": called with a job token (expected: only Exec in its job)");
+        if (caller.getMethod() == AuthMethod.AUTH_METHOD_JOB
+                && permission != Permission.EXEC
+                && permission != Permission.REQUEUE) {
+            throw denied(action + ": called with a job token (expected: only Exec and RequeueJob in its job)");
         }
         if (!permission.roles().contains(caller.getRole())) {
             String roles = permission.roles().stream().map(Roles::name).collect(Collectors.joining(" or "));
@@ -98,6 +100,15 @@ public final class Authorizer {
         if (caller.getRole() != Role.ROLE_ADMIN && !caller.getPrincipal().equals(job.getPrincipal())) {
             throw denied("job: " + job.getName() + " belongs to " + job.getPrincipal() + " (expected: a job of "
                     + caller.getPrincipal() + ")");
+        }
+    }
+
+    /** A job token acts on its own job only, named by its uid. */
+    public static void requireJobOfToken(String uid) {
+        Identity caller = Callers.current();
+        if (caller.getMethod() == AuthMethod.AUTH_METHOD_JOB
+                && !caller.getCredentialId().equals(uid)) {
+            throw denied(Names.message("job", uid, "the uid of the job of the token"));
         }
     }
 

@@ -26,9 +26,10 @@ public enum Permission {
     OWN_REQUESTS("admin operator scheduler user", "Requests/GetOutcome Requests/AcknowledgeOutcomes"),
     JOBS(
             "admin user",
-            "Jobs/SubmitJob Jobs/ResizeJob Jobs/UpdateJob Jobs/ReadOutput Jobs/FetchFiles Staging/PutUploadPart"),
+            "Jobs/SubmitJob Jobs/ResizeJob Jobs/UpdateJob Jobs/SignalJob Jobs/ReadOutput Jobs/FetchFiles Staging/PutUploadPart"),
     SECRETS("admin user", "Secrets/SetSecret Secrets/DeleteSecret"),
     CANCEL("admin operator user", "Jobs/CancelJob"),
+    REQUEUE("admin user", "Jobs/RequeueJob"),
     EXEC("admin user", "Jobs/Exec"),
     PLANS(
             "admin scheduler",

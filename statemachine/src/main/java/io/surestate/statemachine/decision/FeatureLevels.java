@@ -100,6 +100,9 @@ public final class FeatureLevels {
     /** Jobs can have an upload, inputs and webhooks. */
     public static final int STAGING_AND_WEBHOOKS = 8;
 
+    /** The time limit and priority of a live job can be changed, and it can be requeued and signalled. */
+    public static final int JOB_CHANGES = 8;
+
     /** Highest level whose entries this build applies; of new clusters. */
     public static final int NEWEST = 8;
 

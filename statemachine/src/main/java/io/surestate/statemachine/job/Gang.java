@@ -236,7 +236,7 @@ public final class Gang {
         }
     }
 
-    private static void stop(StateTransaction txn, String uid, String reason) {
+    static void stop(StateTransaction txn, String uid, String reason) {
         for (Task task : entry(txn, uid).tasks()) {
             Tasks.stop(txn, task, reason);
         }

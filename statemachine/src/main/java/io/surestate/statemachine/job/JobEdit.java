@@ -13,7 +13,7 @@ import java.util.List;
 
 /** Pending changes to a job and its events, within a state transaction. */
 public final class JobEdit {
-    /** Caps checkpoint events so that they cannot crowd out lifecycle events. */
+    /** Caps the events of checkpoints, signals and updates, so that they cannot crowd out lifecycle events. */
     private static final int CHECKPOINT_EVENTS_MAX = JobLimits.JOB_EVENTS_MAX / 2;
 
     private final StateTransaction txn;
@@ -75,7 +75,8 @@ public final class JobEdit {
 
     private static int most(JobEventKind kind) {
         return switch (kind) {
-            case JOB_EVENT_KIND_CHECKPOINT_COMMITTED -> CHECKPOINT_EVENTS_MAX;
+            case JOB_EVENT_KIND_CHECKPOINT_COMMITTED, JOB_EVENT_KIND_SIGNALLED, JOB_EVENT_KIND_UPDATED ->
+                CHECKPOINT_EVENTS_MAX;
             case JOB_EVENT_KIND_SUCCEEDED, JOB_EVENT_KIND_FAILED, JOB_EVENT_KIND_CANCELLED -> Integer.MAX_VALUE;
             default -> JobLimits.JOB_EVENTS_MAX;
         };

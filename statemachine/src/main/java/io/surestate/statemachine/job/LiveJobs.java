@@ -9,7 +9,9 @@ import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.Ids;
 import io.surestate.statemachine.state.JobEntry;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Looks up the live job that a command names, and builds the errors for a failed lookup. */
 final class LiveJobs {
@@ -24,6 +26,35 @@ final class LiveJobs {
                         .flatMap(element -> find(state, tenant, element.array())
                                 .flatMap(array -> state.liveJob(
                                         tenant, new ElementName(array.job().getName(), element.index()).toString()))));
+    }
+
+    /** Decides on the live job; refuses any other, and an element that has no job yet. */
+    static Outcome change(StateTransaction txn, String tenant, String job, Function<Job, Outcome> decision) {
+        return find(txn.state(), tenant, job)
+                .map(entry -> decision.apply(entry.job()))
+                .or(() -> ElementName.parse(job)
+                        .flatMap(element -> arrayQueueing(txn.state(), tenant, element))
+                        .map(array -> Outcomes.rejected(
+                                ErrorCode.ERROR_CODE_ILLEGAL_STATE,
+                                "job",
+                                job,
+                                "the array " + array.getName() + ", in which this element is still queued")))
+                .orElseGet(() -> notFound(txn, tenant, job));
+    }
+
+    /** The jobs that have tasks: the job itself, or the elements of an array. */
+    static List<Job> members(ClusterState state, Job job) {
+        return job.getStatus().hasArray()
+                ? state.elements(job).stream().map(JobEntry::job).toList()
+                : List.of(job);
+    }
+
+    static JobEntry entry(StateTransaction txn, Job job) {
+        return txn.state().job(job.getUid()).orElseThrow();
+    }
+
+    static Outcome illegal(Job job, String expected) {
+        return Outcomes.rejected(ErrorCode.ERROR_CODE_ILLEGAL_STATE, "job", job.getName(), expected);
     }
 
     /** The live array in which this element is still queued. */

@@ -13,7 +13,7 @@ import io.surestate.statemachine.state.ClusterState;
 import java.util.Optional;
 import java.util.stream.LongStream;
 
-/** Applies a tenant's limits to a job that is submitted. Jobs that are live already are never affected. */
+/** Applies a tenant's limits to a job that is submitted or changed. Other live jobs are never affected. */
 public final class SubmissionLimits {
     private SubmissionLimits() {}
 
@@ -38,18 +38,10 @@ public final class SubmissionLimits {
             return Optional.empty();
         }
         JobSpec spec = job.getSpec();
-        if (limits.hasMaxPriority() && spec.getPriority() > limits.getMaxPriority()) {
-            return invalid(job, "priority", spec.getPriority() + "", limits.getMaxPriority() + "", "maxPriority");
-        }
-        long asked = spec.getTimeLimitMillis();
-        long longest = limits.getMaxTimeLimitMillis();
-        if (longest != 0 && (asked == 0 || asked > longest)) {
-            return invalid(
-                    job,
-                    "timeLimit",
-                    asked == 0 ? "none" : Ranges.describe(asked),
-                    Ranges.describe(longest),
-                    "maxTimeLimit");
+        Optional<Outcome> tooHigh = priorityRefusal(limits, job, spec.getPriority())
+                .or(() -> timeLimitRefusal(limits, job, spec.getTimeLimitMillis()));
+        if (tooHigh.isPresent()) {
+            return tooHigh;
         }
         Backlog after =
                 state.backlogs().getOrDefault(job.getTenant(), Backlog.NONE).plus(Backlog.ofSubmitted(spec));
@@ -58,6 +50,24 @@ public final class SubmissionLimits {
         }
         return limits.hasMaxPendingTasks() && after.tasks() > limits.getMaxPendingTasks()
                 ? full(job, "pending tasks", after.tasks(), limits.getMaxPendingTasks(), "maxPendingTasks")
+                : Optional.empty();
+    }
+
+    static Optional<Outcome> priorityRefusal(TenantLimits limits, Job job, int asked) {
+        return limits.hasMaxPriority() && asked > limits.getMaxPriority()
+                ? invalid(job, "priority", asked + "", limits.getMaxPriority() + "", "maxPriority")
+                : Optional.empty();
+    }
+
+    static Optional<Outcome> timeLimitRefusal(TenantLimits limits, Job job, long asked) {
+        long longest = limits.getMaxTimeLimitMillis();
+        return longest != 0 && (asked == 0 || asked > longest)
+                ? invalid(
+                        job,
+                        "timeLimit",
+                        asked == 0 ? "none" : Ranges.describe(asked),
+                        Ranges.describe(longest),
+                        "maxTimeLimit")
                 : Optional.empty();
     }
 

@@ -1,6 +1,5 @@
 package io.surestate.statemachine.job;
 
-import io.surestate.api.ElementName;
 import io.surestate.api.Names;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Job;
@@ -18,16 +17,7 @@ public final class UpdateJobHandler {
         if (!txn.hasLevel(FeatureLevels.BATCH_JOBS)) {
             return Outcomes.needsLevel(txn.state().meta(), FeatureLevels.BATCH_JOBS);
         }
-        return LiveJobs.find(txn.state(), command.getTenant(), command.getJob())
-                .map(entry -> update(txn, entry.job(), command))
-                .or(() -> ElementName.parse(command.getJob())
-                        .flatMap(element -> LiveJobs.arrayQueueing(txn.state(), command.getTenant(), element))
-                        .map(array -> Outcomes.rejected(
-                                ErrorCode.ERROR_CODE_ILLEGAL_STATE,
-                                "job",
-                                command.getJob(),
-                                "the array " + array.getName() + ", in which this element is still queued")))
-                .orElseGet(() -> LiveJobs.notFound(txn, command.getTenant(), command.getJob()));
+        return LiveJobs.change(txn, command.getTenant(), command.getJob(), job -> update(txn, job, command));
     }
 
     private static Outcome update(StateTransaction txn, Job job, UpdateJob command) {
@@ -41,7 +31,7 @@ public final class UpdateJobHandler {
         return Outcomes.job(setHeld(txn, job, command.getHeld()));
     }
 
-    private static Job setHeld(StateTransaction txn, Job job, boolean held) {
+    static Job setHeld(StateTransaction txn, Job job, boolean held) {
         if (job.getSpec().getHeld() == held) {
             return job;
         }

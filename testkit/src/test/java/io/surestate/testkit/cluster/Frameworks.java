@@ -9,7 +9,7 @@ import java.nio.file.Path;
 final class Frameworks {
     private Frameworks() {}
 
-    /** The program directory of {@code python}, {@code openmpi} or {@code mpich}. */
+    /** The program directory of an installation such as {@code python} or {@code openmpi}. */
     static Path bin(String name) {
         String root = System.getenv().getOrDefault("SURESTATE_FRAMEWORKS", "");
         assumeTrue(

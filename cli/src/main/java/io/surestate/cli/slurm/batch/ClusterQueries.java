@@ -7,6 +7,7 @@ import io.surestate.api.v1.AccessGrpc;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.ConfigurationGrpc;
 import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.ExplainJobRequest;
 import io.surestate.api.v1.GetJobRequest;
 import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.Job;
@@ -23,7 +24,9 @@ import io.surestate.api.v1.ListJobsResponse;
 import io.surestate.api.v1.ListResourcesRequest;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NodeUsage;
+import io.surestate.api.v1.SchedulingGrpc;
 import io.surestate.api.v1.WhoAmIRequest;
+import io.surestate.cli.CliException;
 import io.surestate.cli.connect.Session;
 import io.surestate.cli.node.NodeLists;
 import io.surestate.client.SurestateException;
@@ -135,6 +138,22 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
                 .flatMap(page -> page.getJobsList().stream());
     }
 
+    /** The constraint that keeps a pending job from starting; empty if the leader cannot say now. */
+    public String bindingConstraint(Job job) {
+        try {
+            return session.call(
+                            SchedulingGrpc.getExplainJobMethod(),
+                            ExplainJobRequest.newBuilder()
+                                    .setTenant(job.getTenant())
+                                    .setJob(job.getUid())
+                                    .build())
+                    .getExplanation()
+                    .getBindingConstraint();
+        } catch (SurestateException unknown) {
+            return "";
+        }
+    }
+
     public List<JobEvent> events(Job job) {
         List<JobEvent> events = new ArrayList<>();
         ListJobEventsRequest.Builder request =
@@ -185,6 +204,15 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
     @Override
     public int featureLevel() {
         return session.status().getMeta().getFeatureLevel();
+    }
+
+    /** A server of 0.2.0 would ignore a new time limit or priority, and report success. */
+    public void requireJobChanges() {
+        int level = featureLevel();
+        if (level < FeatureLevels.JOB_CHANGES) {
+            throw CliException.refused("feature level: " + level + " (expected: " + FeatureLevels.JOB_CHANGES
+                    + " to change a time limit or priority; see ssctl cluster level)");
+        }
     }
 
     @Override

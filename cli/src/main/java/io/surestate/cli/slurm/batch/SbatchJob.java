@@ -1,5 +1,6 @@
 package io.surestate.cli.slurm.batch;
 
+import io.surestate.api.BatchSupervisor;
 import io.surestate.api.Names;
 import io.surestate.api.NodePools;
 import io.surestate.api.limits.JobLimits;
@@ -193,7 +194,7 @@ public final class SbatchJob {
         return Times.futureMillis(option, text, submitter.now());
     }
 
-    private static int priority(String option, String text) {
+    public static int priority(String option, String text) {
         if (!text.matches("[-+]?[0-9]{1,10}")) {
             throw Values.bad(option, text, "a whole number");
         }
@@ -304,7 +305,7 @@ public final class SbatchJob {
 
     private List<String> supervisor(NodeShare share, List<String> unset, CallerLimits limits) {
         List<String> words = new ArrayList<>(List.of(
-                "surestate-batch",
+                BatchSupervisor.PROGRAM,
                 "tasks=" + share.tasks(),
                 "unset=" + String.join(",", unset),
                 "limits=" + limits.propagated(options)));

@@ -78,6 +78,13 @@ public record JobAllocation(Map<String, String> environment, Path state, List<Ho
         return JobNumbers.of(id).equals(JobNumbers.of(variable("SURESTATE_JOB_UID")));
     }
 
+    /** The job's uid, if the id is its number or, for an element, {@code ARRAY_INDEX}. */
+    public Optional<String> uidIfNamed(String id) {
+        return hasId(id) || id.equals(variable("SLURM_ARRAY_JOB_ID") + "_" + variable("SLURM_ARRAY_TASK_ID"))
+                ? Optional.of(variable("SURESTATE_JOB_UID"))
+                : Optional.empty();
+    }
+
     ExecStart taskOn(String node) {
         return ExecStart.newBuilder()
                 .setTenant(variable("SURESTATE_TENANT"))
@@ -98,7 +105,7 @@ public record JobAllocation(Map<String, String> environment, Path state, List<Ho
     }
 
     /** An authenticated job uses its own token, whatever credentials its account has. */
-    Session connect(Connection connection) {
+    public Session connect(Connection connection) {
         Path ca = Path.of(variable("SURESTATE_HOSTFILE")).resolveSibling("ca.pem");
         Path tokenFile = ca.resolveSibling("job-token");
         Credentials credentials = Files.exists(ca) ? Credentials.tls(ca) : Credentials.plaintext();

@@ -20,7 +20,7 @@ enum Category {
     /** Of a call that was allowed; empty if it is not recorded. */
     static Optional<Category> of(Permission permission) {
         return switch (permission) {
-            case JOBS, SECRETS, CANCEL, EXEC, PLANS -> Optional.of(WORKLOAD);
+            case JOBS, SECRETS, CANCEL, REQUEUE, EXEC, PLANS -> Optional.of(WORKLOAD);
             case OPERATE, TOKENS, AUDIT, BACKUP, DIAGNOSTICS -> Optional.of(ADMINISTRATION);
             case AGENT -> Optional.of(AGENTS);
             case STATUS, HEALTH, METRICS, IDENTITY, READ, OWN_REQUESTS, PEER, NONE -> Optional.empty();

@@ -117,7 +117,7 @@ public final class StateMemoryLimit {
             case SUBMIT_JOB -> HeapSize.ofSubmitted(command.getSubmitJob().getJob());
             case COMMIT_PLAN -> growth(command.getCommitPlan().getPlan());
             case HOLD_PLAN -> growth(command.getHoldPlan().getPlan());
-            case PLAN_NODE, RESIZE_JOB, UPDATE_JOB -> HeapSize.ofEntity(command);
+            case PLAN_NODE, RESIZE_JOB, UPDATE_JOB, AMEND_JOB, SIGNAL_JOB -> HeapSize.ofEntity(command);
             case PUT_RESOURCES -> isSecret(command) ? HeapSize.ofEntity(command) : 0;
             default -> 0;
         };

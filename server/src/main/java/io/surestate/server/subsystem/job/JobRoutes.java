@@ -43,7 +43,24 @@ public final class JobRoutes {
                         .bind("job")
                         .takes(Route.Body.ARGUMENTS)
                         .returns(Job.getDescriptor(), ResizeJobResponse::getJob),
-                new Route<>("POST /v1/jobs/{job}:update", JobsGrpc.getUpdateJobMethod(), "Hold or release a job")
+                new Route<>(
+                                "POST /v1/jobs/{job}:update",
+                                JobsGrpc.getUpdateJobMethod(),
+                                "Hold or release a job, or change its time limit or priority")
+                        .bind("job")
+                        .takes(Route.Body.ARGUMENTS)
+                        .returns(Job.getDescriptor(), UpdateJobResponse::getJob),
+                new Route<>(
+                                "POST /v1/jobs/{job}:requeue",
+                                JobsGrpc.getRequeueJobMethod(),
+                                "Stop a job and queue it again")
+                        .bind("job")
+                        .takes(Route.Body.ARGUMENTS)
+                        .returns(Job.getDescriptor(), UpdateJobResponse::getJob),
+                new Route<>(
+                                "POST /v1/jobs/{job}:signal",
+                                JobsGrpc.getSignalJobMethod(),
+                                "Send a signal to a job's tasks")
                         .bind("job")
                         .takes(Route.Body.ARGUMENTS)
                         .returns(Job.getDescriptor(), UpdateJobResponse::getJob),

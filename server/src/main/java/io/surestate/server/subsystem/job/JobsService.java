@@ -31,9 +31,11 @@ import io.surestate.api.v1.ReadOptions;
 import io.surestate.api.v1.ReadOutputRequest;
 import io.surestate.api.v1.ReadOutputResponse;
 import io.surestate.api.v1.RequestHeader;
+import io.surestate.api.v1.RequeueJobRequest;
 import io.surestate.api.v1.ResizeJobRequest;
 import io.surestate.api.v1.ResizeJobResponse;
 import io.surestate.api.v1.SetPendingReasonRequest;
+import io.surestate.api.v1.SignalJobRequest;
 import io.surestate.api.v1.SubmitJobRequest;
 import io.surestate.api.v1.SubmitJobResponse;
 import io.surestate.api.v1.Task;
@@ -65,7 +67,6 @@ import io.surestate.server.subsystem.node.telemetry.TelemetryCache;
 import io.surestate.server.subsystem.scheduling.Feasibility;
 import io.surestate.server.subsystem.scheduling.SchedulingLoop;
 import io.surestate.statemachine.StateView;
-import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.job.SubmissionLimits;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
@@ -177,10 +178,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                     request,
                     scope.tenant(),
                     envelope,
-                    view -> target.refusal()
-                            .or(() -> envelope.hasUpdateJob()
-                                    ? Problems.belowLevel(view, FeatureLevels.BATCH_JOBS)
-                                    : Optional.empty()),
+                    view -> target.refusal().or(() -> ChangeAdmission.belowLevel(view, envelope)),
                     reply);
         });
     }
@@ -237,14 +235,41 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
 
     @Override
     public void updateJob(UpdateJobRequest request, StreamObserver<UpdateJobResponse> caller) {
-        Replies.mutation(request, caller, () -> {
-            UpdateJob.Builder command = UpdateJob.newBuilder().setJob(request.getJob());
-            return update(
-                    JobsGrpc.getUpdateJobMethod(),
-                    request,
-                    request.getHeader(),
-                    request.hasHeld() ? command.setHeld(request.getHeld()) : command);
-        });
+        Replies.mutation(
+                request,
+                caller,
+                () -> update(
+                        JobsGrpc.getUpdateJobMethod(),
+                        request,
+                        request.getHeader(),
+                        request.getJob(),
+                        ChangeAdmission.update(request)));
+    }
+
+    @Override
+    public void requeueJob(RequeueJobRequest request, StreamObserver<UpdateJobResponse> caller) {
+        Replies.mutation(
+                request,
+                caller,
+                () -> update(
+                        JobsGrpc.getRequeueJobMethod(),
+                        request,
+                        request.getHeader(),
+                        request.getJob(),
+                        ChangeAdmission.requeue(request)));
+    }
+
+    @Override
+    public void signalJob(SignalJobRequest request, StreamObserver<UpdateJobResponse> caller) {
+        Replies.mutation(
+                request,
+                caller,
+                () -> update(
+                        JobsGrpc.getSignalJobMethod(),
+                        request,
+                        request.getHeader(),
+                        request.getJob(),
+                        ChangeAdmission.signal(request)));
     }
 
     @Override
@@ -259,21 +284,29 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                     JobsGrpc.getSetPendingReasonMethod(),
                     request,
                     request.getHeader(),
-                    UpdateJob.newBuilder().setJob(request.getJob()).setSchedulerReason(request.getReason()));
+                    request.getJob(),
+                    target -> Envelope.newBuilder()
+                            .setUpdateJob(UpdateJob.newBuilder()
+                                    .setTenant(target.tenant())
+                                    .setJob(target.job())
+                                    .setSchedulerReason(request.getReason())));
         });
     }
 
     private <Q extends Message> CompletableFuture<UpdateJobResponse> update(
-            MethodDescriptor<Q, UpdateJobResponse> method, Q request, RequestHeader header, UpdateJob.Builder command) {
+            MethodDescriptor<Q, UpdateJobResponse> method,
+            Q request,
+            RequestHeader header,
+            String job,
+            Function<JobTarget, Envelope.Builder> command) {
         JobScope scope = JobScope.of(header.getTenant());
-        Problems.length("job", command.getJob(), ApiLimits.NAME_CHARS_MAX);
+        Problems.length("job", job, ApiLimits.NAME_CHARS_MAX);
         return change(
                 method,
                 request,
                 scope,
-                command.getJob(),
-                target -> Envelope.newBuilder()
-                        .setUpdateJob(command.setTenant(target.tenant()).setJob(target.job())),
+                job,
+                command,
                 done -> UpdateJobResponse.newBuilder()
                         .setJob(done.outcome().getJob())
                         .setRevision(done.revision())

@@ -199,6 +199,10 @@ final class DesiredTasks {
         if (!desired.getStarted()) {
             addLaunchData(job, desired);
         }
+        desired.addAllSignals(task.getSignalsList());
+        if (job.getSpec().hasTimeLimitSignal()) {
+            desired.setCurrentTimeLimitMillis(job.getSpec().getTimeLimitMillis());
+        }
         if (job.getSpec().hasCheckpoint()) {
             desired.setCheckpoint(job.getSpec().getCheckpoint());
         }

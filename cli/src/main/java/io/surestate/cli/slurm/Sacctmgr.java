@@ -1,0 +1,115 @@
+package io.surestate.cli.slurm;
+
+import io.surestate.cli.CliContext;
+import io.surestate.cli.ExitCode;
+import io.surestate.cli.connect.Connection;
+import io.surestate.cli.connect.Session;
+import io.surestate.cli.slurm.batch.OptionSyntax;
+import io.surestate.cli.slurm.batch.SlurmOptions;
+import io.surestate.cli.slurm.batch.Values;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+
+/** Lists tenants as accounts. Changes nothing. */
+@Command(
+        preprocessor = SlurmCommand.RawArguments.class,
+        description = {
+            "List tenants as accounts: show account, association, user, qos or cluster.",
+            "Options: -n, -p, -P, -s; format=, accounts=, users=, withassoc."
+        },
+        footer = {"", "Examples:", "  ssctl slurm sacctmgr show association format=Account,User,MaxWall"})
+final class Sacctmgr extends SlurmCommand {
+    private static final OptionSyntax SYNTAX =
+            new OptionSyntax("noheader|n parsable|p parsable2|P associations|s immediate|i readonly|r quiet|Q");
+
+    private enum Entity {
+        ACCOUNT("account", "Account,Descr%20,Org%20"),
+        ASSOCIATION("account", "Cluster,Account,User,Partition,Share,GrpTRES,MaxWall,QOS"),
+        USER("user", "User,DefaultAccount,Account"),
+        QOS("qos", "Name,MaxWall"),
+        CLUSTER("cluster", "Cluster");
+
+        /** The condition that a bare name sets. */
+        final String key;
+
+        final String format;
+
+        Entity(String key, String format) {
+            this.key = key;
+            this.format = format;
+        }
+
+        /** Takes plurals and abbreviations. */
+        static Entity parse(String word) {
+            return Stream.of(values())
+                    .filter(entity ->
+                            word.length() > 1 && (entity.name() + "S").startsWith(word.toUpperCase(Locale.ROOT)))
+                    .findFirst()
+                    .orElseThrow(() -> Values.bad("entity", word, "account, association, user, qos or cluster"));
+        }
+    }
+
+    Sacctmgr(CliContext context, Connection connection) {
+        super(context, connection);
+    }
+
+    @Override
+    int run(List<String> words) {
+        SlurmOptions options = SYNTAX.parse(words);
+        List<String> operands = options.operands();
+        if (operands.size() < 2 || !operands.get(0).matches("(?i)show|list")) {
+            throw Values.bad(
+                    "command",
+                    String.join(" ", operands),
+                    "show or list with an entity; change tenants with ssctl tenant");
+        }
+        Entity entity = Entity.parse(operands.get(1));
+        operands.stream().skip(2).forEach(word -> addCondition(options, entity, word));
+        Columns<Association> columns = Association.columns();
+        columns.add(
+                "Name",
+                "",
+                row -> entity == Entity.QOS ? "normal" : columns.get(entity.key).text(row));
+        AccountingTable<Association> table =
+                new AccountingTable<>(columns, options.get("format").orElse(entity.format), options);
+        try (Session session = connection.open()) {
+            List<Association> rows = Association.list(session, context.environment(), options.list("user")).stream()
+                    .filter(row -> shows(entity, row, options))
+                    .filter(row ->
+                            !options.has("account") || options.list("account").contains(row.account()))
+                    .filter(row -> !options.has("qos") || options.list("qos").contains("normal"))
+                    .filter(row ->
+                            !options.has("cluster") || options.list("cluster").contains(SlurmConfig.CLUSTER_NAME))
+                    .toList();
+            table.print(rows, context.out());
+        }
+        return ExitCode.DONE;
+    }
+
+    private static void addCondition(SlurmOptions options, Entity entity, String word) {
+        String[] parts = word.split("=", 2);
+        String key = parts[0].toLowerCase(Locale.ROOT);
+        if (parts.length == 1 && key.matches("where|tree|withassoc")) {
+            options.put(key.equals("withassoc") ? "associations" : key, "");
+        } else if (parts.length == 1 || key.matches("names?")) {
+            options.put(entity.key, parts[parts.length - 1]);
+        } else if (key.matches("format|(account|user|cluster)s?")) {
+            options.put(key.replaceFirst("s$", ""), parts[1]);
+        } else {
+            throw Values.bad("condition", word, "format, names, accounts, users or clusters");
+        }
+    }
+
+    private static boolean shows(Entity entity, Association row, SlurmOptions options) {
+        boolean all = options.has("associations");
+        boolean home = row.account().equals(row.home());
+        return switch (entity) {
+            case ACCOUNT -> all || !row.isUser();
+            case ASSOCIATION -> row.isUser() || !options.has("user");
+            case USER -> row.isUser() && (all || home);
+            case QOS, CLUSTER -> !row.isUser() && home;
+        };
+    }
+}

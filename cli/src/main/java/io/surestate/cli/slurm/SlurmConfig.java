@@ -1,0 +1,37 @@
+package io.surestate.cli.slurm;
+
+import io.surestate.api.limits.JobLimits;
+import io.surestate.api.v1.ClusterMeta;
+import io.surestate.scheduler.cluster.JobFacts;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** The keys of {@code scontrol show config} that scripts read, with the values that describe this cluster. */
+final class SlurmConfig {
+    static final String CLUSTER_NAME = "surestate";
+
+    private SlurmConfig() {}
+
+    static SortedMap<String, Object> of(ClusterMeta meta) {
+        SortedMap<String, Object> keys = new TreeMap<>();
+        keys.put("AccountingStorageType", "accounting_storage/surestate");
+        keys.put("ClusterName", CLUSTER_NAME);
+        keys.put("JobRequeue", 1);
+        keys.put("KillWait", seconds(JobLimits.STOP_GRACE_MILLIS_SBATCH));
+        keys.put("MaxArraySize", JobLimits.ARRAY_ELEMENTS_MAX);
+        keys.put("MinJobAge", seconds(Squeue.FINISHED_AGE_MAX.toMillis()));
+        keys.put("OverTimeLimit", "0 min");
+        keys.put("PreemptMode", "REQUEUE");
+        keys.put(
+                "PriorityDecayHalfLife",
+                SlurmText.duration(JobFacts.settings(meta).getHalfLifeMillis()));
+        keys.put("SchedulerType", "sched/backfill");
+        keys.put("SelectType", "select/cons_tres");
+        keys.put("SelectTypeParameters", "CR_CORE_MEMORY");
+        return keys;
+    }
+
+    private static String seconds(long millis) {
+        return millis / 1_000 + " sec";
+    }
+}

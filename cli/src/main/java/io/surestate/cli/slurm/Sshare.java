@@ -1,0 +1,42 @@
+package io.surestate.cli.slurm;
+
+import io.surestate.cli.CliContext;
+import io.surestate.cli.ExitCode;
+import io.surestate.cli.connect.Connection;
+import io.surestate.cli.connect.Session;
+import io.surestate.cli.slurm.batch.OptionSyntax;
+import io.surestate.cli.slurm.batch.SlurmOptions;
+import java.util.List;
+import picocli.CommandLine.Command;
+
+/** Lists the fair shares of tenants. */
+@Command(
+        preprocessor = SlurmCommand.RawArguments.class,
+        description = {"List the shares and the usage of tenants.", "Options: -A, -u, -U, -a, -n, -p, -P, -o."},
+        footer = {"", "Examples:", "  ssctl slurm sshare -U -o Account,FairShare"})
+final class Sshare extends SlurmCommand {
+    private static final OptionSyntax SYNTAX = new OptionSyntax(
+            "accounts|A= users|u= Users|U all|a noheader|n parsable|p parsable2|P format|o= long|l clusters|M=");
+    private static final String DEFAULT = "Account%-20,User,RawShares,NormShares,RawUsage,EffectvUsage,FairShare";
+
+    Sshare(CliContext context, Connection connection) {
+        super(context, connection);
+    }
+
+    @Override
+    int run(List<String> words) {
+        SlurmOptions options = SYNTAX.parse(words);
+        options.requireNoOperands();
+        AccountingTable<Association> table = new AccountingTable<>(
+                Association.columns(), options.get("format").orElse(DEFAULT), options);
+        try (Session session = connection.open()) {
+            List<Association> rows = Association.list(session, context.environment(), options.list("users")).stream()
+                    .filter(row -> row.isUser() || !options.has("Users"))
+                    .filter(row ->
+                            !options.has("accounts") || options.list("accounts").contains(row.account()))
+                    .toList();
+            table.print(rows, context.out());
+        }
+        return ExitCode.DONE;
+    }
+}

@@ -1,0 +1,101 @@
+package io.surestate.agent.supervision;
+
+import io.surestate.agent.launch.TaskDirectory;
+import io.surestate.agent.proc.Kill;
+import io.surestate.agent.proc.ProcessId;
+import io.surestate.agent.proc.ProcessTable;
+import io.surestate.api.BatchSupervisor;
+import io.surestate.api.v1.DesiredTask;
+import io.surestate.api.v1.SignalTarget;
+import io.surestate.api.v1.TaskGroup;
+import io.surestate.api.v1.TaskSignal;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Sends a task the signals of {@code ssctl job signal}, in order and at most once, also across agent restarts. Agent thread only. */
+final class RequestedSignals {
+    /** surestate-batch sends signal N to the tasks of srun when it gets the real-time signal of this number plus N. */
+    private static final int CARRIER_BASE = 33;
+
+    private final TaskDirectory directory;
+    private final boolean batch;
+    private final boolean contained;
+    private List<TaskSignal> wanted = List.of();
+    private long sent;
+
+    RequestedSignals(TaskDirectory directory, TaskGroup group) {
+        this.directory = directory;
+        this.batch = BatchSupervisor.runs(group);
+        this.contained = !group.getImage().isEmpty();
+    }
+
+    void update(DesiredTask task) {
+        wanted = task.getSignalsList();
+    }
+
+    void poll(ProcessId leader, ProcessTable table) throws IOException {
+        if (wanted.isEmpty() || wanted.get(wanted.size() - 1).getSequence() <= sent) {
+            return;
+        }
+        long before =
+                Math.max(sent, directory.readNumber(directory.signalledFile()).orElse(0L));
+        sent = Math.max(before, wanted.get(wanted.size() - 1).getSequence());
+        Files.writeString(directory.signalledFile(), Long.toString(sent));
+        if (table.isLive(leader)) {
+            Kill.send(wanted.stream()
+                    .filter(signal -> signal.getSequence() > before)
+                    .flatMap(signal -> deliveries(signal, leader.pid(), table))
+                    .toList());
+        }
+    }
+
+    private Stream<Kill.Delivery> deliveries(TaskSignal signal, long leader, ProcessTable table) {
+        SignalTarget target = signal.getTarget();
+        Stream<ProcessHandle> main = ProcessHandle.of(leader).stream();
+        if (batch) {
+            main = target == SignalTarget.SIGNAL_TARGET_UNSPECIFIED
+                    ? Stream.empty()
+                    : main.flatMap(ProcessHandle::children);
+        }
+        // A container's runtime forwards the signal, which its program would otherwise get twice.
+        boolean descend = target == SignalTarget.SIGNAL_TARGET_ALL && !contained;
+        Stream<Kill.Delivery> direct = (descend ? main.flatMap(this::withDescendants) : main)
+                .map(process -> new Kill.Delivery(signal.getNumber(), process.pid()));
+        int carrier = CARRIER_BASE + signal.getNumber();
+        // A supervisor that is starting, or that an older agent started, would die of the carrier.
+        boolean toSteps = batch
+                && target != SignalTarget.SIGNAL_TARGET_SCRIPT
+                && table.signals(leader)
+                        .filter(actions -> actions.catches(carrier))
+                        .isPresent();
+        return toSteps ? Stream.concat(direct, Stream.of(new Kill.Delivery(carrier, leader))) : direct;
+    }
+
+    /** Without srun, which most signals would kill, and its tasks, which the supervisor signals. */
+    private Stream<ProcessHandle> withDescendants(ProcessHandle root) {
+        Set<ProcessHandle> spared = new HashSet<>();
+        List<ProcessHandle> all =
+                Stream.concat(Stream.of(root), root.descendants()).toList();
+        all.stream().filter(process -> batch && isSrun(process)).forEach(srun -> {
+            spared.add(srun);
+            srun.descendants().forEach(spared::add);
+        });
+        return all.stream().filter(process -> !spared.contains(process));
+    }
+
+    /** ProcessHandle cuts long command lines. */
+    private static boolean isSrun(ProcessHandle process) {
+        try {
+            return Files.readString(Path.of("/proc/" + process.pid() + "/cmdline"), StandardCharsets.ISO_8859_1)
+                    .contains("\0slurm\0srun\0");
+        } catch (IOException gone) {
+            return true;
+        }
+    }
+}

@@ -1,0 +1,22 @@
+package io.surestate.api;
+
+import io.surestate.api.v1.TaskGroup;
+
+/** Recognizes the command of an sbatch job's tasks: {@code surestate-batch KEY=VALUE... -- SCRIPT}. */
+public final class BatchSupervisor {
+    public static final String PROGRAM = "surestate-batch";
+
+    private BatchSupervisor() {}
+
+    public static boolean runs(TaskGroup group) {
+        return group.getCommandCount() > 0 && group.getCommand(0).equals(PROGRAM);
+    }
+
+    /** Whether a second attempt would fail instead of running the script. */
+    public static boolean forbidsRequeue(TaskGroup group) {
+        return runs(group)
+                && group.getCommandList().stream()
+                        .takeWhile(word -> !word.equals("--"))
+                        .anyMatch("requeue=0"::equals);
+    }
+}

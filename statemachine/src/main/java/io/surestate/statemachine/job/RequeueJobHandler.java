@@ -1,0 +1,78 @@
+package io.surestate.statemachine.job;
+
+import io.surestate.api.BatchSupervisor;
+import io.surestate.api.limits.JobLimits;
+import io.surestate.api.v1.EndCause;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobEventKind;
+import io.surestate.api.v1.JobPhase;
+import io.surestate.log.v1.Outcome;
+import io.surestate.log.v1.RequeueJob;
+import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.decision.Outcomes;
+import io.surestate.statemachine.decision.StateTransaction;
+import java.util.Optional;
+
+/** Ends the attempt of a running job, or of an array's running elements, without a failure. A job that waits stays as it is. */
+public final class RequeueJobHandler {
+    private static final String REASON = "requeued";
+
+    public Outcome decide(StateTransaction txn, RequeueJob command) {
+        if (!txn.hasLevel(FeatureLevels.JOB_CHANGES)) {
+            return Outcomes.needsLevel(txn.state().meta(), FeatureLevels.JOB_CHANGES);
+        }
+        return LiveJobs.change(
+                txn,
+                command.getTenant(),
+                command.getJob(),
+                job -> refusal(job).orElseGet(() -> requeueAll(txn, job, command.getHold())));
+    }
+
+    private static Optional<Outcome> refusal(Job job) {
+        if (JobTimers.isEnding(job) && !isTimingOut(job)) {
+            return Optional.of(LiveJobs.illegal(job, "a job that is not ending"));
+        }
+        if (job.getSpec().getGroupsList().stream().anyMatch(BatchSupervisor::forbidsRequeue)) {
+            return Optional.of(LiveJobs.illegal(job, "a job that was submitted without --no-requeue"));
+        }
+        return job.getStatus().getRequeues() < JobLimits.REQUEUES_MAX
+                ? Optional.empty()
+                : Optional.of(LiveJobs.illegal(job, "fewer than " + JobLimits.REQUEUES_MAX + " requeues"));
+    }
+
+    /** Scripts requeue their own job in the grace period that follows its time limit. */
+    private static boolean isTimingOut(Job job) {
+        return job.getStatus().getPhase() == JobPhase.JOB_PHASE_FAILING
+                && job.getStatus().getEndCause() == EndCause.END_CAUSE_TIME_LIMIT;
+    }
+
+    private static Outcome requeueAll(StateTransaction txn, Job job, boolean hold) {
+        for (Job member : LiveJobs.members(txn.state(), job)) {
+            if (refusal(member).isEmpty()) {
+                requeue(txn, hold ? UpdateJobHandler.setHeld(txn, member, true) : member);
+            }
+        }
+        Job done = LiveJobs.entry(txn, job).job();
+        return Outcomes.job(hold ? UpdateJobHandler.setHeld(txn, done, true) : done);
+    }
+
+    private static void requeue(StateTransaction txn, Job job) {
+        boolean running = job.getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING;
+        if (!running && !isTimingOut(job)) {
+            return;
+        }
+        JobAllocations.release(txn, job.getUid(), REASON);
+        JobEdit edit = new JobEdit(txn, job);
+        edit.job().setGeneration(job.getGeneration() + 1);
+        edit.status()
+                .setPhase(JobPhase.JOB_PHASE_RESTARTING)
+                .setRequeues(job.getStatus().getRequeues() + 1)
+                .setPlannedStop(running)
+                .setNotBeforeMillis(0)
+                .clearEndCause()
+                .setReason(REASON);
+        edit.event(JobEventKind.JOB_EVENT_KIND_REQUEUED, "");
+        edit.commit();
+        Gang.stop(txn, job.getUid(), REASON);
+    }
+}
