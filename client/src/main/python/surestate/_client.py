@@ -81,7 +81,8 @@ class Client:
     ) -> Job:
         """Changes what is given. `time_limit` is a duration such as "2h", or "0s" for none."""
         given: Json = {"timeLimit": time_limit, "priority": priority}
-        return self._change(job, "update", {key: value for key, value in given.items() if value is not None}, request_id)
+        body = {key: value for key, value in given.items() if value is not None}
+        return self._change(job, "update", body, request_id)
 
     def requeue(self, job: str | Job, *, hold: bool = False, request_id: str = "") -> Job:
         """Stops a running job and queues it again."""
