@@ -647,6 +647,12 @@
       </properties>
     </profile>
     <profile>
+      <id>regions</id>
+      <properties>
+        <groups>regions</groups>
+      </properties>
+    </profile>
+    <profile>
       <id>packaging</id>
       <properties>
         <groups>packaging</groups>

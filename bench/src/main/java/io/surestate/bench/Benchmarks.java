@@ -42,6 +42,7 @@ import picocli.CommandLine.Spec;
             ProcessLoad.class,
             QueueLoad.class,
             PowerThroughput.class,
+            RegionWait.class,
             RestartTime.class,
             ScaleLoad.class,
             SizeCost.class,

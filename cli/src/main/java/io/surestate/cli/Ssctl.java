@@ -73,6 +73,8 @@ import io.surestate.cli.queue.TenantGet;
 import io.surestate.cli.queue.TenantList;
 import io.surestate.cli.queue.TenantPut;
 import io.surestate.cli.quickstart.Quickstart;
+import io.surestate.cli.region.RegionFence;
+import io.surestate.cli.region.RegionList;
 import io.surestate.cli.request.RequestGet;
 import io.surestate.cli.resource.ResourceApply;
 import io.surestate.cli.resource.ResourceDelete;
@@ -184,6 +186,7 @@ public final class Ssctl {
         commands.put("tenant", () -> new Group("Manage tenants, their weights and quotas.", tenantCommands()));
         commands.put("reservation", () -> new Group("Manage advance reservations of nodes.", reservationCommands()));
         commands.put("node", () -> new Group("List, cordon, drain and fence nodes.", nodeCommands()));
+        commands.put("region", () -> new Group("List and fence peer regions.", regionCommands()));
         commands.put("topology", () -> new Group("Show or import the hardware topology.", topologyCommands()));
         commands.put("alloc", () -> new Group("List and release allocations.", allocCommands()));
         commands.put(
@@ -266,6 +269,13 @@ public final class Ssctl {
         commands.put("fetch", () -> new JobFetch(context, connection));
         commands.put("exec", () -> new JobExec(context, connection));
         commands.put("events", () -> new JobEvents(context, connection));
+        return commands;
+    }
+
+    private Map<String, Supplier<Object>> regionCommands() {
+        Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
+        commands.put("list", () -> new RegionList(context, connection));
+        commands.put("fence", () -> new RegionFence(context, connection));
         return commands;
     }
 

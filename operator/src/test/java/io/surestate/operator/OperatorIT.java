@@ -283,23 +283,30 @@ class OperatorIT {
         assertThat(site.awaitReason(ConfigKinds.SurestateTenant.class, "vision", "Synced", "InvalidSpec"))
                 .contains("wieght");
         Map.of(
-                        "Tenant", "weight: 3",
-                        "Reservation", "nodes: [gpu-2], duration: 8h",
-                        "Settings", "holdDown: 2h",
+                        "Tenant",
+                        "weight: 3",
+                        "Reservation",
+                        "nodes: [gpu-2], duration: 8h",
+                        "Settings",
+                        "holdDown: 2h",
                         "Token",
-                                "role: VIEWER, expires: '"
-                                        + Instant.now()
-                                                .plus(Duration.ofDays(1))
-                                                .toString()
-                                                .replaceAll("\\.\\d+", "") + "', sha256: " + "a".repeat(64),
+                        "role: VIEWER, expires: '"
+                                + Instant.now()
+                                        .plus(Duration.ofDays(1))
+                                        .toString()
+                                        .replaceAll("\\.\\d+", "") + "', sha256: " + "a".repeat(64),
                         "Attestation",
-                                "tee: SGX, roots: \""
-                                        + site.secret("main-admin")
-                                                .get("ca.pem")
-                                                .replace("\n", "\\n") + "\", measurements: [" + "ab".repeat(32) + "]",
-                        "Budget", "domain: {rack: r2}, limit: 100kW",
-                        "FabricPool", "type: STORAGE, capacity: 1Ti, domain: {rack: r2}",
-                        "Pool", "nodes: [gpu-2]")
+                        "tee: SGX, roots: \""
+                                + site.secret("main-admin").get("ca.pem").replace("\n", "\\n") + "\", measurements: ["
+                                + "ab".repeat(32) + "]",
+                        "Budget",
+                        "domain: {rack: r2}, limit: 100kW",
+                        "FabricPool",
+                        "type: STORAGE, capacity: 1Ti, domain: {rack: r2}",
+                        "Pool",
+                        "nodes: [gpu-2]",
+                        "Region",
+                        "local: true")
                 .forEach((kind, fields) ->
                         site.apply("Surestate" + kind, "vision", "{clusterName: main, " + fields + "}"));
         for (Class<?> kind : ConfigKinds.class.getClasses()) {

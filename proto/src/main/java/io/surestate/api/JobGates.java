@@ -3,6 +3,7 @@ package io.surestate.api;
 import io.surestate.api.v1.Dependencies;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
+import io.surestate.api.v1.JobStatus;
 
 /** The conditions under which no scheduler may place a pending job. */
 public final class JobGates {
@@ -15,8 +16,34 @@ public final class JobGates {
                 && !isGated(job);
     }
 
-    /** Whether the job is held, or waits for its start time or its dependencies. */
+    /** Whether the job {@link #isWaiting waits}, or is not this region's to place. */
     public static boolean isGated(Job job) {
+        return isWaiting(job)
+                || isRemote(job)
+                || (isRouted(job) && job.getStatus().getRouting().getRegion().isEmpty());
+    }
+
+    /** Whether a region is chosen for the job. For an array, one is chosen for each element. */
+    public static boolean isRouted(Job job) {
+        return job.getSpec().getRegionsCount() > 0 && !job.getStatus().hasArray();
+    }
+
+    /** Whether the job was sent to another region. Its tasks here stay pending, and its phase follows that of its copy. */
+    public static boolean isRemote(Job job) {
+        return !job.getStatus().getRouting().getDispatchId().isEmpty();
+    }
+
+    /** Whether the job is pending and has never had resources, so that another region could still run it. */
+    public static boolean hasNeverStarted(Job job) {
+        JobStatus status = job.getStatus();
+        return status.getPhase() == JobPhase.JOB_PHASE_PENDING
+                && status.getAttempt() == 1
+                && status.getAllocatedMillis() == 0
+                && status.getStartedMillis() == 0;
+    }
+
+    /** Whether the job is held, or waits for its start time or its dependencies. */
+    public static boolean isWaiting(Job job) {
         Dependencies open = job.getStatus().getWaitingFor();
         // afterCorresponding gates the elements, not their array.
         int dependencies =

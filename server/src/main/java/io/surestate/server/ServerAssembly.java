@@ -5,6 +5,7 @@ import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.Job;
 import io.surestate.daemon.ServiceManager;
 import io.surestate.manifest.config.ConfigFile;
+import io.surestate.scheduler.PoolScheduler;
 import io.surestate.server.api.ApiContext;
 import io.surestate.server.api.LeaderCalls;
 import io.surestate.server.api.Pages;
@@ -18,6 +19,7 @@ import io.surestate.server.datadir.DataDir;
 import io.surestate.server.datadir.DivergenceMarker;
 import io.surestate.server.datadir.FirstStart;
 import io.surestate.server.datadir.LogAssembly;
+import io.surestate.server.federation.RegionChannels;
 import io.surestate.server.metrics.Meters;
 import io.surestate.server.metrics.Metric;
 import io.surestate.server.replication.divergence.DivergenceMonitor;
@@ -29,6 +31,7 @@ import io.surestate.server.subsystem.backup.BackupSubsystem;
 import io.surestate.server.subsystem.cluster.ClusterSubsystem;
 import io.surestate.server.subsystem.cluster.DivergenceSubsystem;
 import io.surestate.server.subsystem.diagnostics.DiagnosticsSubsystem;
+import io.surestate.server.subsystem.job.JobSubmissions;
 import io.surestate.server.subsystem.job.JobSubsystem;
 import io.surestate.server.subsystem.ledger.LedgerSubsystem;
 import io.surestate.server.subsystem.monitoring.MonitoringSubsystem;
@@ -38,8 +41,11 @@ import io.surestate.server.subsystem.power.PowerSubsystem;
 import io.surestate.server.subsystem.prediction.ForecastSubsystem;
 import io.surestate.server.subsystem.prediction.PredictionSubsystem;
 import io.surestate.server.subsystem.queue.QueueSubsystem;
+import io.surestate.server.subsystem.region.JobImporter;
+import io.surestate.server.subsystem.region.RegionSubsystem;
 import io.surestate.server.subsystem.request.RequestSubsystem;
 import io.surestate.server.subsystem.resource.ResourceSubsystem;
+import io.surestate.server.subsystem.scheduling.Feasibility;
 import io.surestate.server.subsystem.secret.SecretSubsystem;
 import io.surestate.server.subsystem.settings.SettingsSubsystem;
 import io.surestate.server.subsystem.staging.StagingSubsystem;
@@ -95,8 +101,12 @@ public final class ServerAssembly implements AutoCloseable {
         PredictionSubsystem prediction = new PredictionSubsystem(server, core.finishedJobs(), core.historyReader());
         ForecastSubsystem forecasts =
                 new ForecastSubsystem(server, prediction.feed(), core.scheduling(), core.historyReader());
+        QueueSubsystem queue = new QueueSubsystem(server, core.scheduling(), prediction::classify);
+        JobSubmissions submissions = new JobSubmissions(new Feasibility(PoolScheduler.probing()), this::admit);
+        RegionChannels regions =
+                new RegionChannels(() -> server.api().reads().newest().state(), tls.map(ServerTls::store));
         subsystems = List.of(
-                new JobSubsystem(server, core.scheduling(), nodes, this::admit),
+                new JobSubsystem(server, core.scheduling(), nodes, submissions, regions),
                 prediction,
                 forecasts,
                 new PoolSubsystem(server, core.scheduling(), forecasts.demand(), config.poolProviders()),
@@ -107,7 +117,18 @@ public final class ServerAssembly implements AutoCloseable {
                 new LedgerSubsystem(server),
                 new UsageSubsystem(server, core.agents().telemetry()),
                 new PowerSubsystem(server, core.agents().telemetry(), config.coolingUnits()),
-                new QueueSubsystem(server, core.scheduling(), prediction::classify),
+                queue,
+                new RegionSubsystem(
+                        server,
+                        regions,
+                        new JobImporter(
+                                submissions,
+                                queue.queries(),
+                                core.commit(),
+                                memory,
+                                server.controllers().clock()),
+                        tls.isPresent(),
+                        core::addApplyListener),
                 new ResourceSubsystem(server, this::problem),
                 new SecretSubsystem(server, core.agents(), Optional.ofNullable(config.secretKeyFile())),
                 settings(server),

@@ -36,7 +36,8 @@ public final class Pem {
         return certificates(file.toString(), read(file));
     }
 
-    static List<X509Certificate> certificates(String file, String text) {
+    /** As above, of a text that messages call {@code file}. */
+    public static List<X509Certificate> certificates(String file, String text) {
         List<X509Certificate> certificates = new ArrayList<>();
         for (MatchResult block : blocks(file, text)) {
             if (block.group(1).equals("CERTIFICATE")) {

@@ -38,6 +38,11 @@ public final class TlsStore {
         return new TlsStore(List.of(ca), () -> new TlsMaterial(Pem.certificates(ca), Optional.empty()));
     }
 
+    /** As above, with authorities that do not come from a file. */
+    public static TlsStore trusting(List<X509Certificate> authorities) {
+        return new TlsStore(List.of(), () -> new TlsMaterial(authorities, Optional.empty()));
+    }
+
     /** For a client; its certificate is for the servers to judge. */
     public static TlsStore ofClient(TlsFiles files) {
         return checked(files, material -> Optional.empty());
@@ -114,6 +119,10 @@ public final class TlsStore {
 
     public Optional<X509Certificate> certificate() {
         return current.own().map(CertifiedKey::certificate);
+    }
+
+    public Optional<CertifiedKey> key() {
+        return current.own();
     }
 
     public List<X509Certificate> authorities() {

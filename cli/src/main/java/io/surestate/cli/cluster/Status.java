@@ -14,9 +14,11 @@ import io.surestate.cli.connect.ClusterCommand;
 import io.surestate.cli.connect.Connection;
 import io.surestate.cli.connect.Session;
 import io.surestate.cli.output.Ages;
+import io.surestate.cli.output.OutputFormat;
 import io.surestate.cli.output.OutputOption;
 import io.surestate.cli.output.Resource;
 import io.surestate.cli.output.Table;
+import io.surestate.cli.region.RegionList;
 import io.surestate.client.ClusterTime;
 import io.surestate.client.SurestateException;
 import io.surestate.manifest.Quantity;
@@ -45,7 +47,12 @@ public final class Status extends ClusterCommand {
     @Override
     protected int execute(Session session) {
         try {
-            print(session.call(ClusterGrpc.getGetStatusMethod(), GetStatusRequest.getDefaultInstance()));
+            GetStatusResponse status =
+                    session.call(ClusterGrpc.getGetStatusMethod(), GetStatusRequest.getDefaultInstance());
+            print(status);
+            if (status.getRegions() > 0 && output.format() == OutputFormat.TABLE) {
+                context.out().print("\n" + RegionList.table(RegionList.read(session)));
+            }
             return ExitCode.DONE;
         } catch (SurestateException showLastKnown) {
             if (showLastKnown.category() != ErrorCategory.ERROR_CATEGORY_UNAVAILABLE) {

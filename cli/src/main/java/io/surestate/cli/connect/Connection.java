@@ -91,6 +91,15 @@ public final class Connection {
     private boolean plaintext;
 
     @Option(
+            names = "--region",
+            paramLabel = "NAME",
+            scope = ScopeType.INHERIT,
+            order = 1_007,
+            description =
+                    "Call the servers of this region, with --token-file or --cert, or as ~/.config/surestate/regions/NAME.yaml says.")
+    private String region = "";
+
+    @Option(
             names = {"-h", "--help"},
             usageHelp = true,
             scope = ScopeType.INHERIT,
@@ -104,12 +113,21 @@ public final class Connection {
 
     /** Opens a session; no connection is made before the first call. */
     public Session open() {
+        if (!region.isEmpty()) {
+            return new RegionConnection(context, this, region).open(options(), timeout());
+        }
         List<Endpoint> servers = servers();
-        return open(servers, timeout(), credentials(servers));
+        return open(servers, timeout(), credentials(options(), servers));
     }
 
     Session open(Credentials credentials) {
         return open(servers(), timeout(), credentials);
+    }
+
+    /** To the usual servers, without the credentials of the command line, which are for another region. */
+    Session openHome() {
+        List<Endpoint> servers = servers();
+        return open(servers, timeout(), credentials(new CredentialSetting.Source(ca, "", "", "", ""), servers));
     }
 
     private List<Endpoint> servers() {
@@ -159,8 +177,7 @@ public final class Connection {
                         .withToken(new RefreshingToken(store, login.tokens(), context.time())));
     }
 
-    private Credentials credentials(List<Endpoint> servers) {
-        CredentialSetting.Source options = options();
+    private Credentials credentials(CredentialSetting.Source options, List<Endpoint> servers) {
         if (!plaintext) {
             CredentialSetting.Source settings = setting().resolve(options, servers);
             return login(settings.ca(), servers).orElseGet(() -> CredentialSetting.load(settings));

@@ -43,7 +43,8 @@ import picocli.CommandLine.Option;
             "  ssctl dev",
             "  ssctl dev --data-dir ~/surestate-dev     keep jobs and history for the next time",
             "  ssctl dev --fake-nodes 1000x8            and a thousand simulated nodes of 8 GPUs each",
-            "  ssctl dev --fake-nodes 100x8 --pool      which are off until jobs need them"
+            "  ssctl dev --fake-nodes 100x8 --pool      which are off until jobs need them",
+            "  ssctl dev --regions 2                    two clusters that run each other's jobs"
         })
 public final class Dev implements Callable<Integer> {
     private static final int PORTS_USED = 3;
@@ -81,6 +82,12 @@ public final class Dev implements Callable<Integer> {
             description = "Client port; the next two ports are also used. Default: 7300.")
     private int port = 7300;
 
+    @Option(
+            names = "--regions",
+            paramLabel = "N",
+            description = "Run N such clusters as peer regions, 10 ports apart; at most 4. Default: 1.")
+    private int regions = 1;
+
     public Dev(CliContext context, Connection connection) {
         this.context = context;
         this.connection = connection;
@@ -100,30 +107,50 @@ public final class Dev implements Callable<Integer> {
         }
         boolean temporary = dataDir.isEmpty();
         Path directory = directory();
-        LocalServer server = new LocalServer(SERVER, port, port + 1, port + 2, directory.resolve(SERVER));
-        LocalCluster cluster = new LocalCluster(
-                installation,
-                new LocalCluster.Plan("dev", directory, List.of(server), nodes(directory), Timeouts.ordinary(), ""));
+        List<LocalServer> servers = new ArrayList<>();
+        List<LocalCluster> clusters = new ArrayList<>();
+        for (int region = 0; region < regions; region++) {
+            Path own = region == 0 ? directory : directory.resolve(DevRegions.name(region));
+            int first = port + region * DevRegions.PORT_STEP;
+            servers.add(new LocalServer(SERVER, first, first + 1, first + 2, own.resolve(SERVER)));
+            clusters.add(new LocalCluster(
+                    installation,
+                    new LocalCluster.Plan(
+                            region == 0 ? "dev" : DevRegions.name(region),
+                            own,
+                            List.of(servers.get(region)),
+                            nodes(own),
+                            Timeouts.ordinary(),
+                            "")));
+        }
         ShutdownHook shutdown = new ShutdownHook(() -> {
             context.out().println("Stopping.");
             context.out().flush();
-            cluster.close();
+            clusters.forEach(LocalCluster::close);
             if (temporary) {
                 LocalCluster.deleteDirectory(directory);
             }
         });
         shutdown.onSignal(ExitCode.DONE, () -> {});
         try {
-            cluster.start();
-            announce(cluster, server, directory, begun);
-            return stay(cluster, shutdown);
+            clusters.forEach(LocalCluster::start);
+            if (regions > 1) {
+                connect(clusters, servers);
+            }
+            announce(clusters.get(0), servers.get(0), directory, begun);
+            return stay(clusters, shutdown);
         } finally {
             shutdown.run();
         }
     }
 
     private void checkPorts() {
-        for (int offset = 0; offset < PORTS_USED; offset++) {
+        if (regions < 1 || regions > DevRegions.MAX || (pool && regions > 1)) {
+            throw CliException.usage(Names.message(
+                    "--regions", Integer.toString(regions), "1 to " + DevRegions.MAX + ", and 1 with --pool"));
+        }
+        for (int used = 0; used < PORTS_USED * regions; used++) {
+            int offset = used / PORTS_USED * DevRegions.PORT_STEP + used % PORTS_USED;
             if (port < 1 || port + offset > 65_535 || !FreePorts.isFree(port + offset)) {
                 throw CliException.usage("--port: " + (port + offset)
                         + " is in use or invalid (expected: the first of three consecutive free ports)");
@@ -180,12 +207,33 @@ public final class Dev implements Callable<Integer> {
             String first = fakeNodes.isEmpty()
                     ? " job run --follow -- echo hello"
                     : " job run --count 4 --gpus 1 --wait -- true    (simulated tasks write nothing)";
-            context.out().println("Try in another terminal:  " + command + first);
+            context.out()
+                    .println("Try in another terminal:  " + command
+                            + first.replace(
+                                    " job run",
+                                    regions == 1 ? " job run" : " job run --regions " + DevRegions.name(1)));
             context.out().println("Ctrl-C stops everything.");
             context.out().flush();
             if (!fakeNodes.isEmpty()) {
                 announceFakes(until, session);
             }
+        }
+    }
+
+    private void connect(List<LocalCluster> clusters, List<LocalServer> servers) {
+        Poller until = new Poller(context, () -> clusters.forEach(Dev::checkAlive));
+        for (int region = 0; region < regions; region++) {
+            try (Session session =
+                    connection.open(List.of(servers.get(region).endpoint()), READY_MAX, Credentials.plaintext())) {
+                until.found(
+                        "a ready node",
+                        READY_MAX.multipliedBy(regions),
+                        () -> status(session).filter(seen -> seen.getNodesReady() > 0));
+                DevRegions.register(session, region, servers);
+            }
+            context.out()
+                    .println("Region " + DevRegions.name(region) + " listens on "
+                            + servers.get(region).endpoint() + ".");
         }
     }
 
@@ -215,9 +263,11 @@ public final class Dev implements Callable<Integer> {
         return Optional.of(session.call(ClusterGrpc.getGetStatusMethod(), GetStatusRequest.getDefaultInstance()));
     }
 
-    private int stay(LocalCluster cluster, ShutdownHook shutdown) {
+    private int stay(List<LocalCluster> clusters, ShutdownHook shutdown) {
         while (!shutdown.begun() && !Thread.currentThread().isInterrupted()) {
-            Optional<ChildProcess> crashed = cluster.crashed(List.of());
+            Optional<ChildProcess> crashed = clusters.stream()
+                    .flatMap(cluster -> cluster.crashed(List.of()).stream())
+                    .findFirst();
             if (crashed.isPresent() && !shutdown.begun()) {
                 throw ended(crashed.get());
             }

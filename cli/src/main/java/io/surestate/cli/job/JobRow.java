@@ -1,5 +1,6 @@
 package io.surestate.cli.job;
 
+import io.surestate.api.JobGates;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.LiveUsage;
 import io.surestate.api.v1.NodeState;
@@ -33,7 +34,8 @@ record JobRow(Job job, NodeState node) {
 
     /** {@code RUNNING}, {@code RUNNING,NODE-LOST}. */
     String phase() {
-        String phase = EnumNames.shortName(job.getStatus().getPhase().getValueDescriptor());
+        String phase = EnumNames.shortName(job.getStatus().getPhase().getValueDescriptor())
+                + (JobGates.isRemote(job) ? "@" + job.getStatus().getRouting().getRegion() : "");
         return node == NodeState.NODE_STATE_UNSPECIFIED
                 ? phase
                 : phase + ",NODE-" + EnumNames.shortName(node.getValueDescriptor());

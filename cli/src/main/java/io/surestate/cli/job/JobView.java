@@ -2,10 +2,12 @@ package io.surestate.cli.job;
 
 import io.surestate.api.EffectiveTime;
 import io.surestate.api.GroupSize;
+import io.surestate.api.JobGates;
 import io.surestate.api.Roles;
 import io.surestate.api.Words;
 import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobRouting;
 import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.JobType;
 import io.surestate.api.v1.LiveJobUsage;
@@ -39,6 +41,13 @@ final class JobView {
                                 .collect(Collectors.joining(", ")))
                 .row("Type:", TypeText.explained(job.getSpec()))
                 .row("Phase:", EnumNames.shortName(status.getPhase().getValueDescriptor()))
+                .pair("Region:", region(status.getRouting()))
+                .pair(
+                        "Sent by:",
+                        job.hasOrigin()
+                                ? "region " + job.getOrigin().getRegion() + ", job "
+                                        + job.getOrigin().getJobUid()
+                                : "")
                 .pair("Reason:", status.getReason())
                 .pair("Waits for:", reply.getPendingReason())
                 .pair("Next attempt:", ages.until(status.getNotBeforeMillis()))
@@ -52,7 +61,13 @@ final class JobView {
                 .pair("Spares:", spares(reply))
                 .pair("Checkpoint:", checkpoint(status))
                 .row("Age:", ages.since(job.getCreatedMillis()))
-                .pair("Ran for:", ages.between(status.getStartedMillis(), status.getFinishedMillis()))
+                .pair(
+                        "Ran for:",
+                        ages.between(
+                                status.getStartedMillis(),
+                                status.getRouting().getFinishedMillis() == 0
+                                        ? status.getFinishedMillis()
+                                        : status.getRouting().getFinishedMillis()))
                 .pair("Effective:", effective(reply));
         UsageView.addTo(head, reply.getTasksList());
         head.pair("Idle for:", LiveUsages.idle(live.getUsage())).pair("Warning:", live.getWarning());
@@ -68,6 +83,7 @@ final class JobView {
         EffectiveTime time = ages.effective(status, reply.getSilentSinceMillis());
         return status.getStartedMillis() == 0
                         || status.hasArray()
+                        || JobGates.isRemote(reply.getJob())
                         || reply.getJob().getSpec().getType() == JobType.JOB_TYPE_SERVICE
                 ? ""
                 : time.milli() / 10 + "." + time.milli() % 10 + " % of the time, "
@@ -87,6 +103,10 @@ final class JobView {
                             + GroupSize.min(group);
                 })
                 .collect(Collectors.joining("; "));
+    }
+
+    private static String region(JobRouting routing) {
+        return routing.getRegion() + (routing.getJobUid().isEmpty() ? "" : ", as job " + routing.getJobUid());
     }
 
     private static String spares(GetJobResponse reply) {

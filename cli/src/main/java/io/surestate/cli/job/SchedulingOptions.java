@@ -4,11 +4,13 @@ import io.surestate.api.v1.Dependencies;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Label;
 import io.surestate.api.v1.TaskGroup;
+import io.surestate.cli.CliException;
 import io.surestate.cli.slurm.batch.DependencyList;
 import io.surestate.cli.slurm.batch.SlurmOptions;
 import io.surestate.cli.slurm.batch.Submitter;
 import io.surestate.cli.slurm.batch.Times;
 import io.surestate.cli.slurm.batch.Values;
+import io.surestate.manifest.Quantity;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -91,6 +93,19 @@ final class SchedulingOptions {
             description = "Only nodes of these pools; may be repeated. Default: any node.")
     private List<String> pools = List.of();
 
+    @Option(
+            names = "--regions",
+            paramLabel = "NAME",
+            split = ",",
+            description = "Run in the best of these regions, or of all with any. Default: here.")
+    private List<String> regions = List.of();
+
+    @Option(
+            names = "--data",
+            paramLabel = "REGION=SIZE",
+            description = "With --regions: the job reads so much data that lies there; may be repeated.")
+    private Map<String, String> data = new TreeMap<>();
+
     @Option(names = "--priority", paramLabel = "N", description = "Higher is placed first; -1000 to 1000. Default: 0.")
     private Optional<Integer> priority = Optional.empty();
 
@@ -103,6 +118,14 @@ final class SchedulingOptions {
 
     @Option(names = "--annotation", paramLabel = "KEY=VALUE", description = "Attach a note; may be repeated.")
     private Map<String, String> annotations = new TreeMap<>();
+
+    private static long dataBytes(String size) {
+        try {
+            return Quantity.bytes("--data", size);
+        } catch (IllegalArgumentException malformed) {
+            throw CliException.usage(String.valueOf(malformed.getMessage()));
+        }
+    }
 
     /** Adds the options on which other sbatch options depend. */
     void addTo(SlurmOptions options) {
@@ -120,6 +143,10 @@ final class SchedulingOptions {
         hold.ifPresent(spec::setHeld);
         trusted.ifPresent(spec::setTrusted);
         priority.ifPresent(spec::setPriority);
+        if (!regions.isEmpty()) {
+            spec.clearRegions().addAllRegions(regions);
+        }
+        data.forEach((region, size) -> spec.addDataBuilder().setRegion(region).setSizeBytes(dataBytes(size)));
         if (!pools.isEmpty()) {
             spec.clearPools().addAllPools(pools).getGroupsBuilderList().forEach(TaskGroup.Builder::clearPools);
         }

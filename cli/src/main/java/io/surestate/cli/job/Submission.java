@@ -94,6 +94,9 @@ record Submission(Job job, boolean defaultMemory) {
                         .anyMatch(group -> !group.getUpload().isEmpty() || group.getInputsCount() > 0)) {
             return Optional.of("ILLEGAL_STATE: notify, upload or inputs: set");
         }
+        if (spec.getRegionsCount() > 0) {
+            return Optional.of("ILLEGAL_STATE: regions: set");
+        }
         if (spec.hasNetwork()) {
             return Optional.of("ILLEGAL_STATE: network: set");
         }

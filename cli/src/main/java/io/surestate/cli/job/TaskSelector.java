@@ -1,5 +1,6 @@
 package io.surestate.cli.job;
 
+import io.surestate.api.JobGates;
 import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.OutputSource;
@@ -53,6 +54,10 @@ record TaskSelector(String job, String group, int index, int attempt, List<Outpu
             throw CliException.usage(
                     found.getName() + " is an array (expected: one of its elements, such as " + found.getName() + "_"
                             + found.getSpec().getArray().getIndices().replaceFirst("\\D.*", "") + ")");
+        }
+        if (JobGates.isRemote(found) && reply.getTasksCount() == 0) {
+            throw CliException.refused(
+                    "UNAVAILABLE: no tasks of " + found.getName() + " are known: " + reply.getPendingReason());
         }
         List<Task> tasks = reply.getTasksList().stream()
                 .filter(task -> group.isEmpty() || group.equals(task.getGroup()))

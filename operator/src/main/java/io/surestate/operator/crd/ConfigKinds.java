@@ -58,6 +58,13 @@ public final class ConfigKinds {
         private static final long serialVersionUID = 1L;
     }
 
+    /** The kind {@code region}. */
+    @Group(SurestateResource.GROUP)
+    @Version(SurestateResource.VERSION)
+    public static final class SurestateRegion extends SurestateResource {
+        private static final long serialVersionUID = 1L;
+    }
+
     /** The kind {@code pool}. */
     @Group(SurestateResource.GROUP)
     @Version(SurestateResource.VERSION)

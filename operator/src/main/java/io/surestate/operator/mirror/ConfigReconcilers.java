@@ -19,7 +19,8 @@ public final class ConfigReconcilers {
                 new AttestationReconciler(connections),
                 new BudgetReconciler(connections),
                 new FabricPoolReconciler(connections),
-                new PoolReconciler(connections));
+                new PoolReconciler(connections),
+                new RegionReconciler(connections));
     }
 
     private static final class TenantReconciler extends ConfigReconciler<ConfigKinds.SurestateTenant> {
@@ -61,6 +62,12 @@ public final class ConfigReconcilers {
     private static final class FabricPoolReconciler extends ConfigReconciler<ConfigKinds.SurestateFabricPool> {
         FabricPoolReconciler(Connections connections) {
             super("fabricpool", connections);
+        }
+    }
+
+    private static final class RegionReconciler extends ConfigReconciler<ConfigKinds.SurestateRegion> {
+        RegionReconciler(Connections connections) {
+            super("region", connections);
         }
     }
 

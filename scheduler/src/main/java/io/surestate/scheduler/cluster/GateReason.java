@@ -2,12 +2,15 @@ package io.surestate.scheduler.cluster;
 
 import io.surestate.api.Dependency;
 import io.surestate.api.ElementName;
+import io.surestate.api.JobGates;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobRouting;
 import io.surestate.statemachine.state.ClusterState;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Says what a job waits for, where the replicated state alone shows it. */
 public final class GateReason {
@@ -24,11 +27,31 @@ public final class GateReason {
         }
         Dependency.listOf(job.getStatus().getWaitingFor())
                 .forEach(one -> reasons.add("dependency " + new Dependency(one.kind(), name(state, one.job()))));
+        if (reasons.isEmpty() && JobGates.isGated(job)) {
+            reasons.add(region(job.getStatus().getRouting()));
+        }
         if (!job.getStatus().getSchedulerReason().isEmpty()) {
             reasons.add("scheduler " + job.getSpec().getScheduler() + ": "
                     + job.getStatus().getSchedulerReason());
         }
         return reasons.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", reasons));
+    }
+
+    private static String region(JobRouting routing) {
+        if (routing.getRestored()) {
+            return "an operator: it was sent to region " + routing.getRegion()
+                    + " before a restore from a backup, and may have run"
+                    + " there (cancel it, or send it again with ssctl region fence " + routing.getRegion() + " --job)";
+        }
+        if (!routing.getRegion().isEmpty()) {
+            return "region " + routing.getRegion()
+                    + (routing.getJobUid().isEmpty() ? ", which has not confirmed it yet" : "");
+        }
+        return "a region that takes it"
+                + routing.getOffersList().stream()
+                        .filter(offer -> !offer.getRefusal().isEmpty())
+                        .map(offer -> "; " + offer.getRegion() + ": " + offer.getRefusal())
+                        .collect(Collectors.joining());
     }
 
     private static String name(ClusterState state, String uid) {

@@ -9,6 +9,7 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Role;
 import io.surestate.server.error.Refused;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Makes every authorization decision; denies by throwing {@link Refused}. Methods without a caller use {@link Callers#current}. */
@@ -18,7 +19,16 @@ public final class Authorizer {
     /** Of an agent's principal, before its node name. */
     public static final String NODE_PREFIX = "node:";
 
+    /** What a peer region may call about the jobs that it has sent. */
+    private static final Set<String> REGION_READS = Set.of("GetJob", "ReadOutput", "FetchFiles");
+
     private Authorizer() {}
+
+    /** The peer region that is calling; empty if the caller is none. */
+    public static String region() {
+        Identity caller = Callers.current();
+        return caller.getMethod() == AuthMethod.AUTH_METHOD_REGION ? caller.getCredentialId() : "";
+    }
 
     /** Checked for every call before its service sees it. */
     public static void requireRole(Identity caller, Permission permission, String action) {
@@ -26,6 +36,12 @@ public final class Authorizer {
                 && permission != Permission.EXEC
                 && permission != Permission.REQUEUE) {
             throw denied(action + ": called with a job token (expected: only Exec and RequeueJob in its job)");
+        }
+        if (caller.getMethod() == AuthMethod.AUTH_METHOD_REGION) {
+            if (permission != Permission.REGION && !REGION_READS.contains(action)) {
+                throw denied(action + ": called by a peer region (expected: only calls about its own jobs)");
+            }
+            return;
         }
         if (!permission.roles().contains(caller.getRole())) {
             String roles = permission.roles().stream().map(Roles::name).collect(Collectors.joining(" or "));
@@ -97,7 +113,10 @@ public final class Authorizer {
                 && !caller.getCredentialId().equals(job.getUid())) {
             throw denied("job: " + job.getName() + " (expected: the job of the token)");
         }
-        if (caller.getRole() != Role.ROLE_ADMIN && !caller.getPrincipal().equals(job.getPrincipal())) {
+        boolean ofCallingRegion = job.hasOrigin() && job.getOrigin().getRegion().equals(region());
+        if (caller.getRole() != Role.ROLE_ADMIN
+                && !ofCallingRegion
+                && !caller.getPrincipal().equals(job.getPrincipal())) {
             throw denied("job: " + job.getName() + " belongs to " + job.getPrincipal() + " (expected: a job of "
                     + caller.getPrincipal() + ")");
         }

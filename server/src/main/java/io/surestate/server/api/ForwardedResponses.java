@@ -8,6 +8,7 @@ import io.surestate.api.v1.ErrorCode;
 import io.surestate.server.error.Refused;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntConsumer;
+import java.util.function.UnaryOperator;
 
 /** Relays the leader's responses to a follower's caller, and reports if the leader goes away. */
 public final class ForwardedResponses<Q, R> implements ClientResponseObserver<Q, R> {
@@ -18,7 +19,15 @@ public final class ForwardedResponses<Q, R> implements ClientResponseObserver<Q,
 
     private volatile IntConsumer leader = messages -> {};
 
+    private final UnaryOperator<Throwable> explain;
+
     public ForwardedResponses(StreamObserver<R> caller) {
+        this(caller, ForwardedResponses::reported);
+    }
+
+    /** For the responses of another sender, whose failure {@code explain} turns into the caller's. */
+    public ForwardedResponses(StreamObserver<R> caller, UnaryOperator<Throwable> explain) {
+        this.explain = explain;
         this.caller = (ServerCallStreamObserver<R>) caller;
         this.caller.setOnReadyHandler(this::requestIfReady);
     }
@@ -44,7 +53,7 @@ public final class ForwardedResponses<Q, R> implements ClientResponseObserver<Q,
 
     @Override
     public void onError(Throwable failure) {
-        caller.onError(reported(failure));
+        caller.onError(explain.apply(failure));
     }
 
     @Override

@@ -20,7 +20,7 @@ public enum Permission {
             Nodes/GetNode Nodes/ListNodes Nodes/ListTelemetry Nodes/ListRefusedAgents
             Ledger/ListAllocations Ledger/ListHolds Ledger/ListHistory
             Scheduling/ListTenants Scheduling/ListReservations Scheduling/GetQueue Scheduling/ExplainJob Sizes/GetJobSizes
-            Forecasts/GetForecast
+            Forecasts/GetForecast Regions/ListRegions
             Configuration/GetResource Configuration/ListResources Configuration/DiffResources Secrets/ListSecrets
             Watch/WatchChanges ServerReflection/ServerReflectionInfo"""),
     OWN_REQUESTS("admin operator scheduler user", "Requests/GetOutcome Requests/AcknowledgeOutcomes"),
@@ -38,7 +38,7 @@ public enum Permission {
             Nodes/FenceNode Nodes/CordonNode Nodes/UncordonNode Nodes/PlanNode Nodes/RemoveNode Nodes/LabelNode
             Cluster/AddServer Cluster/RemoveServer Cluster/Freeze Cluster/Unfreeze Cluster/SetAccelerator
             Cluster/SetCountable Cluster/SetRules Cluster/RaiseFeatureLevel Cluster/SetHistoryLimits
-            Configuration/ApplyResources Configuration/DeleteResources Secrets/ReencryptSecrets
+            Configuration/ApplyResources Configuration/DeleteResources Secrets/ReencryptSecrets Regions/FenceRegion
             Scheduling/CreateTenant Scheduling/UpdateTenant Scheduling/DeleteTenant
             Scheduling/CreateReservation Scheduling/DeleteReservation Scheduling/SetQueueSettings"""),
     DIAGNOSTICS("admin operator server", "Diagnostics/GetDiagnostics"),
@@ -51,6 +51,8 @@ public enum Permission {
     PEER(
             "server",
             "Peers/CheckLeader Peers/GetTerm Peers/GetReadIndex Peers/Welcome Peers/ReportDivergence Staging/WriteUploadReplica Staging/ReadUploadReplica"),
+    /** No role has it; {@link Authorizer} gives it to peer regions. */
+    REGION("", "Regions/EstimateJob Regions/SyncJobs"),
     /** Of whatever is not listed above. */
     NONE("", "");
 

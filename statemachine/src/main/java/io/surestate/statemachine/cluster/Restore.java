@@ -1,11 +1,14 @@
 package io.surestate.statemachine.cluster;
 
+import io.surestate.api.JobGates;
 import io.surestate.api.v1.ClusterMeta;
+import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.NodeStatus;
 import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +42,23 @@ public record Restore(String clusterId, String historyId, long revision) {
                 changes.add(new Change.NodePut(awaitingAgent(entry.node(), state.meta())));
             }
         }
+        for (JobEntry entry : state.jobs()) {
+            if (JobGates.isRouted(entry.job()) || entry.job().hasOrigin()) {
+                changes.add(new Change.JobPut(inDoubt(entry.job())));
+            }
+        }
         return changes;
+    }
+
+    /** Since the backup, the job may have run here or in another region. It starts nowhere until somebody decides so. */
+    private Job inDoubt(Job job) {
+        Job.Builder changed = job.toBuilder().setRevision(revision);
+        if (JobGates.isRemote(job)) {
+            changed.getStatusBuilder().getRoutingBuilder().clearHistoryId().setRestored(true);
+        } else {
+            changed.getSpecBuilder().setHeld(true);
+        }
+        return changed.build();
     }
 
     /** Nothing is placed there until its agent registers. The new epoch fences old plans and reports; an old lease gets time to expire. */

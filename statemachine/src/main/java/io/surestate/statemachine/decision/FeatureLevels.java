@@ -103,6 +103,9 @@ public final class FeatureLevels {
     /** The time limit and priority of a live job can be changed, and it can be requeued and signalled. */
     public static final int JOB_CHANGES = 8;
 
+    /** Regions can be registered, and run each other's jobs. */
+    public static final int REGIONS = 8;
+
     /** Highest level whose entries this build applies; of new clusters. */
     public static final int NEWEST = 8;
 

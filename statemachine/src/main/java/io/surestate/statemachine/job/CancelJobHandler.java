@@ -1,6 +1,7 @@
 package io.surestate.statemachine.job;
 
 import io.surestate.api.ElementName;
+import io.surestate.api.JobGates;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEventKind;
 import io.surestate.api.v1.JobPhase;
@@ -56,7 +57,7 @@ public final class CancelJobHandler {
             JobArrays.cancelQueued(txn, done);
         } else if (command.getForce()) {
             gang.remove(txn, job.getUid());
-        } else {
+        } else if (!JobGates.isRemote(job)) {
             gang.terminate(txn, job.getUid(), "job cancelled");
         }
         return done;

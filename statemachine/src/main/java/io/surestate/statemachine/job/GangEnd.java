@@ -38,6 +38,7 @@ final class GangEnd {
         Job done = edit.job().setRevision(txn.index()).build();
         List<Task> tasks = txn.state().job(done.getUid()).orElseThrow().tasks();
         txn.add(new Change.JobFinished(done, tasks));
+        JobImports.finished(txn, done);
         ClusterMeta meta = txn.state().meta();
         txn.add(new Change.MetaPut(
                 meta.toBuilder().setFinishedJobs(meta.getFinishedJobs() + 1).build()));

@@ -1,5 +1,6 @@
 package io.surestate.statemachine.job;
 
+import io.surestate.api.JobGates;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
@@ -13,7 +14,7 @@ public record JobTimers(long notBefore, long deadline, long timeLimit) {
 
     public static JobTimers of(Job job, ClusterMeta meta) {
         JobStatus status = job.getStatus();
-        if (isEnding(job)) {
+        if (isEnding(job) || JobGates.isRemote(job)) {
             return new JobTimers(NEVER, NEVER, NEVER);
         }
         boolean limited = status.getPhase() == JobPhase.JOB_PHASE_RUNNING && status.getExpiresMillis() != 0;

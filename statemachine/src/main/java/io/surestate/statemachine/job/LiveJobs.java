@@ -1,6 +1,7 @@
 package io.surestate.statemachine.job;
 
 import io.surestate.api.ElementName;
+import io.surestate.api.JobGates;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Job;
 import io.surestate.log.v1.Outcome;
@@ -31,7 +32,9 @@ final class LiveJobs {
     /** Decides on the live job; refuses any other, and an element that has no job yet. */
     static Outcome change(StateTransaction txn, String tenant, String job, Function<Job, Outcome> decision) {
         return find(txn.state(), tenant, job)
-                .map(entry -> decision.apply(entry.job()))
+                .map(entry -> JobGates.isRemote(entry.job())
+                        ? illegal(entry.job(), "a job that is not in another region")
+                        : decision.apply(entry.job()))
                 .or(() -> ElementName.parse(job)
                         .flatMap(element -> arrayQueueing(txn.state(), tenant, element))
                         .map(array -> Outcomes.rejected(
@@ -42,10 +45,13 @@ final class LiveJobs {
                 .orElseGet(() -> notFound(txn, tenant, job));
     }
 
-    /** The jobs that have tasks: the job itself, or the elements of an array. */
+    /** The jobs that have tasks: the job itself, or the elements of an array that are in this region. */
     static List<Job> members(ClusterState state, Job job) {
         return job.getStatus().hasArray()
-                ? state.elements(job).stream().map(JobEntry::job).toList()
+                ? state.elements(job).stream()
+                        .map(JobEntry::job)
+                        .filter(element -> !JobGates.isRemote(element))
+                        .toList()
                 : List.of(job);
     }
 

@@ -120,6 +120,9 @@ public final class SubmitJobHandler {
         if (request.hasElement()) {
             edit.job().setElement(request.getElement());
         }
+        if (request.hasOrigin()) {
+            edit.job().setOrigin(request.getOrigin());
+        }
         edit.status().setDeferred(request.getSpec().getNotBeforeMillis() > txn.timestampMillis());
         if (request.getSpec().hasDependencies()) {
             edit.waitFor(Dependency.listOf(request.getSpec().getDependencies()).stream()

@@ -60,6 +60,8 @@ final class GangCheck {
             conflicts.add(ConflictKind.CONFLICT_KIND_TENANT, "tenant of job", caller.tenant(), job.getTenant());
         } else if (job.getStatus().hasArray()) {
             conflicts.add(ConflictKind.CONFLICT_KIND_JOB, "job", job.getUid(), "an element, not the array");
+        } else if (JobGates.isRemote(job)) {
+            conflicts.add(ConflictKind.CONFLICT_KIND_JOB, "job", job.getUid(), "one that is not in another region");
         } else if (!phaseExpected.isEmpty()) {
             conflicts.add(
                     ConflictKind.CONFLICT_KIND_JOB,

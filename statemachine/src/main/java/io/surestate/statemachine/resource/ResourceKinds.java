@@ -15,10 +15,12 @@ public final class ResourceKinds {
     public static final BudgetKind BUDGET = new BudgetKind();
     public static final FabricPoolKind FABRIC_POOL = new FabricPoolKind();
     public static final PoolKind POOL = new PoolKind();
+    public static final RegionKind REGION = new RegionKind();
+    public static final JobImportKind JOB_IMPORT = new JobImportKind();
 
     /** By name. */
-    public static final List<ResourceKind<?>> ALL =
-            List.of(ATTESTATION, BUDGET, FABRIC_POOL, POOL, RESERVATION, SECRET, SETTINGS, TENANT, TOKEN);
+    public static final List<ResourceKind<?>> ALL = List.of(
+            ATTESTATION, BUDGET, FABRIC_POOL, JOB_IMPORT, POOL, REGION, RESERVATION, SECRET, SETTINGS, TENANT, TOKEN);
 
     private ResourceKinds() {}
 

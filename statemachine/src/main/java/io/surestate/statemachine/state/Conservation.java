@@ -210,7 +210,7 @@ public final class Conservation {
         boolean open = task.getState() == TaskState.TASK_STATE_PENDING;
         boolean elastic =
                 entry.group(task.getGroup()).filter(GroupSize::elastic).isPresent();
-        expect(found, waits ? open : !open || elastic, label);
+        expect(found, (waits || JobGates.isRemote(job)) ? open : (!open || elastic), label);
         expect(found, task.getAttempt() <= job.getStatus().getAttempt(), label + ", attempt " + task.getAttempt());
     }
 

@@ -1,6 +1,7 @@
 package io.surestate.statemachine.state;
 
 import io.surestate.api.GroupSize;
+import io.surestate.api.JobGates;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.Task;
@@ -129,6 +130,7 @@ public final class JobEntry {
         return job.getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING
                 && finalTasks() == 0
                 && !job.getStatus().hasArray()
+                && !JobGates.isRemote(job)
                 && (wantsTasks() || spares < wantedSpares);
     }
 

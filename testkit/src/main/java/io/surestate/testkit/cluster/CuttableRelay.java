@@ -8,10 +8,12 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * A wire that can be cut: passes connections on to a server. While it is cut nothing passes, in neither direction, and new connections
@@ -20,6 +22,7 @@ import java.util.concurrent.Executors;
 public final class CuttableRelay implements AutoCloseable {
     private final ServerSocket listening;
     private final Endpoint target;
+    private final Duration delay;
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private final ExecutorService threads = Executors.newCachedThreadPool(work -> {
         Thread thread = new Thread(work, "relay");
@@ -29,9 +32,15 @@ public final class CuttableRelay implements AutoCloseable {
     private volatile boolean cut;
 
     public CuttableRelay(Endpoint target) {
+        this(target, "127.0.0.1", Duration.ZERO);
+    }
+
+    /** Listens on that address of this machine, and delays what passes in each direction. */
+    public CuttableRelay(Endpoint target, String address, Duration delay) {
+        this.delay = delay;
         this.target = target;
         try {
-            listening = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+            listening = new ServerSocket(0, 50, InetAddress.getByName(address));
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
@@ -40,7 +49,7 @@ public final class CuttableRelay implements AutoCloseable {
 
     /** Where to connect instead of the target. */
     public Endpoint endpoint() {
-        return Endpoint.parse("127.0.0.1:" + listening.getLocalPort());
+        return Endpoint.parse(listening.getInetAddress().getHostAddress() + ":" + listening.getLocalPort());
     }
 
     /** What is on its way is lost; connections stay open and silent. */
@@ -83,6 +92,7 @@ public final class CuttableRelay implements AutoCloseable {
         try (InputStream in = from.getInputStream();
                 OutputStream out = to.getOutputStream()) {
             for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
+                LockSupport.parkNanos(delay.toNanos());
                 if (!cut) {
                     out.write(buffer, 0, read);
                     out.flush();

@@ -52,7 +52,8 @@ public final class TestPki {
 
     /** The files of a server, issued on first use. */
     public TlsFiles server(String id, String host) {
-        return members.computeIfAbsent("CN=" + id + ",O=server", subject -> issue(subject, valid(), host, "127.0.0.1"));
+        return members.computeIfAbsent(
+                "CN=" + id + ",O=server", subject -> issue(subject, valid(), host, "127.0.0.1", TestHosts.HERE));
     }
 
     /** The files of an agent, issued on first use. */

@@ -80,6 +80,14 @@ final class EventQueue {
         return List.copyOf(tail);
     }
 
+    /** Lets everything happen up to that time. */
+    void runUntil(long millis) {
+        boolean more = true;
+        while (more) {
+            more = step(millis);
+        }
+    }
+
     /** Lets the next thing happen; false = nothing does up to that time, to which the clock was put. */
     boolean step(long untilMillis) {
         Event next = waiting.peek();

@@ -23,7 +23,7 @@ enum Category {
             case JOBS, SECRETS, CANCEL, REQUEUE, EXEC, PLANS -> Optional.of(WORKLOAD);
             case OPERATE, TOKENS, AUDIT, BACKUP, DIAGNOSTICS -> Optional.of(ADMINISTRATION);
             case AGENT -> Optional.of(AGENTS);
-            case STATUS, HEALTH, METRICS, IDENTITY, READ, OWN_REQUESTS, PEER, NONE -> Optional.empty();
+            case STATUS, HEALTH, METRICS, IDENTITY, READ, OWN_REQUESTS, PEER, REGION, NONE -> Optional.empty();
         };
     }
 }

@@ -9,6 +9,7 @@ import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.Role;
 import io.surestate.server.api.Permission;
 import io.surestate.server.error.Refused;
+import io.surestate.server.federation.RegionTokens;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -68,6 +69,9 @@ final class Authenticator {
         String token = header.substring(BEARER.length()).strip();
         if (token.startsWith(JobTokens.PREFIX)) {
             return CompletableFuture.completedFuture(jobs.apply(token));
+        }
+        if (token.startsWith(RegionTokens.PREFIX)) {
+            return CompletableFuture.completedFuture(tokens.region(token, wallMillis.getAsLong()));
         }
         if (!token.startsWith(Tokens.PREFIX)
                 && (token.startsWith(JWT_START) || token.indexOf('.') != token.lastIndexOf('.'))) {

@@ -6,7 +6,9 @@ import io.surestate.api.Tokens;
 import io.surestate.api.v1.AuthMethod;
 import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.Token;
+import io.surestate.server.federation.RegionTokens;
 import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.RegionTable;
 import java.security.MessageDigest;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -39,7 +41,15 @@ final class TokenLookup {
                         .build());
     }
 
+    /** The identity behind the token of a peer region; throws if there is none. */
+    Identity region(String token, long nowMillis) {
+        return RegionTokens.identify(state.get(), token, nowMillis);
+    }
+
     boolean isRevoked(Identity caller) {
+        if (caller.getMethod() == AuthMethod.AUTH_METHOD_REGION) {
+            return RegionTable.peer(state.get(), caller.getCredentialId()).isEmpty();
+        }
         // A stored token, which always expires, loses its row only after it was revoked.
         boolean stored = caller.getMethod() == AuthMethod.AUTH_METHOD_TOKEN && caller.getExpiresMillis() != 0;
         return state.get()

@@ -142,6 +142,8 @@ public final class GroupCommit {
                     DELETE_RESERVATION,
                     SET_QUEUE_SETTINGS,
                     PUT_RESOURCES,
+                    ROUTE_JOB,
+                    IMPORT_JOBS,
                     SEAL_REQUEST,
                     ACKNOWLEDGE_REQUESTS -> true;
             case INIT_CLUSTER,
@@ -150,6 +152,7 @@ public final class GroupCommit {
                     ATTEST_NODE,
                     ADJUST_POWER,
                     SCALE_POOL,
+                    REPORT_DISPATCHES,
                     CLEAR_NODE,
                     LOSE_NODE,
                     RECONCILE_JOBS,

@@ -62,6 +62,7 @@ import io.surestate.statemachine.cluster.WallOffset;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.state.Counts;
 import io.surestate.statemachine.state.NodeEntry;
+import io.surestate.statemachine.state.RegionTable;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
@@ -295,6 +296,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                         .filter(voter -> reachable.contains(voter.id()))
                         .count())
                 .setServersTotal(voters.size())
+                .setRegions(RegionTable.all(view.state()).size())
                 .setVersion(registry.version())
                 .setInsecure(registry.exposed())
                 .setTimeMillis(clock.reportedMillis())

@@ -163,6 +163,9 @@ final class BatchAdmission {
 
     /** 0 = any. */
     private static int levelFor(JobSpec spec) {
+        if (spec.getRegionsCount() > 0) {
+            return FeatureLevels.REGIONS;
+        }
         if (spec.getNotifyCount() > 0 || spec.getGroupsList().stream().anyMatch(StagingAdmission::isStaged)) {
             return FeatureLevels.STAGING_AND_WEBHOOKS;
         }

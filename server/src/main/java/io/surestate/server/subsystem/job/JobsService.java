@@ -5,6 +5,7 @@ import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
+import io.surestate.api.JobGates;
 import io.surestate.api.LabelSelector;
 import io.surestate.api.Names;
 import io.surestate.api.limits.ApiLimits;
@@ -59,21 +60,18 @@ import io.surestate.server.api.Reads;
 import io.surestate.server.api.Replies;
 import io.surestate.server.api.request.Mutations;
 import io.surestate.server.error.Refused;
+import io.surestate.server.federation.RegionChannels;
 import io.surestate.server.replication.commit.CommandOutcome;
 import io.surestate.server.subsystem.job.batch.JobScope;
 import io.surestate.server.subsystem.node.relay.ExecRelay;
 import io.surestate.server.subsystem.node.relay.OutputRelay;
 import io.surestate.server.subsystem.node.telemetry.TelemetryCache;
-import io.surestate.server.subsystem.scheduling.Feasibility;
 import io.surestate.server.subsystem.scheduling.SchedulingLoop;
 import io.surestate.statemachine.StateView;
-import io.surestate.statemachine.job.SubmissionLimits;
-import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** The Jobs gRPC service. Mutations and task output go to the leader; any server answers reads. */
@@ -86,22 +84,22 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
     private final OutputRelay outputs;
     private final ExecRelay execs;
     private final JobLists lists;
-    private final Feasibility feasibility;
+    private final JobSubmissions submissions;
     private final PullProgress pulls;
-    private final BiFunction<ClusterState, Job, Job> subsystemAdmission;
+    private final RemoteJobs remote;
 
     public JobsService(
             Mutations mutations,
             SchedulingLoop scheduling,
-            Feasibility feasibility,
+            JobSubmissions submissions,
             OutputRelay outputs,
             ExecRelay execs,
             TelemetryCache telemetry,
-            BiFunction<ClusterState, Job, Job> subsystemAdmission,
+            RegionChannels regions,
             ApiContext api) {
-        this.subsystemAdmission = subsystemAdmission;
+        this.remote = new RemoteJobs(regions);
         this.pulls = new PullProgress(telemetry::pulls);
-        this.feasibility = feasibility;
+        this.submissions = submissions;
 
         this.mutations = mutations;
         this.scheduling = scheduling;
@@ -120,24 +118,14 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                     request.getHeader().getTenant().isEmpty()
                             ? request.getJob().getTenant()
                             : request.getHeader().getTenant());
-            Job admitted = TypeAdmission.admit(
-                    request.getJob().getSpec(),
-                    JobAdmission.admit(
-                            request.getJob(), tenant, Callers.current().getPrincipal()));
+            Job admitted = JobSubmissions.admit(
+                    request.getJob(), tenant, Callers.current().getPrincipal());
             return mutations.submit(
                     JobsGrpc.getSubmitJobMethod(),
                     request,
                     view -> JobTarget.dependenciesAreLive(view, admitted) && !StagingAdmission.hasInputs(admitted),
-                    view -> submission(request, completed(view, admitted)));
+                    view -> submission(request, submissions.completed(view, admitted)));
         });
-    }
-
-    /** Fills in what depends on the cluster's state and history. */
-    private Job completed(StateView view, Job admitted) {
-        ClusterState state = view.state();
-        Job resolved = NetworkAdmission.admit(
-                state, StagingAdmission.withInputUids(view, JobTarget.withDependencyUids(view, admitted)));
-        return subsystemAdmission.apply(state, SubmissionLimits.withDefaults(state, resolved));
     }
 
     private Mutations.Mutation<SubmitJobRequest, SubmitJobResponse> submission(SubmitJobRequest request, Job admitted) {
@@ -146,15 +134,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                 request,
                 admitted.getTenant(),
                 Envelope.newBuilder().setSubmitJob(SubmitJob.newBuilder().setJob(admitted)),
-                view -> SubmissionLimits.refusal(view.state(), admitted)
-                        .map(outcome -> Refused.of(
-                                outcome.getRejected().getCode(),
-                                outcome.getRejected().getMessage()))
-                        .or(() -> BatchAdmission.refusal(view, admitted))
-                        .or(() -> SecretAdmission.refusal(view.state(), admitted))
-                        .or(() -> request.getAllowFuture()
-                                ? Optional.empty()
-                                : feasibility.refusal(view.state(), admitted)),
+                view -> submissions.refusal(view, admitted, request.getAllowFuture()),
                 done -> SubmitJobResponse.newBuilder()
                         // A job that is only validated has no uid.
                         .setJob(done.revision() == 0 ? admitted : done.outcome().getJob())
@@ -178,7 +158,11 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                     request,
                     scope.tenant(),
                     envelope,
-                    view -> target.refusal().or(() -> ChangeAdmission.belowLevel(view, envelope)),
+                    view -> target.refusal()
+                            .or(() -> envelope.hasCancelJob()
+                                    ? Optional.empty()
+                                    : scope.find(view, id).flatMap(RemoteJobs::refusal))
+                            .or(() -> ChangeAdmission.belowLevel(view, envelope)),
                     reply);
         });
     }
@@ -325,6 +309,9 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                         .setSparesKept(
                                 view.state().sparesOf(found.job().getUid()).size())
                         .setRevision(view.revision());
+                if (JobGates.isRemote(found.job())) {
+                    return remote.get(reply, view.state());
+                }
                 Optional<JobEntry> live = view.state().job(found.job().getUid());
                 live.ifPresent(entry -> reportSilence(UnresponsiveNodes.of(view.state(), entry), reply));
                 boolean waits = found.job().getStatus().getPhase() == JobPhase.JOB_PHASE_PENDING
@@ -405,6 +392,14 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
     public void readOutput(ReadOutputRequest request, StreamObserver<ReadOutputResponse> caller) {
         onLeader(JobsGrpc.getReadOutputMethod(), request, request.getTenant(), caller, (view, scope) -> {
             JobLookup.Found found = JobLookup.find(view, scope, request.getJob());
+            if (JobGates.isRemote(found.job())) {
+                remote.relay(
+                        found.job(),
+                        JobsGrpc.getReadOutputMethod(),
+                        uid -> request.toBuilder().clearTenant().setJob(uid).build(),
+                        caller);
+                return;
+            }
             Task task =
                     placed(JobLookup.task(view, found, request.getGroup(), request.getIndex(), request.getAttempt()));
             outputs.read(task.getNode(), outputRequest(request, task), caller);
@@ -417,6 +412,14 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
             String path = RuntimeEnvironmentAdmission.taskPath(request.getPath());
             JobLookup.Found found = JobLookup.find(view, scope, request.getJob());
             Authorizer.requireOwner(found.job());
+            if (JobGates.isRemote(found.job())) {
+                remote.relay(
+                        found.job(),
+                        JobsGrpc.getFetchFilesMethod(),
+                        uid -> request.toBuilder().clearTenant().setJob(uid).build(),
+                        caller);
+                return;
+            }
             Task task =
                     placed(JobLookup.task(view, found, request.getGroup(), request.getIndex(), request.getAttempt()));
             outputs.fetch(
@@ -476,6 +479,9 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                     reads.view(ReadOptions.newBuilder().setStale(true).build()).join();
             JobLookup.Found found = JobLookup.find(view, scope, start.getJob());
             Authorizer.requireOwner(found.job());
+            RemoteJobs.refusal(found.job()).ifPresent(refused -> {
+                throw refused;
+            });
             Task task = ExecAdmission.task(found, start);
             return new ExecRelay.Destination.OnNode(task.getNode(), task.getAllocationId());
         });

@@ -15,6 +15,7 @@ import io.surestate.api.v1.TenantLimits;
 import io.surestate.api.v1.TenantStatus;
 import io.surestate.scheduler.autoscale.NodeWait;
 import io.surestate.scheduler.cluster.ClusterQueue;
+import io.surestate.scheduler.cluster.GateReason;
 import io.surestate.scheduler.cluster.JobFacts;
 import io.surestate.scheduler.cluster.QueueSnapshot;
 import io.surestate.scheduler.filter.PoolFilter;
@@ -59,7 +60,15 @@ public final class QueueQueries {
     }
 
     /** An array is explained by its first pending element, or else by its next one. */
-    CompletableFuture<JobExplanation> explain(StateView view, Job job) {
+    public CompletableFuture<JobExplanation> explain(StateView view, Job job) {
+        if (JobGates.isRouted(job) && JobGates.isGated(job) && !JobGates.isWaiting(job)) {
+            boolean waits = job.getStatus().getPhase() == JobPhase.JOB_PHASE_PENDING;
+            return CompletableFuture.completedFuture(JobExplanation.newBuilder()
+                    .setReason(GateReason.of(view.state(), job)
+                            .filter(reason -> waits)
+                            .orElse("nothing: it does not wait"))
+                    .build());
+        }
         if (job.getStatus().hasArray() && view.state().job(job.getUid()).isPresent() && !JobGates.isGated(job)) {
             return view.state().elements(job).stream()
                     .map(JobEntry::job)
@@ -132,7 +141,7 @@ public final class QueueQueries {
     }
 
     /** Of an array, one element. Dependencies on jobs that have finished count as satisfied. */
-    CompletableFuture<JobExplanation> explainDraft(StateView view, Job admitted) {
+    public CompletableFuture<JobExplanation> explainDraft(StateView view, Job admitted) {
         Job.Builder draft = admitted.toBuilder().setUid(DRAFT_UID);
         List<Dependency> open = Dependency.listOf(admitted.getSpec().getDependencies()).stream()
                 .filter(one -> view.state()
@@ -141,7 +150,7 @@ public final class QueueQueries {
                         .filter(entry -> entry.job().getTenant().equals(admitted.getTenant()))
                         .isPresent())
                 .toList();
-        draft.getSpecBuilder().clearArray().setDependencies(Dependency.toMessage(open));
+        draft.getSpecBuilder().clearArray().clearRegions().setDependencies(Dependency.toMessage(open));
         Job job = draft.build();
         return query(queue -> queue.snapshotWith(job), snapshot -> {
             try {

@@ -13,13 +13,18 @@ import java.util.function.BiFunction;
 
 /** The queue with its forecasts and explanations, tenants and advance reservations. */
 public final class QueueSubsystem implements Subsystem {
+    private final QueueQueries queries;
     private final SchedulingService service;
 
     public QueueSubsystem(
             ServerContext server, SchedulingLoop scheduling, BiFunction<ClusterState, Job, Job> classify) {
         Executor forecasts = server.threads().worker("surestate-forecast", QueueQueries.WAITING_MAX);
-        service = new SchedulingService(
-                server.mutations(), new QueueQueries(scheduling, forecasts), classify, server.api());
+        queries = new QueueQueries(scheduling, forecasts);
+        service = new SchedulingService(server.mutations(), queries, classify, server.api());
+    }
+
+    public QueueQueries queries() {
+        return queries;
     }
 
     @Override

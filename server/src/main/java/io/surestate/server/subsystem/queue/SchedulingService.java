@@ -264,6 +264,9 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
 
     private static ExplainJobResponse.Builder explained(Job job) {
         ExplainJobResponse.Builder reply = ExplainJobResponse.newBuilder().setName(job.getName());
+        if (job.getStatus().hasRouting()) {
+            reply.setRouting(job.getStatus().getRouting());
+        }
         return job.getSpec().hasClassification()
                 ? reply.setClassification(job.getSpec().getClassification())
                 : reply;

@@ -60,8 +60,8 @@ final class ResourceAdmission {
         Problems.range("resources", references.size(), 1, ApiLimits.RESOURCES_PER_REQUEST_MAX);
         for (ResourceRef reference : references) {
             if (!VisibleResources.kind("kind", reference.getKind()).isDeclarative()) {
-                throw Problems.invalid(
-                        "kind: " + reference.getKind() + " (expected: ssctl " + reference.getKind() + " delete)");
+                throw Problems.invalid("kind: " + reference.getKind()
+                        + " (expected: one that files describe; for a secret, ssctl secret delete)");
             }
             Problems.range("name (characters)", reference.getName().length(), 1, ApiLimits.NAME_CHARS_MAX);
         }

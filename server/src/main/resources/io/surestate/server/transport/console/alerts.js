@@ -8,10 +8,12 @@ import { quantity } from './quantity.js';
 const COOLING = { FAULT: ['CRITICAL', 'Cooling fault'], STALE: ['WARNING', 'Cooling unit does not answer'] };
 
 /** The critical ones first. Nodes with the same condition share one alert. @returns {Alert[]} */
-export function alertsOf({ nodes, servers, resources }) {
+export function alertsOf({ nodes, servers, resources, regions }) {
   const ofServers = servers.filter(({ role }) => role === 'UNREACHABLE').map(({ id }) =>
     ({ severity: 'CRITICAL', condition: 'Server unreachable', subject: id, view: 'servers' }));
-  return [...ofServers, ...resources.flatMap(ofResource), ...ofNodes(nodes)]
+  const ofRegions = regions.filter(({ error }) => error).map(({ name, error, lastContact }) =>
+    ({ severity: 'WARNING', condition: 'Region unreachable', subject: name, detail: error, since: lastContact, view: 'overview' }));
+  return [...ofServers, ...ofRegions, ...resources.flatMap(ofResource), ...ofNodes(nodes)]
     .sort((a, b) => a.severity.localeCompare(b.severity));
 }
 

@@ -26,7 +26,7 @@ export function jobView(context) {
   const tasks = new Table({
     Task: (task) => `${task.group}/${task.index}`,
     State: (task) => [badge(task.state), (task.signal || task.exitCode || task.reason) && note(describeEnd(task))],
-    Node: (task) => nodeLink(task.node),
+    Node: (task) => (task.remote ? task.node : nodeLink(task.node)),
     ...USAGE_COLUMNS,
     Output: ({ node, group, index }) => node && link('Logs', 'logs', { ...params, group, index }),
   }, 'No tasks.');
@@ -41,7 +41,7 @@ export function jobView(context) {
   async function load() {
     const query = { tenant: params.tenant };
     const job = await get(path`jobs/${params.job}`, query, signal);
-    const placed = !job.status.finished && job.status.phase !== 'PENDING';
+    const placed = !job.status.finished && job.status.phase !== 'PENDING' && !job.status.routing?.dispatchId;
     update(name, job.name);
     update(state, badge(job.status.phase), placed && link('Show on fabric', 'fabric', { job: job.uid, colour: 'job' }));
     update(actions, jobActions(context, job).map((action) => actionButton(action, signal, () => load().catch(() => {}))));
@@ -49,7 +49,8 @@ export function jobView(context) {
     const usage = placed ? await get(path`jobs/${job.uid}/usage`, query, signal) : {};
     const live = new Map(usage.tasks?.map((task) => [`${task.group}/${task.index}`, task.usage]));
     update(warning, usage.warning);
-    tasks.show((job.tasks ?? []).map((task) => ({ ...task, use: measured(job, task, live.get(`${task.group}/${task.index}`)) })));
+    const remote = job.status.routing?.dispatchId;
+    tasks.show((job.tasks ?? []).map((task) => ({ ...task, remote, use: measured(job, task, live.get(`${task.group}/${task.index}`)) })));
     events.show((await list(path`jobs/${job.uid}/events`, 'events', query, signal)).items.reverse());
     explanation.show(waits(job) ? await get(path`jobs/${job.uid}/explanation`, query, signal) : undefined);
   }
@@ -87,6 +88,8 @@ function describe(job) {
   return facts({
     'Note': !waits(job) && job.pendingReason,
     'Reason': job.status.reason,
+    'Region': job.status.routing?.region,
+    'Sent by region': job.origin?.region,
     'Tenant': job.tenant,
     'Submitted': [time(job.created), job.principal && ` by ${job.principal}`],
     'Started': time(job.status.started),

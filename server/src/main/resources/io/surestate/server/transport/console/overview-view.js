@@ -3,6 +3,7 @@ import { get, list } from './api.js';
 import { age, badge, clipped, columns, errorBox, h, link, meter, note, section, tile, toolbar, update } from './dom.js';
 import { bytes, count, percent, plural, sum, watts } from './format.js';
 import { queueColumns } from './queue-view.js';
+import { regionTable } from './regions.js';
 import { capacity, meanUse } from './resources.js';
 import { Table } from './table.js';
 import { TENANT_COLUMNS } from './tenants-view.js';
@@ -27,6 +28,8 @@ export function overviewView({ store, signal }) {
   }, 'Nothing needs attention.');
   const queue = new Table(pick(queueColumns(store), 'Name', 'Tenant', 'Devices', 'Age', 'Expected start'), 'No job is queued.');
   const tenants = new Table(pick(TENANT_COLUMNS, 'Tenant', 'Share', 'Fair share', 'Queued'), 'No tenant has jobs.');
+  const regions = regionTable();
+  const regionSection = Object.assign(section('Regions', regions.element), { hidden: true });
 
   poll(POLL_MS, signal, errors, async () => {
     const [status, { servers = [] }, { resources = [] }, nodes, telemetry] = await Promise.all([
@@ -38,7 +41,10 @@ export function overviewView({ store, signal }) {
     ]);
     update(summary, `Cluster ${status.meta.clusterId}, ${status.serversReachable} of ${plural(status.serversTotal, 'server')} reachable`);
     update(tiles, figures(status, nodes.items, telemetry.items));
-    alerts.show(alertsOf({ nodes: nodes.items, servers, resources }));
+    const peers = status.regions ? (await get('regions', {}, signal)).regions : [];
+    regionSection.hidden = !peers.length;
+    regions.show(peers);
+    alerts.show(alertsOf({ nodes: nodes.items, servers, resources, regions: peers }));
   });
   poll(POLL_MS, signal, queueErrors, async () => {
     const reply = await get('queue', { limit: ROWS }, signal);
@@ -46,7 +52,8 @@ export function overviewView({ store, signal }) {
     tenants.show(reply.tenants.sort((a, b) => b.sharePpm - a.sharePpm).slice(0, ROWS));
   });
   return [
-    toolbar('Overview', summary), errors, tiles, section('Alerts', h('div', { id: 'alerts' }, alerts.element)), queueErrors,
+    toolbar('Overview', summary), errors, tiles, section('Alerts', h('div', { id: 'alerts' }, alerts.element)),
+    regionSection, queueErrors,
     columns(section(link('Next in the queue', 'queue'), queue.element), section(link('Largest tenants', 'tenants'), tenants.element)),
   ];
 }

@@ -8,6 +8,7 @@ export const waits = (job) => job.status.phase === 'PENDING' || job.status.phase
 
 /** @param {object} [entry] of the queue, which lacks jobs that are held or wait for others */
 export function reasonOf({ held, status }, entry) {
+  if (status.routing?.dispatchId) return `In region ${status.routing.region}`;
   if (!waits({ status })) return status.reason;
   if (held) return 'Held';
   if (status.waitingFor) return 'Waiting for other jobs';

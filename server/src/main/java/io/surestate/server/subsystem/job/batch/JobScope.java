@@ -22,21 +22,30 @@ import java.util.stream.Stream;
  * tenant, a {@link JobNumbers number}, or a name in one other tenant. May read the store.
  *
  * @param anyTenant whether the caller may act on every tenant and has named none
+ * @param origin not empty = the caller is this peer region, and finds only the jobs that it has sent, by uid
  */
-public record JobScope(String tenant, boolean anyTenant) {
+public record JobScope(String tenant, boolean anyTenant, String origin) {
     /** With more tenants, a name needs its tenant. */
     private static final int TENANTS_SEARCHED_MAX = 1_000;
 
     private static final int TENANTS_LISTED_MAX = 10;
 
+    public JobScope(String tenant, boolean anyTenant) {
+        this(tenant, anyTenant, "");
+    }
+
     /** The current caller's scope for a change or a stream. */
     public static JobScope of(String requestedTenant) {
-        return new JobScope(Authorizer.tenant(requestedTenant), Authorizer.spansTenants(requestedTenant));
+        return new JobScope(
+                Authorizer.tenant(requestedTenant), Authorizer.spansTenants(requestedTenant), Authorizer.region());
     }
 
     /** The current caller's scope for a read. */
     public static JobScope toRead(String requestedTenant) {
-        return new JobScope(Authorizer.tenantToRead(requestedTenant), Authorizer.spansTenants(requestedTenant));
+        return new JobScope(
+                Authorizer.tenantToRead(requestedTenant),
+                Authorizer.spansTenants(requestedTenant),
+                Authorizer.region());
     }
 
     /** For a filter by uid: the uid of the job that has this number, if any; other text unchanged. */
@@ -55,6 +64,10 @@ public record JobScope(String tenant, boolean anyTenant) {
 
     /** The job, unless there is none or the id is {@link #ambiguity ambiguous}. */
     public Optional<Job> find(StateView view, String padded) {
+        if (!origin.isEmpty()) {
+            return JobResolver.byUid(view, padded)
+                    .filter(job -> job.getOrigin().getRegion().equals(origin));
+        }
         String id = JobNumbers.unpadded(padded);
         String head = head(id);
         String index = id.substring(head.length());
@@ -119,7 +132,7 @@ public record JobScope(String tenant, boolean anyTenant) {
 
     /** One job of each tenant that uses the name. */
     private List<Job> namesakes(StateView view, String name) {
-        if (!anyTenant) {
+        if (!anyTenant || !origin.isEmpty()) {
             return List.of();
         }
         Set<String> tenants = new TreeSet<>(view.state().tenantsWithJobs(TENANTS_SEARCHED_MAX + 1));

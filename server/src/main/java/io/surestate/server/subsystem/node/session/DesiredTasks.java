@@ -213,6 +213,8 @@ final class DesiredTasks {
         JobSpec spec = job.getSpec();
         if (job.hasElement()) {
             desired.setElement(job.getElement());
+        } else if (job.getOrigin().hasElement()) {
+            desired.setElement(job.getOrigin().getElement());
         }
         if (spec.hasTimeLimitSignal()) {
             desired.setTimeLimitSignal(spec.getTimeLimitSignal()).setTimeLimitMillis(spec.getTimeLimitMillis());

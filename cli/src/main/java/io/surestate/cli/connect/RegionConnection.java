@@ -1,0 +1,75 @@
+package io.surestate.cli.connect;
+
+import io.surestate.api.Names;
+import io.surestate.api.v1.ConfigurationGrpc;
+import io.surestate.api.v1.GetResourceRequest;
+import io.surestate.api.v1.Region;
+import io.surestate.cli.CliContext;
+import io.surestate.cli.CliException;
+import io.surestate.client.Credentials;
+import io.surestate.client.Endpoint;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/** Connects to the region that {@code --region} names. The credentials of the usual cluster are never sent to another. */
+record RegionConnection(CliContext context, Connection connection, String name) {
+    /** @param options the credentials of the command line */
+    Session open(CredentialSetting.Source options, Duration timeout) {
+        Names.labelProblem("--region", name).ifPresent(problem -> {
+            throw CliException.usage(problem);
+        });
+        Path file = UserConfig.directory(context.environment(), context.home()).resolve("regions/" + name + ".yaml");
+        if (Files.exists(file)) {
+            Map<String, String> only = Map.of(UserConfig.VARIABLE, file.toString());
+            if (UserConfig.read(only, context.home()).serverOrEmpty().isEmpty()) {
+                throw CliException.usage(file + ": server: absent (expected: the servers of region " + name + ")");
+            }
+            List<Endpoint> servers = new ServerSetting(only, context.home()).servers("");
+            return connection.open(
+                    servers,
+                    timeout,
+                    CredentialSetting.load(new CredentialSetting(only, context.home()).resolve(options, servers)));
+        }
+        Region region;
+        try (Session home = connection.openHome()) {
+            region = home.call(
+                            ConfigurationGrpc.getGetResourceMethod(),
+                            GetResourceRequest.newBuilder()
+                                    .setKind("region")
+                                    .setName(name)
+                                    .build())
+                    .getResource()
+                    .getRegion();
+        }
+        if (region.getLocal()) {
+            return connection.openHome();
+        }
+        if (!region.getAuthority().isEmpty() && !options.hasIdentity()) {
+            throw CliException.usage("--region " + name
+                    + ": no credentials for it (expected: --token-file, --cert and --key, or " + file + ")");
+        }
+        List<Endpoint> servers =
+                region.getAddressesList().stream().map(Endpoint::parse).toList();
+        return connection.open(
+                servers,
+                timeout,
+                region.getAuthority().isEmpty() ? Credentials.plaintext() : credentials(region, options));
+    }
+
+    private static Credentials credentials(Region region, CredentialSetting.Source options) {
+        try {
+            Path ca = Files.writeString(Files.createTempFile("ssctl-region", ".pem"), region.getAuthority());
+            // It is read again when it changes, so it has to stay.
+            ca.toFile().deleteOnExit();
+            return CredentialSetting.load(new CredentialSetting.Source(
+                    ca.toString(), options.cert(), options.key(), "", options.tokenFile()));
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+}

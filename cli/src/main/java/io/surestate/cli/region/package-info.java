@@ -1,0 +1,5 @@
+/** Commands for peer regions. */
+@NullMarked
+package io.surestate.cli.region;
+
+import org.jspecify.annotations.NullMarked;

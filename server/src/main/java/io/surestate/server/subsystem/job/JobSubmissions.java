@@ -1,0 +1,47 @@
+package io.surestate.server.subsystem.job;
+
+import io.surestate.api.v1.Job;
+import io.surestate.server.error.Refused;
+import io.surestate.server.subsystem.scheduling.Feasibility;
+import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.job.SubmissionLimits;
+import io.surestate.statemachine.state.ClusterState;
+import java.util.Optional;
+import java.util.function.BiFunction;
+
+/**
+ * The steps of a submission before its commit, for clients and for peer regions. Throws {@link Refused}.
+ *
+ * @param subsystems lets the other subsystems complete or refuse a job
+ */
+public record JobSubmissions(Feasibility feasibility, BiFunction<ClusterState, Job, Job> subsystems) {
+    /** Checks what needs no state. */
+    public static Job admit(Job request, String tenant, String principal) {
+        return TypeAdmission.admit(request.getSpec(), JobAdmission.admit(request, tenant, principal));
+    }
+
+    /** Fills in what depends on the cluster's state and history. */
+    public Job completed(StateView view, Job admitted) {
+        ClusterState state = view.state();
+        Job resolved = NetworkAdmission.admit(
+                state, StagingAdmission.withInputUids(view, JobTarget.withDependencyUids(view, admitted)));
+        return subsystems.apply(state, SubmissionLimits.withDefaults(state, resolved));
+    }
+
+    /** Why the cluster does not take the completed job now. Each region says later whether it can run one that names regions. */
+    public Optional<Refused> refusal(StateView view, Job job, boolean allowFuture) {
+        return SubmissionLimits.refusal(view.state(), job)
+                .map(outcome -> Refused.of(
+                        outcome.getRejected().getCode(), outcome.getRejected().getMessage()))
+                .or(() -> BatchAdmission.refusal(view, job))
+                .or(() -> job.getSpec().getRegionsCount() > 0
+                        ? Optional.empty()
+                        : cannotRun(view.state(), job, allowFuture));
+    }
+
+    /** Why this cluster could not run the job. */
+    public Optional<Refused> cannotRun(ClusterState state, Job job, boolean allowFuture) {
+        return SecretAdmission.refusal(state, job)
+                .or(() -> allowFuture ? Optional.empty() : feasibility.refusal(state, job));
+    }
+}

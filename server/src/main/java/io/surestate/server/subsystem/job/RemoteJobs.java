@@ -1,0 +1,91 @@
+package io.surestate.server.subsystem.job;
+
+import io.grpc.CallOptions;
+import io.grpc.MethodDescriptor;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.StreamObserver;
+import io.surestate.api.JobGates;
+import io.surestate.api.Names;
+import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.GetJobRequest;
+import io.surestate.api.v1.GetJobResponse;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobRouting;
+import io.surestate.api.v1.JobStatus;
+import io.surestate.api.v1.JobsGrpc;
+import io.surestate.scheduler.cluster.GateReason;
+import io.surestate.server.api.ForwardedResponses;
+import io.surestate.server.error.Refused;
+import io.surestate.server.federation.RegionChannels;
+import io.surestate.statemachine.state.ClusterState;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** Answers at the origin for jobs that were sent to another region, from their copies. Thread-safe. */
+record RemoteJobs(RegionChannels regions) {
+    private static final Duration READ_LIMIT = Duration.ofSeconds(2);
+
+    /** With the tasks of the copy; while its region does not answer, with none. */
+    CompletableFuture<GetJobResponse> get(GetJobResponse.Builder reply, ClusterState state) {
+        Job job = reply.getJob();
+        JobRouting routing = job.getStatus().getRouting();
+        boolean live = job.getStatus().getFinishedMillis() == 0;
+        reply.clearTasks().setPendingReason(live ? GateReason.of(state, job).orElse("") : "");
+        if (routing.getJobUid().isEmpty()) {
+            return CompletableFuture.completedFuture(reply.build());
+        }
+        GetJobRequest request =
+                GetJobRequest.newBuilder().setJob(routing.getJobUid()).build();
+        return regions.unary(routing.getRegion(), JobsGrpc.getGetJobMethod(), request, READ_LIMIT)
+                .handle((copy, failure) -> {
+                    if (copy == null) {
+                        return (live && routing.getRestored()
+                                        ? reply
+                                        : reply.setPendingReason(
+                                                (failure.getCause() instanceof Refused cause ? cause : failure)
+                                                        .getMessage()))
+                                .build();
+                    }
+                    copy.getTasksList()
+                            .forEach(task -> reply.addTasks(task.toBuilder().setJobUid(job.getUid())));
+                    JobStatus status = copy.getJob().getStatus();
+                    reply.getJobBuilder()
+                            .getStatusBuilder()
+                            .setAttempt(status.getAttempt())
+                            .setFailures(status.getFailures());
+                    String why = copy.getPendingReason();
+                    return reply.setPendingReason(why.isEmpty() ? "" : "in region " + routing.getRegion() + ": " + why)
+                            .build();
+                });
+    }
+
+    /** @param request for the copy's uid */
+    <Q, R> void relay(Job job, MethodDescriptor<Q, R> method, Function<String, Q> request, StreamObserver<R> caller) {
+        JobRouting routing = job.getStatus().getRouting();
+        if (routing.getJobUid().isEmpty()) {
+            throw Refused.of(
+                    ErrorCode.ERROR_CODE_ILLEGAL_STATE, Names.message("job", job.getName(), "one that has started"));
+        }
+        ClientCalls.asyncServerStreamingCall(
+                regions.channel(routing.getRegion()).newCall(method, CallOptions.DEFAULT),
+                request.apply(routing.getJobUid()),
+                new ForwardedResponses<>(
+                        caller,
+                        failure -> RegionChannels.explained(routing.getRegion(), failure)
+                                .toGrpc()));
+    }
+
+    /** For what only the region of the copy can do. */
+    static Optional<Refused> refusal(Job job) {
+        JobRouting routing = job.getStatus().getRouting();
+        return Optional.of(job)
+                .filter(JobGates::isRemote)
+                .map(remote -> Refused.of(
+                        ErrorCode.ERROR_CODE_ILLEGAL_STATE,
+                        "job: " + job.getName() + " is in region " + routing.getRegion()
+                                + " (expected: this command with --region " + routing.getRegion() + ", for job "
+                                + (routing.getJobUid().isEmpty() ? "its copy" : routing.getJobUid()) + ")"));
+    }
+}

@@ -1,0 +1,88 @@
+package io.surestate.testkit.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.surestate.api.Names;
+import io.surestate.api.v1.DispatchState;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobRouting;
+import io.surestate.log.v1.Envelope;
+import io.surestate.log.v1.PutResources;
+import io.surestate.log.v1.ReportDispatches;
+import io.surestate.log.v1.RouteJob;
+import io.surestate.log.v1.SubmitJob;
+import io.surestate.scheduler.virtual.VirtualCluster;
+import io.surestate.statemachine.cluster.Restore;
+import io.surestate.statemachine.job.RouteJobHandler;
+import io.surestate.statemachine.state.ClusterState;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class RestoredOriginTest {
+    private VirtualCluster origin = VirtualCluster.empty();
+    private String uid = "";
+
+    @BeforeEach
+    void sendAJob() {
+        PutResources.Builder regions = PutResources.newBuilder();
+        List.of("here", "there")
+                .forEach(name -> regions.addResourcesBuilder()
+                        .getRegionBuilder()
+                        .setName(name)
+                        .setLocal(name.equals("here"))
+                        .setPrice("1")
+                        .setBitsPerSecond(1));
+        origin.apply(Envelope.newBuilder().setPutResources(regions));
+        Job.Builder job = Job.newBuilder().setName("j").setTenant("default");
+        job.getSpecBuilder().setScheduler(Names.SCHEDULER_DEFAULT).addRegions("any");
+        job.getSpecBuilder()
+                .addGroupsBuilder()
+                .setName("main")
+                .setCount(1)
+                .getResourcesBuilder()
+                .setCpuMillicores(1_000);
+        uid = origin.apply(Envelope.newBuilder()
+                        .setSubmitJob(SubmitJob.newBuilder().setJob(job)))
+                .getJob()
+                .getUid();
+        origin.apply(Envelope.newBuilder()
+                .setRouteJob(RouteJob.newBuilder()
+                        .setJobUid(uid)
+                        .setGeneration(job().getGeneration())
+                        .setRouting(JobRouting.newBuilder().setRegion("there").setHistoryId("h"))));
+    }
+
+    private Job job() {
+        return origin.state().job(uid).orElseThrow().job();
+    }
+
+    private void comesBack() {
+        ReportDispatches.Builder report = ReportDispatches.newBuilder().setHistoryId("h");
+        report.addEntriesBuilder()
+                .setJobUid(uid)
+                .getReportBuilder()
+                .setDispatchId(job().getStatus().getRouting().getDispatchId())
+                .setState(DispatchState.DISPATCH_STATE_RETURNED);
+        origin.apply(Envelope.newBuilder().setReportDispatches(report));
+    }
+
+    @Test
+    void aJobThatComesBackIsRoutedAgain() {
+        comesBack();
+
+        assertThat(RouteJobHandler.isRoutable(job())).isTrue();
+    }
+
+    @Test
+    void afterARestoreItIsHeldBecauseItMayHaveRunElsewhereSinceTheBackup() {
+        ClusterState backup = origin.state();
+        origin = VirtualCluster.of(
+                backup.at(1_000, backup.term()).apply(new Restore("c", "new", 1_000).changes(backup)));
+
+        comesBack();
+
+        assertThat(job().getSpec().getHeld()).isTrue();
+        assertThat(RouteJobHandler.isRoutable(job())).isFalse();
+    }
+}
