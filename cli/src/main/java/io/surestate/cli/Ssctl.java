@@ -32,6 +32,7 @@ import io.surestate.cli.job.JobGet;
 import io.surestate.cli.job.JobHold;
 import io.surestate.cli.job.JobList;
 import io.surestate.cli.job.JobLogs;
+import io.surestate.cli.job.JobPortForward;
 import io.surestate.cli.job.JobRequeue;
 import io.surestate.cli.job.JobResize;
 import io.surestate.cli.job.JobRun;
@@ -268,6 +269,7 @@ public final class Ssctl {
         commands.put("logs", () -> new JobLogs(context, connection));
         commands.put("fetch", () -> new JobFetch(context, connection));
         commands.put("exec", () -> new JobExec(context, connection));
+        commands.put("port-forward", () -> new JobPortForward(context, connection));
         commands.put("events", () -> new JobEvents(context, connection));
         return commands;
     }

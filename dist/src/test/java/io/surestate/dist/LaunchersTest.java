@@ -124,6 +124,7 @@ class LaunchersTest {
             strings = {
                 "sacct",
                 "sacctmgr",
+                "salloc",
                 "sbatch",
                 "scancel",
                 "scontrol",

@@ -12,6 +12,16 @@ public final class BatchSupervisor {
         return group.getCommandCount() > 0 && group.getCommand(0).equals(PROGRAM);
     }
 
+    /** Slurm's number of tasks, on all of the group's nodes. */
+    public static int tasks(TaskGroup group) {
+        return group.getCommandList().stream()
+                .takeWhile(word -> !word.equals("--"))
+                .filter(word -> word.matches("tasks=[0-9]{1,9}"))
+                .map(word -> Integer.valueOf(word.substring("tasks=".length())))
+                .findFirst()
+                .orElse(group.getCount());
+    }
+
     /** Whether a second attempt would fail instead of running the script. */
     public static boolean forbidsRequeue(TaskGroup group) {
         return runs(group)

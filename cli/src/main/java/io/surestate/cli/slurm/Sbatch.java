@@ -8,6 +8,7 @@ import io.surestate.cli.ExitCode;
 import io.surestate.cli.connect.Connection;
 import io.surestate.cli.connect.Session;
 import io.surestate.cli.input.ManifestFiles;
+import io.surestate.cli.slurm.batch.Components;
 import io.surestate.cli.slurm.batch.SbatchOptions;
 import io.surestate.cli.slurm.batch.Script;
 import io.surestate.cli.slurm.batch.SlurmOptions;
@@ -40,7 +41,7 @@ final class Sbatch extends SlurmCommand {
 
     @Override
     int run(List<String> words) {
-        SlurmOptions commandLine = SbatchOptions.SBATCH.parseUntilOperand(words);
+        SlurmOptions commandLine = Components.parseJob(SbatchOptions.SBATCH, words);
         Script script = script(commandLine);
         if (script.has(Script.SURESTATE) && !script.has(Script.SBATCH)) {
             throw CliException.usage(script.source()

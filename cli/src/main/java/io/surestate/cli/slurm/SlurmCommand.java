@@ -33,6 +33,7 @@ public abstract class SlurmCommand implements Callable<Integer> {
         Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
         commands.put("sbatch", () -> new Sbatch(context, connection));
         commands.put("srun", () -> new Srun(context, connection));
+        commands.put("salloc", () -> new Salloc(context, connection));
         commands.put("squeue", () -> new Squeue(context, connection));
         commands.put("sacct", () -> new Sacct(context, connection));
         commands.put("scancel", () -> new Scancel(context, connection));

@@ -7,6 +7,7 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.SubmitJobRequest;
 import io.surestate.api.v1.Task;
+import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.TaskState;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.ExitCode;
@@ -41,6 +42,15 @@ final class SlurmSubmission {
         return Job.newBuilder()
                 .setName(GeneratedName.ofMany(job.name(), context.random()))
                 .setSpec(job.spec(arguments, Map.of()));
+    }
+
+    /** For a job whose caller waits for it: it writes no output files, and must not run twice. */
+    Job.Builder translateAttached(Script script, SlurmOptions options, List<String> arguments, Submitter submitter) {
+        Job.Builder job = translate(script, options, arguments, submitter);
+        for (TaskGroup.Builder group : job.getSpecBuilder().getGroupsBuilderList()) {
+            SbatchJob.keepRequest(group.clearOutput().clearError().clearAppendOutput());
+        }
+        return job;
     }
 
     Job.Builder translateContainerTasks(

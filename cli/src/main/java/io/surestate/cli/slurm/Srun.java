@@ -1,19 +1,16 @@
 package io.surestate.cli.slurm;
 
 import io.surestate.api.JobNumbers;
-import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.TaskGroup;
-import io.surestate.api.v1.TaskState;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.CliException;
 import io.surestate.cli.ExitCode;
 import io.surestate.cli.connect.Connection;
 import io.surestate.cli.connect.Session;
-import io.surestate.cli.job.JobExec;
 import io.surestate.cli.job.OutputFollower;
-import io.surestate.cli.job.PendingReason;
-import io.surestate.cli.slurm.batch.ClusterQueries;
+import io.surestate.cli.job.RemoteCommand;
+import io.surestate.cli.slurm.batch.Components;
 import io.surestate.cli.slurm.batch.ContainerJob;
 import io.surestate.cli.slurm.batch.SbatchJob;
 import io.surestate.cli.slurm.batch.SbatchOptions;
@@ -22,13 +19,12 @@ import io.surestate.cli.slurm.batch.SlurmOptions;
 import io.surestate.cli.slurm.batch.Submitter;
 import io.surestate.cli.slurm.step.ExitGuard;
 import io.surestate.cli.slurm.step.JobAllocation;
+import io.surestate.cli.slurm.step.JobComponents;
 import io.surestate.cli.slurm.step.Step;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** Starts a step in the surrounding sbatch job, or else in a job of its own. */
@@ -36,12 +32,11 @@ import picocli.CommandLine.Command;
         preprocessor = SlurmCommand.RawArguments.class,
         description = {
             "Start tasks on the nodes of the surrounding sbatch job, or else as a new job.",
-            "Options: those of sbatch, and -l, -K, -W, -r, --overlap, --gpu-bind=none, --jobid, --pty."
+            "Options: those of sbatch, and -l, -K, -W, -r, --overlap, --gpu-bind=none, --jobid, --pty, --mpi, --het-group. A colon separates components."
         },
         footer = {"", "Examples:", "  ssctl slurm srun -N 2 -l hostname", "  ssctl slurm srun --gres=gpu:1 --pty bash"})
 final class Srun extends SlurmCommand {
 
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
     /** What the new job's own srun needs, beyond the job's variables. */
     private static final List<String> STEP_OPTIONS = List.of(
             "label",
@@ -61,8 +56,15 @@ final class Srun extends SlurmCommand {
 
     @Override
     int run(List<String> words) {
-        SlurmOptions options = SbatchOptions.SRUN.parseUntilOperand(words);
-        if (options.operands().isEmpty()) {
+        SlurmOptions options = Components.parseStep(words);
+        if (options.has("surestate-components")) {
+            JobAllocation.find(context.environment())
+                    .ifPresent(job ->
+                            JobComponents.read(job, connection).describe().forEach(context.out()::println));
+            return ExitCode.DONE;
+        }
+        if (options.components().stream()
+                .anyMatch(component -> component.operands().isEmpty())) {
             throw CliException.usage("COMMAND: missing (expected: a program and its arguments)");
         }
         Submitter submitter = Submitter.of(context, "srun");
@@ -86,6 +88,10 @@ final class Srun extends SlurmCommand {
             throw CliException.usage(
                     "srun: called in a job whose tasks already run (expected: a job of sbatch; otherwise remove srun)");
         }
+        options.components().forEach(component -> component.refuse("het-group", "none outside a job"));
+        if (options.has("pty") && options.count("ntasks").orElse(1) > 1) {
+            submitter.warn("--pty runs the command once; start the other tasks with srun from there");
+        }
         try (Session session = connection.open()) {
             return ContainerJob.isRequested(options)
                     ? runInContainers(session, options, submitter)
@@ -108,28 +114,21 @@ final class Srun extends SlurmCommand {
         SlurmSubmission submission = new SlurmSubmission(context, session);
         Script script = Script.of(
                 options.operands().get(0),
-                "#!/bin/sh\nexec " + (options.has("pty") ? "sleep infinity\n" : "srun \"$@\"\n"));
+                options.has("pty") ? InteractiveJob.SCRIPT : "#!/bin/sh\nexec srun \"$@\"\n");
         Optional<JobInput> input = JobInput.open(context, options);
         if (options.get("input").filter(JobInput::isLocalFile).isPresent()) {
             options.remove("input");
         }
-        List<String> arguments = new ArrayList<>();
-        STEP_OPTIONS.forEach(name -> options.get(name)
-                .ifPresent(value -> arguments.add("--" + name + (value.isEmpty() ? "" : "=" + value))));
-        arguments.add("--");
-        arguments.addAll(options.operands());
+        List<String> arguments = commands(options.components());
         options.remove("input");
         input.ifPresent(forwarded -> options.put(SbatchJob.STREAMED_INPUT, ""));
-        Job.Builder request = submission.translate(script, options, arguments, submitter);
-        request.getSpecBuilder().getGroupsBuilder(0).clearOutput().clearError().clearAppendOutput();
-        SbatchJob.keepRequest(request.getSpecBuilder().getGroupsBuilder(0));
-        Job job = submission.send(request, options);
+        Job job = submission.send(submission.translateAttached(script, options, arguments, submitter), options);
         if (options.has("test-only")) {
             return ExitCode.DONE;
         }
         return ExitGuard.run(context, () -> submission.cancel(job, "srun ended"), () -> {
             if (options.has("pty")) {
-                return enterOnceRunning(session, job, options, submission);
+                return enterOnceRunning(session, job, options);
             }
             input.ifPresent(forwarded -> forwarded.forward(session, job, submission));
             OutputFollower.followFirstTask(context, session, job.getUid());
@@ -143,10 +142,10 @@ final class Srun extends SlurmCommand {
         Job.Builder request = submission.translateContainerTasks(
                 Script.of(options.operands().get(0), "#!/bin/sh\n"),
                 options,
-                options.has("pty") ? List.of("sleep", "infinity") : options.operands(),
+                options.has("pty") ? InteractiveJob.CONTAINER_COMMAND : options.operands(),
                 submitter);
         TaskGroup.Builder group = request.getSpecBuilder().getGroupsBuilder(0);
-        SbatchJob.keepRequest(group);
+        SbatchJob.keepRequest(group.setLeader(options.has("pty") && group.getCount() > 1));
         if (!options.has("output")) {
             group.clearOutput();
             OutputFollower.requireFollowable(group.getCount(), "more need --output");
@@ -157,7 +156,7 @@ final class Srun extends SlurmCommand {
         }
         return ExitGuard.run(context, () -> submission.cancel(job, "srun ended"), () -> {
             if (options.has("pty")) {
-                return enterOnceRunning(session, job, options, submission);
+                return enterOnceRunning(session, job, options);
             }
             if (!options.has("output")) {
                 OutputFollower.followAllTasks(context, session, job.getUid());
@@ -166,30 +165,38 @@ final class Srun extends SlurmCommand {
         });
     }
 
-    private int enterOnceRunning(Session session, Job job, SlurmOptions options, SlurmSubmission submission) {
-        ClusterQueries cluster = new ClusterQueries(session, context.environment());
-        PendingReason reason = new PendingReason(context);
-        GetJobResponse reply;
-        do {
-            context.pause().sleep(POLL_INTERVAL);
-            reply = cluster.find(job.getUid()).orElseThrow();
-            reason.observe(reply);
-        } while (SlurmState.of(reply.getJob()) == SlurmState.PENDING
-                || reply.getTasksList().stream().anyMatch(task -> task.getState() == TaskState.TASK_STATE_ALLOCATED));
-        int code = enter(job.getUid() + "/main/0", "", options);
-        submission.cancel(job, "srun ended");
-        return code;
+    private int enterOnceRunning(Session session, Job job, SlurmOptions options) {
+        InteractiveJob interactive = new InteractiveJob(context, session, job);
+        interactive.awaitStart();
+        return interactive.run(options.operands(), true);
     }
 
     /** Runs the command once, as {@code job exec} does. */
-    private int enter(String task, String node, SlurmOptions options) {
-        JobExec exec = new JobExec(context, connection);
-        new CommandLine(exec)
-                .setExpandAtFiles(false)
-                .parseArgs(Stream.concat(
-                                Stream.of(options.has("pty") ? "-it" : "-i", "--node", node, "--", task),
-                                options.operands().stream())
-                        .toArray(String[]::new));
-        return exec.call();
+    private int enter(String job, String node, SlurmOptions options) {
+        try (Session session = connection.open()) {
+            return new RemoteCommand(context, session)
+                    .run(RemoteCommand.task(session.tenant(), job, node), options.operands(), true, options.has("pty"));
+        }
+    }
+
+    /** What the new job's own srun is to run. */
+    private static List<String> commands(List<SlurmOptions> components) {
+        List<String> words = new ArrayList<>();
+        for (int at = 0; at < components.size(); at++) {
+            SlurmOptions component = components.get(at);
+            (at == 0 ? STEP_OPTIONS : List.of("gpu-bind"))
+                    .forEach(name -> component
+                            .get(name)
+                            .ifPresent(value -> words.add("--" + name + (value.isEmpty() ? "" : "=" + value))));
+            boolean last = at == components.size() - 1;
+            if (last) {
+                words.add("--");
+            }
+            words.addAll(component.operands());
+            if (!last) {
+                words.add(Components.SEPARATOR);
+            }
+        }
+        return words;
     }
 }

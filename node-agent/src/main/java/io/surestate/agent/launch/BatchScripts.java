@@ -10,13 +10,30 @@ import java.util.List;
 public final class BatchScripts {
     private static final String DISPATCHER = "surestate-slurm";
     private static final List<String> COMMANDS = List.of(
-            "sacct", "sacctmgr", "sbatch", "scancel", "scontrol", "seff", "sinfo", "squeue", "srun", "sshare", "sstat");
+            "sacct",
+            "sacctmgr",
+            "salloc",
+            "sbatch",
+            "scancel",
+            "scontrol",
+            "seff",
+            "sinfo",
+            "squeue",
+            "srun",
+            "sshare",
+            "sstat");
 
     private BatchScripts() {}
 
     /** Slurm's commands go into the subdirectory {@code slurm}, which only sbatch jobs have on their PATH. */
     public static void install(Path directory) throws IOException {
-        for (String script : List.of("surestate-batch", "surestate-step", "surestate-common.pl", DISPATCHER)) {
+        for (String script : List.of(
+                "surestate-batch",
+                "surestate-step",
+                "surestate-interactive",
+                "surestate-common.pl",
+                "surestate-pmi.pl",
+                DISPATCHER)) {
             Scripts.makeExecutable(Scripts.install(BatchScripts.class, script, directory));
         }
         Path links = Files.createDirectories(directory.resolve("slurm"));

@@ -46,9 +46,14 @@ public final class TaskExec {
             String type = start.getTerminal().getType();
             command.addAll(0, List.of("env", "TERM=" + (type.isEmpty() ? "dumb" : type)));
         }
-        List<String> inside = Files.exists(directory.image())
-                ? inContainer(directory, command, start.hasTerminal())
-                : beside(leader, command);
+        List<String> inside;
+        if (start.getPort() != 0) {
+            inside = toPort(directory, leader, Integer.toString(start.getPort()));
+        } else if (Files.exists(directory.image())) {
+            inside = inContainer(directory, command, start.hasTerminal());
+        } else {
+            inside = launcher("enter", leader.pid(), command);
+        }
         ProcessBuilder builder = new ProcessBuilder(
                         start.hasTerminal() ? onTerminal(inside, start.getTerminal()) : inside)
                 .directory(directory.path().toFile());
@@ -69,7 +74,7 @@ public final class TaskExec {
      */
     public int exitCode(String allocationId, ExecStart start, int exitCode) {
         Optional<TaskDirectory> directory = directory(allocationId).filter(task -> Files.exists(task.image()));
-        if (exitCode == 0 || start.hasTerminal() || directory.isEmpty()) {
+        if (exitCode == 0 || start.hasTerminal() || start.getPort() != 0 || directory.isEmpty()) {
             return exitCode;
         }
         try {
@@ -87,9 +92,34 @@ public final class TaskExec {
         }
     }
 
-    private List<String> beside(ProcessId leader, List<String> command) {
+    private List<String> toPort(TaskDirectory directory, ProcessId leader, String port) throws IOException {
+        if (!Files.exists(directory.image())) {
+            return launcher("forward", leader.pid(), List.of(port));
+        }
+        List<String> arguments = new ArrayList<>(List.of(port));
+        settings.isolation()
+                .group(directory.id())
+                .ifPresent(group -> group.procsFiles().forEach(file -> arguments.add(file.toString())));
+        return launcher("forward-container", containerProcess(leader), arguments);
+    }
+
+    /** The first descendant of the runtime that has a PID namespace of its own. */
+    private static long containerProcess(ProcessId runtime) throws IOException {
+        Path outside = Files.readSymbolicLink(Path.of("/proc/" + runtime.pid() + "/ns/pid"));
+        for (ProcessHandle process : ProcessHandle.of(runtime.pid()).stream()
+                .flatMap(ProcessHandle::descendants)
+                .toList()) {
+            if (!Files.readSymbolicLink(Path.of("/proc/" + process.pid() + "/ns/pid"))
+                    .equals(outside)) {
+                return process.pid();
+            }
+        }
+        throw new IllegalStateException("container: not started yet (expected: a task that runs)");
+    }
+
+    private List<String> launcher(String use, long pid, List<String> command) {
         Path script = settings.scriptsDir().toAbsolutePath().resolve(Spawner.LAUNCHER);
-        List<String> words = new ArrayList<>(List.of("perl", script.toString(), "enter", Long.toString(leader.pid())));
+        List<String> words = new ArrayList<>(List.of("perl", script.toString(), use, Long.toString(pid)));
         words.addAll(command);
         return words;
     }

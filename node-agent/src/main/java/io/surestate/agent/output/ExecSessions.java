@@ -13,7 +13,9 @@ public final class ExecSessions {
     private final ClusterClient client;
     private final TaskExec entry;
     private final Executor threads;
-    private final Semaphore places = new Semaphore(AgentLimits.EXECS_PER_NODE_MAX);
+    private final Semaphore commands = new Semaphore(AgentLimits.EXECS_PER_NODE_MAX);
+    /** Counted apart, so that a browser's connections keep no step from starting. */
+    private final Semaphore connections = new Semaphore(AgentLimits.FORWARDS_PER_NODE_MAX);
 
     /** @param threads takes four pieces of work for each command at one time, some of which wait long */
     public ExecSessions(ClusterClient client, TaskExec entry, Executor threads) {
@@ -25,8 +27,12 @@ public final class ExecSessions {
     void handle(ExecOrder order) {
         ExecSession session = new ExecSession(order, entry, threads);
         AgentsGrpc.newStub(client.channel(client.endpoints().current())).attachExec(session);
+        boolean forward = order.getStart().getPort() != 0;
+        Semaphore places = forward ? connections : commands;
         if (!places.tryAcquire()) {
-            session.refuse("commands in tasks of this node: " + AgentLimits.EXECS_PER_NODE_MAX
+            session.refuse((forward
+                            ? "forwarded connections to tasks of this node: " + AgentLimits.FORWARDS_PER_NODE_MAX
+                            : "commands in tasks of this node: " + AgentLimits.EXECS_PER_NODE_MAX)
                     + " (expected: fewer at one time)");
             return;
         }

@@ -101,6 +101,7 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
             mpiLauncher = Scripts.install(Spawner.class, "surestate-mpi-launch", settings.scriptsDir());
             Scripts.makeExecutable(mpiLauncher);
             Scripts.makeExecutable(Scripts.install(Spawner.class, "surestate-mpirun", settings.scriptsDir()));
+            Scripts.makeExecutable(Scripts.install(Spawner.class, "surestate-forward", settings.scriptsDir()));
             BatchScripts.install(settings.scriptsDir());
             spawner = new Spawner(script, settings.tasksDir().toAbsolutePath());
         } catch (IOException e) {

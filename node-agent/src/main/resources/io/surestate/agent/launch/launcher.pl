@@ -2,6 +2,8 @@
 #   launcher.pl spawn DIRECTORY BYTES     starts the tasks in DIRECTORY that standard input names, by lines of a task and the claim to win, and sees each to its end;
 #                                      of an output the newest parts of BYTES are kept
 #   launcher.pl enter LEADER WORD ...  becomes a part of the task in this directory, whose program is LEADER, and runs a command there
+#   launcher.pl forward LEADER PORT    likewise runs surestate-forward
+#   launcher.pl forward-container PID PORT DOOR ...  runs it with the network, account and control groups of a container's process
 #   launcher.pl sandbox|checkpoints|archive ...  see supervise, prepare_checkpoints and archive in sandbox.pl
 use strict;
 use warnings;
@@ -11,6 +13,9 @@ use Fcntl qw(O_APPEND O_CREAT O_EXCL O_RDONLY O_WRONLY);
 # Constants are inlined: the POSIX module would double this process's memory and slow down each fork.
 use constant {
     WNOHANG      => 1,
+    WUNTRACED    => 2,
+    STOPPED      => 0x7f,
+    TIOCSPGRP    => 0x5410,
     NOT_RUNNABLE => 126,
     NOT_FOUND    => 127,
     READ_BYTES   => 65536,
@@ -418,6 +423,14 @@ sub spawn {
     }
 }
 
+# A shell gives its terminal back to the process group that had it, and fails if that is outside its PID namespace.
+sub take_terminal {
+    local $SIG{TTOU} = 'IGNORE';
+    setpgrp;
+    my $group = pack 'i', getpgrp;
+    ioctl STDIN, TIOCSPGRP, $group;
+}
+
 sub enter {
     my ($leader, @words) = @_;
     my %plan = plan();
@@ -430,11 +443,29 @@ sub enter {
         my $error = attempt(sub { ($child, $namespaces) = Sandbox::fork_into($sandbox) });
         fail($error) if $error;
     }
+    take_terminal() if !$child && $namespaces && -t STDIN;
     become(\%plan, \@words, namespaces => $namespaces, leader => $leader) if !$child;
     # The child gets these signals too, and decides the exit code.
     $SIG{$_} = 'IGNORE' for qw(INT QUIT TERM);
-    waitpid $child, 0;
+    # Ctrl-Z stops a command on a terminal, and no shell would continue it.
+    kill CONT => -$child while waitpid($child, -t STDIN ? WUNTRACED : 0) > 0 && (${^CHILD_ERROR_NATIVE} & 0xff) == STOPPED;
     exit($? & 127 ? 128 + ($? & 127) : $? >> 8);
+}
+
+sub forwarder {
+    return ($^X, $0 =~ s/[^\/]*\z/surestate-forward/r, @_);
+}
+
+# An image need not have a program that could do it, so this one stays among the node's files.
+sub forward_container {
+    my ($pid, $port, @doors) = @_;
+    my %plan = plan();
+    open my $status, '<', "/proc/$pid/status" or fail('the task has ended');
+    my %id = map { /\A([UG]id):\s+(\d+)/ } <$status>;
+    my @enter = ('nsenter', "--net=/proc/$pid/ns/net", 'setpriv', '--reuid', $id{Uid}, '--regid', $id{Gid}, '--clear-groups', '--no-new-privs');
+    my %own = ((map { $_ => [] } keys %plan), (map { $_ => $plan{$_} } qw(oom variable)), folder => ['/'], door => [ @doors, @{ $plan{door} } ]);
+    lead();
+    become(\%own, [ @enter, forwarder($port) ]);
 }
 
 sub run_helper {
@@ -446,6 +477,8 @@ sub run_helper {
 my %uses = (
     spawn       => \&spawn,
     enter       => \&enter,
+    forward     => sub { enter($_[0], forwarder($_[1])) },
+    'forward-container' => \&forward_container,
     sandbox     => sub { run_helper(sub { Sandbox::supervise(@ARGV) }) },
     archive     => sub { fail(attempt(sub { Sandbox::archive(@ARGV) })) },
     checkpoints => sub { run_helper(sub { Sandbox::prepare_checkpoints(@ARGV) }) },

@@ -36,6 +36,9 @@ public interface AgentLimits {
     /** Commands that one agent runs within tasks at one time. */
     int EXECS_PER_NODE_MAX = 16;
 
+    /** Connections that one agent forwards to ports of its tasks at one time. */
+    int FORWARDS_PER_NODE_MAX = 64;
+
     /** Bytes of input or output of such a command in one message. */
     int EXEC_CHUNK_BYTES_MAX = 64 << 10;
 

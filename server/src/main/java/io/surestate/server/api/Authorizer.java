@@ -34,8 +34,9 @@ public final class Authorizer {
     public static void requireRole(Identity caller, Permission permission, String action) {
         if (caller.getMethod() == AuthMethod.AUTH_METHOD_JOB
                 && permission != Permission.EXEC
-                && permission != Permission.REQUEUE) {
-            throw denied(action + ": called with a job token (expected: only Exec and RequeueJob in its job)");
+                && permission != Permission.REQUEUE
+                && !action.equals("GetJob")) {
+            throw denied(action + ": called with a job token (expected: only Exec, GetJob and RequeueJob in its job)");
         }
         if (caller.getMethod() == AuthMethod.AUTH_METHOD_REGION) {
             if (permission != Permission.REGION && !REGION_READS.contains(action)) {

@@ -13,11 +13,12 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A secured cluster of one server and one node with two cores, for shell sessions that have Slurm's commands on their PATH. Jobs run
+ * A secured cluster of one server and nodes with two cores, for shell sessions that have Slurm's commands on their PATH. Jobs run
  * as the account of the test, and have no credentials but their job token.
  */
 final class SlurmSite implements AutoCloseable {
-    private static final String COMMANDS = "sacct sacctmgr sbatch scancel scontrol seff sinfo squeue srun sshare sstat";
+    private static final String COMMANDS =
+            "sacct sacctmgr salloc sbatch scancel scontrol seff sinfo squeue srun sshare sstat";
 
     private final ClusterLayout layout;
     private final UserShell shell;
@@ -25,8 +26,11 @@ final class SlurmSite implements AutoCloseable {
     private final ProcessCluster cluster;
 
     SlurmSite(Path root) throws IOException {
-        layout = ClusterLayout.of(root.resolve("cluster"), 1)
-                .with(ClusterLayout.Timing.ofLease(Duration.ofMinutes(1)))
+        this(root, ClusterLayout.of(root.resolve("cluster"), 1));
+    }
+
+    SlurmSite(Path root, ClusterLayout server) throws IOException {
+        layout = server.with(ClusterLayout.Timing.ofLease(Duration.ofMinutes(1)))
                 .secured(AuthConfig.withBootstrapToken(Tokens.generate()));
         shell = new UserShell(layout);
         commands = Files.createDirectories(root.resolve("slurm"));
@@ -37,24 +41,52 @@ final class SlurmSite implements AutoCloseable {
     }
 
     void startNode() {
+        startNodes(1);
+    }
+
+    /** All on this host. */
+    void startNodes(int count) {
+        for (int number = 1; number <= count; number++) {
+            configure("n" + number);
+            cluster.startAgent("n" + number, "0-1", "6Gi");
+        }
+        awaitNodes(count);
+    }
+
+    /** One node on each host. The server must listen on {@link TestHosts#HERE}. */
+    void startNodes(TestHosts hosts) {
+        for (TestHosts.Host host : hosts.all()) {
+            configure("n" + host.number());
+            cluster.startAgentOn(host, "n" + host.number(), "0-1", "4Gi");
+        }
+        awaitNodes(hosts.all().size());
+    }
+
+    private void configure(String node) {
         cluster.addAgentConfig(
-                "n1",
-                "drivers: {accounts: {alice: '%s'}, mounts: ['%s']}"
+                node,
+                "drivers: {accounts: {alice: '%s', bob: nobody}, mounts: ['%s'], images: ['/']}"
                         .formatted(
                                 System.getProperty("user.name"),
                                 layout.directory().getParent()));
-        cluster.startAgent("n1", "0-1", "6Gi");
+    }
+
+    private void awaitNodes(int count) {
         try (Api api = Api.of(layout)) {
-            await().atMost(Duration.ofMinutes(3)).ignoreExceptions().until(() -> api.readyNodes() == 1);
+            await().atMost(Duration.ofMinutes(3)).ignoreExceptions().until(() -> api.readyNodes() == count);
         }
     }
 
-    /** Runs a Bash script as the user alice, in which {@code admin COMMAND} runs as an admin. Returns its standard output. */
+    /** Runs a Bash script as the user alice, in which {@code admin COMMAND} runs as an admin, and {@code bob COMMAND} as a colleague. Returns its standard output. */
     List<String> run(Path directory, String script) throws IOException, InterruptedException {
         Files.writeString(
                 directory.resolve("session"),
-                "export HOME=$PWD USER=alice %s\nadmin() { %s \"$@\"; }\n%s"
-                        .formatted(credentials("CN=alice,OU=research,O=user"), credentials("CN=boss,O=admin"), script));
+                "export HOME=$PWD USER=alice %s\nadmin() { %s \"$@\"; }\nbob() { %s \"$@\"; }\n%s"
+                        .formatted(
+                                credentials("CN=alice,OU=research,O=user"),
+                                credentials("CN=boss,O=admin"),
+                                credentials("CN=bob,OU=research,O=user"),
+                                script));
         UserShell.Result result = shell.run(
                 commands, "cd '%s'; bash -e session >printed || { cat printed *.out; false; }".formatted(directory));
         assertThat(result.exitCode()).as(result.output()).isZero();

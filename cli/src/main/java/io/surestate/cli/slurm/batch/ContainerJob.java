@@ -14,6 +14,9 @@ import java.util.stream.Stream;
  * that start steps, so it holds one script, or one task of srun.
  */
 public record ContainerJob(SlurmOptions options, Submitter submitter) {
+    /** A value of {@code PMI_FD} that is no open file. */
+    public static final String NO_PMI_SOCKET = "999999";
+
     static final String OPTIONS = """
     container-image= container-mounts= container-workdir= container-mount-home no-container-mount-home container-writable
     no-container-remap-root container-entrypoint no-container-entrypoint image-pull-secret=
@@ -80,6 +83,14 @@ public record ContainerJob(SlurmOptions options, Submitter submitter) {
                             .allMatch(device -> device.getPartition().isEmpty());
             group.setDeviceSharing(all ? DeviceSharing.DEVICE_SHARING_ALL : DeviceSharing.DEVICE_SHARING_PEER);
             group.getTopologyBuilder().setSpread("node").setMaxPerDomain(perNode);
+        }
+        if (tasks > 1 && !options.has("pty") && !options.get("mpi").orElse("").equalsIgnoreCase("none")) {
+            // Containers have no PMI server. With these, MPI fails or warns instead of running each task as rank 0.
+            group.addEnvBuilder().setName("PMI_FD").setValue(NO_PMI_SOCKET);
+            group.addEnvBuilder().setName("SLURM_STEP_ID").setValue("0");
+            if (options.has("mpi")) {
+                submitter.warn("--mpi: tasks in containers cannot use MPI");
+            }
         }
         apply(group.setCount(tasks).setLeader(false), command);
     }

@@ -90,6 +90,13 @@ public final class SbatchJob {
      * @param variables to set besides the exported ones
      */
     public JobSpec spec(List<String> arguments, Map<String, String> variables) {
+        if (options.components().size() > 1) {
+            return Components.join(options.components().stream()
+                    .map(component -> new SbatchJob(script, component, submitter, cluster)
+                            .onNodes(arguments, variables)
+                            .build())
+                    .toList());
+        }
         JobSpec.Builder spec = onNodes(arguments, variables);
         if (ContainerJob.isRequested(options)) {
             new ContainerJob(options, submitter).applyToScript(spec.getGroupsBuilder(0), script, arguments);

@@ -1,5 +1,6 @@
 package io.surestate.cli.slurm.batch;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -7,6 +8,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The options of sbatch and srun, and their precedence. */
@@ -22,9 +24,12 @@ public final class SbatchOptions {
             SHARED + UnsupportedOptions.IGNORED_BY_SBATCH
                     + "array|a= requeue no-requeue wrap= parsable wait|W wait-all-nodes= ignore-pbs",
             UnsupportedOptions.REFUSED_BY_SBATCH);
+    public static final OptionSyntax SALLOC = new OptionSyntax(
+            SHARED + UnsupportedOptions.IGNORED_BY_SBATCH + "no-shell no-bell wait-all-nodes=",
+            UnsupportedOptions.REFUSED_BY_SBATCH);
     public static final OptionSyntax SRUN = new OptionSyntax(
             SHARED + UnsupportedOptions.IGNORED_BY_SRUN
-                    + "label|l unbuffered|u kill-on-bad-exit|K? wait|W= overcommit|O overlap exact whole jobid= relative|r= mpi= pty preserve-env|E",
+                    + "label|l unbuffered|u kill-on-bad-exit|K? wait|W= overcommit|O overlap exact whole jobid= relative|r= mpi= pty preserve-env|E het-group|pack-group= surestate-components",
             UnsupportedOptions.REFUSED_BY_SRUN);
     /** The options of srun that are read from variables. Those that describe the job are read where they are used. */
     private static final Map<String, String> SRUN_VARIABLES = Map.of(
@@ -93,21 +98,45 @@ public final class SbatchOptions {
 
     /** The command line wins over {@code SBATCH_*} variables, and these over the script. */
     public static SlurmOptions merge(Script script, SlurmOptions commandLine, Submitter submitter) {
-        SlurmOptions all = new SlurmOptions();
+        List<SlurmOptions> inScript = new ArrayList<>(List.of(new SlurmOptions()));
         for (Script.Directive directive : script.directives(Script.SBATCH, submitter.warnings())) {
             SlurmOptions line = SBATCH.parse(directive);
-            if (!line.operands().isEmpty()) {
-                String word = line.operands().get(0);
-                throw Values.bad(
-                        directive.where(),
-                        word,
-                        word.matches("hetjob|packjob")
-                                ? "one component; write a heterogeneous job as a job file with several groups"
-                                : "an option, or # before a comment");
+            if (directive.words().equals(List.of("hetjob")) || directive.words().equals(List.of("packjob"))) {
+                inScript.add(new SlurmOptions());
+            } else if (line.operands().isEmpty()) {
+                inScript.get(inScript.size() - 1).putAll(line);
+            } else {
+                throw Values.bad(directive.where(), line.operands().get(0), "an option, or # before a comment");
             }
-            all.putAll(line);
         }
-        SlurmOptions variables = variables(submitter.environment());
+        return mergeComponents(inScript, "SBATCH_", commandLine, submitter);
+    }
+
+    /** The command line wins over {@code SALLOC_*} variables. */
+    public static SlurmOptions mergeForSalloc(SlurmOptions commandLine, Submitter submitter) {
+        SlurmOptions options = mergeComponents(List.of(), "SALLOC_", commandLine, submitter);
+        Stream.of("input", "output", "error", "array").forEach(name -> options.refuse(name, "none with salloc"));
+        options.refuse("container-image", "none with salloc; use srun --pty");
+        return options;
+    }
+
+    private static SlurmOptions mergeComponents(
+            List<SlurmOptions> inScript, String prefix, SlurmOptions commandLine, Submitter submitter) {
+        List<SlurmOptions> given = commandLine.components();
+        List<SlurmOptions> merged = IntStream.range(0, Math.max(inScript.size(), given.size()))
+                .mapToObj(at -> mergeOne(
+                        at < inScript.size() ? inScript.get(at) : new SlurmOptions(),
+                        variables(prefix, submitter.environment()),
+                        at < given.size() ? given.get(at) : new SlurmOptions(),
+                        submitter))
+                .toList();
+        merged.stream().skip(1).forEach(merged.get(0)::addComponent);
+        Components.share(merged.get(0), submitter);
+        return merged.get(0);
+    }
+
+    private static SlurmOptions mergeOne(
+            SlurmOptions all, SlurmOptions variables, SlurmOptions commandLine, Submitter submitter) {
         Stream.of(all, variables, commandLine)
                 .flatMap(source -> source.conflicts().stream())
                 .distinct()
@@ -121,10 +150,10 @@ public final class SbatchOptions {
         return all;
     }
 
-    private static SlurmOptions variables(Map<String, String> environment) {
+    private static SlurmOptions variables(String prefix, Map<String, String> environment) {
         SlurmOptions options = new SlurmOptions();
         for (String name : FROM_VARIABLES) {
-            String variable = variable("SBATCH_", IRREGULAR_VARIABLES.getOrDefault(name, name));
+            String variable = variable(prefix, IRREGULAR_VARIABLES.getOrDefault(name, name));
             Optional.ofNullable(environment.get(variable))
                     .ifPresent(value -> options.put(name, value, variable + ": "));
         }
@@ -152,11 +181,15 @@ public final class SbatchOptions {
     /** Adds what variables say to the command line of srun, and checks the result. */
     public static void completeForSrun(SlurmOptions options, Submitter submitter) {
         options.addDefaults(submitter.environment(), SRUN_VARIABLES);
-        options.conflicts().forEach(submitter::warn);
-        respell(options);
-        checkValues(options, submitter);
-        UnsupportedOptions.check(
-                options, UnsupportedOptions.IGNORED_BY_SRUN, UnsupportedOptions.REFUSED_BY_SRUN, submitter);
+        options.addDefaults(submitter.environment(), Map.of("SLURM_MPI_TYPE", "mpi"));
+        for (SlurmOptions component : options.components()) {
+            component.conflicts().forEach(submitter::warn);
+            respell(component);
+            checkValues(component, submitter);
+            UnsupportedOptions.check(
+                    component, UnsupportedOptions.IGNORED_BY_SRUN, UnsupportedOptions.REFUSED_BY_SRUN, submitter);
+        }
+        Components.share(options, submitter);
     }
 
     private static void checkValues(SlurmOptions options, Submitter submitter) {

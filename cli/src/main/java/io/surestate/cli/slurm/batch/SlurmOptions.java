@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 
 /** Parsed options of a Slurm command, by long name, and its operands. The last value wins. Not thread-safe. */
 public final class SlurmOptions {
@@ -32,6 +33,7 @@ public final class SlurmOptions {
     private final List<String> operands = new ArrayList<>();
 
     private final List<String> conflicts = new ArrayList<>();
+    private final List<SlurmOptions> laterComponents = new ArrayList<>();
 
     private record Given(String value, String where) {}
 
@@ -84,6 +86,19 @@ public final class SlurmOptions {
 
     void addOperand(String word) {
         operands.add(word);
+    }
+
+    void clearOperands() {
+        operands.clear();
+    }
+
+    void addComponent(SlurmOptions component) {
+        laterComponents.add(component);
+    }
+
+    /** These options, and then those of each further component of a heterogeneous job or step. */
+    public List<SlurmOptions> components() {
+        return Stream.concat(Stream.of(this), laterComponents.stream()).toList();
     }
 
     public List<String> operands() {

@@ -30,8 +30,14 @@ public record JobAllocation(Map<String, String> environment, Path state, List<Ho
     /** Long enough for a task that is about to start. */
     private static final Duration CALL_TIMEOUT = Duration.ofMinutes(2);
 
-    /** One node's share; {@code address} is its name in Slurm's variables. */
-    public record Host(int index, String name, String address, int tasks, int cpus, int gpus) {
+    /**
+     * One node's share.
+     *
+     * @param address its name in Slurm's variables
+     * @param group of the task that holds the share; empty if the job has only one task on each node
+     * @param task its index in that group
+     */
+    public record Host(int index, String name, String address, int tasks, int cpus, int gpus, String group, int task) {
         boolean isIn(Collection<String> names) {
             return names.contains(name) || names.contains(address);
         }
@@ -62,7 +68,9 @@ public record JobAllocation(Map<String, String> environment, Path state, List<Ho
                         at < addresses.size() ? addresses.get(at) : words[0],
                         tasks,
                         at < cpus.size() ? cpus.get(at) : tasks,
-                        at < gpus.size() ? gpus.get(at) : Integer.parseInt("0" + facts.get(2))));
+                        at < gpus.size() ? gpus.get(at) : Integer.parseInt("0" + facts.get(2)),
+                        "",
+                        0));
             }
             return hosts;
         } catch (IOException unreadable) {
@@ -85,11 +93,13 @@ public record JobAllocation(Map<String, String> environment, Path state, List<Ho
                 : Optional.empty();
     }
 
-    ExecStart taskOn(String node) {
+    ExecStart taskOn(Host host) {
         return ExecStart.newBuilder()
                 .setTenant(variable("SURESTATE_TENANT"))
                 .setJob(variable("SURESTATE_JOB_UID"))
-                .setNode(node)
+                .setNode(host.group().isEmpty() ? host.name() : "")
+                .setGroup(host.group())
+                .setIndex(host.task())
                 .build();
     }
 
@@ -101,7 +111,10 @@ public record JobAllocation(Map<String, String> environment, Path state, List<Ho
     }
 
     boolean isLocal(Host host) {
-        return host.name().equals(variable("SURESTATE_NODE"));
+        return host.group().isEmpty()
+                ? host.name().equals(variable("SURESTATE_NODE"))
+                : host.group().equals(variable("SURESTATE_GROUP"))
+                        && Integer.toString(host.task()).equals(variable("SURESTATE_INDEX"));
     }
 
     /** An authenticated job uses its own token, whatever credentials its account has. */

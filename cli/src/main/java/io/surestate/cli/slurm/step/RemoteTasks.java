@@ -9,6 +9,7 @@ import io.surestate.cli.CliContext;
 import io.surestate.cli.ExitCode;
 import io.surestate.cli.OutputClosedException;
 import io.surestate.cli.connect.Session;
+import io.surestate.cli.job.RemoteCommand;
 import io.surestate.client.ExecCall;
 import io.surestate.client.SurestateException;
 import java.io.PrintStream;
@@ -26,14 +27,16 @@ final class RemoteTasks {
     private final CliContext context;
     private final Session session;
     private final ExecStart target;
+    private final String node;
     private final String step;
     private volatile boolean stopped;
 
-    RemoteTasks(CliContext context, Session session, JobAllocation job, String node, String step) {
+    RemoteTasks(CliContext context, Session session, JobAllocation job, JobAllocation.Host host, String step) {
+        this.node = host.name();
         this.context = context;
         this.session = session;
         this.step = step;
-        this.target = job.taskOn(node).toBuilder().addCommand("surestate-step").build();
+        this.target = job.taskOn(host).toBuilder().addCommand("surestate-step").build();
     }
 
     /** Waits for as long as the job lives: giving up would fail a job whose tasks still run. */
@@ -62,12 +65,28 @@ final class RemoteTasks {
                 }
                 if (++failures == SILENT_RETRIES) {
                     context.err()
-                            .println("srun: waiting for " + target.getNode() + ": "
+                            .println("srun: waiting for " + node + ": "
                                     + broken.detail().getMessage());
                 }
                 context.pause().sleep(RETRY_INTERVAL);
             }
         }
+    }
+
+    /** Runs the plan's one task on a terminal. It ends with the stream. */
+    int runOnTerminal(ByteString plan) {
+        ExecStart prepare = target.toBuilder()
+                .setInput(true)
+                .addAllCommand(List.of("prepare", step, Integer.toString(plan.size())))
+                .build();
+        try (ExecCall call = session.exec(prepare)) {
+            send(call, plan);
+            int code = copyOutput(call);
+            if (code != 0) {
+                return code;
+            }
+        }
+        return new RemoteCommand(context, session).run(target, List.of("terminal", step), true, true);
     }
 
     void stop() {
@@ -79,7 +98,7 @@ final class RemoteTasks {
             // A task that is being stopped refuses commands, and takes the step with it.
             if (refused.code() != ErrorCode.ERROR_CODE_ILLEGAL_STATE) {
                 context.err()
-                        .println("srun: tasks on " + target.getNode() + " may still be running: "
+                        .println("srun: tasks on " + node + " may still be running: "
                                 + refused.detail().getMessage());
             }
         }

@@ -29,33 +29,43 @@ final class Slots implements AutoCloseable {
     }
 
     /** Takes all that the step needs, or nothing. */
-    List<Share> tryTake(StepRequest request) throws IOException {
+    List<Share> tryTake(List<StepRequest> components) throws IOException {
         FileLock turn = file.lock(0, 1, false);
         try {
             List<Share> shares = new ArrayList<>();
-            int rank = 0;
-            for (JobAllocation.Host host : request.candidates()) {
-                int tasks = request.tasks().get(shares.size());
-                int cpus = (int) Math.min(host.cpus(), (long) tasks * request.cpusPerTask());
-                int before = held.size();
-                long start = 1 + 2 * PER_KIND * host.index();
-                List<Integer> gpus = take(start + PER_KIND, host.gpus(), request.gpusFor(tasks));
-                if (gpus.size() < request.gpusFor(tasks)
-                        || take(start, host.cpus(), cpus).size() < cpus) {
-                    releaseFrom(before);
-                    continue;
-                }
-                shares.add(new Share(host, rank, tasks, gpus));
-                rank += tasks;
-                if (shares.size() == request.tasks().size()) {
-                    return shares;
+            for (StepRequest request : components) {
+                if (!take(request, shares)) {
+                    releaseFrom(0);
+                    return List.of();
                 }
             }
-            releaseFrom(0);
-            return List.of();
+            return shares;
         } finally {
             turn.release();
         }
+    }
+
+    private boolean take(StepRequest request, List<Share> shares) throws IOException {
+        int first = shares.size();
+        int rank = shares.stream().mapToInt(Share::tasks).sum();
+        for (JobAllocation.Host host : request.candidates()) {
+            int tasks = request.tasks().get(shares.size() - first);
+            int cpus = (int) Math.min(host.cpus(), (long) tasks * request.cpusPerTask());
+            int before = held.size();
+            long start = 1 + 2 * PER_KIND * host.index();
+            List<Integer> gpus = take(start + PER_KIND, host.gpus(), request.gpusFor(tasks));
+            if (gpus.size() < request.gpusFor(tasks)
+                    || take(start, host.cpus(), cpus).size() < cpus) {
+                releaseFrom(before);
+                continue;
+            }
+            shares.add(new Share(host, rank, tasks, gpus));
+            rank += tasks;
+            if (shares.size() - first == request.tasks().size()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private List<Integer> take(long start, int existing, int wanted) throws IOException {

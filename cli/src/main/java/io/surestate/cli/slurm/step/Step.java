@@ -6,7 +6,6 @@ import io.surestate.cli.CliException;
 import io.surestate.cli.ExitCode;
 import io.surestate.cli.connect.Connection;
 import io.surestate.cli.connect.Session;
-import io.surestate.cli.slurm.batch.ExportedEnvironment;
 import io.surestate.cli.slurm.batch.SlurmOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,11 +14,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** One call of srun inside an sbatch job. The tasks on this node are its descendants; other nodes cost one Exec each. */
@@ -47,17 +48,18 @@ public final class Step {
 
     /** Returns the highest exit code of the tasks. */
     public int run() {
-        StepRequest request = StepRequest.of(options, job);
+        if (options.has("pty")) {
+            if (options.count("ntasks").orElse(1) > 1) {
+                warn("--pty runs the command once; start the other tasks with srun from there");
+            }
+            Stream.of("ntasks", "nodes").forEach(name -> options.put(name, "1"));
+            options.put("preserve-env", "");
+        }
+        JobComponents components = JobComponents.read(job, connection);
+        List<StepPart> parts = components.partsFor(options);
+        List<StepRequest> requests = parts.stream().map(StepPart::request).toList();
         List<String> ofJobs = Stream.of(
-                        "stop-grace",
-                        "type",
-                        "begin",
-                        "deadline",
-                        "dependency",
-                        "signal",
-                        "constraint",
-                        "pty",
-                        "cpu-freq")
+                        "stop-grace", "type", "begin", "deadline", "dependency", "signal", "constraint", "cpu-freq")
                 .filter(options::has)
                 .toList();
         if (!ofJobs.isEmpty()) {
@@ -71,29 +73,65 @@ public final class Step {
                 options.has("overlap")
                         || job.environment().containsKey("SURESTATE_STEP")
                         || job.variable("SLURM_OVERLAP").equals("1"))) {
-            List<Slots.Share> shares = slots.tryTake(request);
+            List<Slots.Share> shares = slots.tryTake(requests);
             for (int polls = 0; shares.isEmpty(); polls++) {
                 if (polls == SILENT_POLLS) {
                     context.err().println("srun: waiting for CPUs or GPUs that other steps use; --overlap shares them");
                 }
                 context.pause().sleep(POLL_INTERVAL);
-                shares = slots.tryTake(request);
+                shares = slots.tryTake(requests);
             }
-            return launch(request, shares);
+            return launch(components, parts, shares);
         } catch (IOException | UncheckedIOException failed) {
             throw CliException.refused("srun: " + failed.getMessage());
         }
     }
 
-    private int launch(StepRequest request, List<Slots.Share> shares) throws IOException {
+    private int launch(JobComponents components, List<StepPart> parts, List<Slots.Share> shares) throws IOException {
         int number = claimNumber();
-        StepPlan plan = new StepPlan(job, options, request, shares, number);
-        boolean single = request.tasks().equals(List.of(1));
-        if (!single && isMpi(plan)) {
-            plan.truncateFiles();
-            return runMpi(plan, request, MpiProgram.mpirun(options.operands(), shares, directory(number)));
+        StepPlan plan = new StepPlan(parts.get(0), shares, number);
+        if (options.has("pty")) {
+            try (Session session = job.connect(connection)) {
+                return new RemoteTasks(context, session, job, shares.get(0).host(), id(number))
+                        .runOnTerminal(plan.encode(0, false, List.of()));
+            }
         }
+        boolean single = shares.size() == 1 && shares.get(0).tasks() == 1;
+        String mpi = options.get("mpi").orElse("").toLowerCase(Locale.ROOT);
+        if (single || mpi.equals("none")) {
+            return runTasks(parts, shares, number, Optional.empty());
+        }
+        for (StepPart part : parts) {
+            Optional<String> launcher = new OpenMpiDetection(job.variable("PATH"), plan.directory())
+                    .launcherFor(part.options().operands(), mpi);
+            if (launcher.isPresent()) {
+                OpenMpiLaunch launch = new OpenMpiLaunch(parts, shares, number);
+                launch.check(components.all(), this::warn);
+                plan.truncateFiles();
+                Process started =
+                        launch.command(launcher.get(), directory(number)).start();
+                plan.timeLimit().ifPresent(limit -> after(limit, started::destroy));
+                return ExitGuard.run(
+                        context, started::destroy, () -> started.onExit().join().exitValue());
+            }
+        }
+        try (PmiExchange pmi = new PmiExchange(context, shares)) {
+            pmi.start();
+            return runTasks(parts, shares, number, Optional.of(pmi));
+        }
+    }
+
+    private int runTasks(List<StepPart> parts, List<Slots.Share> shares, int number, Optional<PmiExchange> pmi)
+            throws IOException {
+        List<StepPlan> plans =
+                parts.stream().map(part -> new StepPlan(part, shares, number)).toList();
+        List<Integer> partOfNode = IntStream.range(0, parts.size())
+                .boxed()
+                .flatMap(part -> parts.get(part).request().tasks().stream().map(tasks -> part))
+                .toList();
+        StepPlan plan = plans.get(0);
         plan.truncateFiles();
+        boolean single = shares.size() == 1 && shares.get(0).tasks() == 1;
         boolean allLocal = shares.size() == 1 && job.isLocal(shares.get(0).host());
         boolean direct = single
                 && allLocal
@@ -109,24 +147,28 @@ public final class Step {
                 List<InputFeed> feeds = new ArrayList<>();
                 for (int node = 0; node < shares.size(); node++) {
                     JobAllocation.Host host = shares.get(node).host();
-                    ByteString encoded = plan.encode(node, streamed);
+                    int own = node;
+                    int part = partOfNode.get(node);
+                    List<String> pmiFields = pmi.map(
+                                    exchange -> exchange.fields(own, part, job.variable("SLURMD_NODENAME")))
+                            .orElse(List.of());
+                    ByteString encoded = plans.get(part).encode(node, streamed, pmiFields);
                     if (job.isLocal(host)) {
                         startLocal(number, encoded, whole);
                         feeds.add(InputFeed.local(program(), id(number)));
                     } else {
-                        RemoteTasks remote =
-                                new RemoteTasks(context, session.orElseThrow(), job, host.name(), id(number));
+                        RemoteTasks remote = new RemoteTasks(context, session.orElseThrow(), job, host, id(number));
                         stops.add(remote::stop);
                         results.add(CompletableFuture.supplyAsync(
                                 () -> remote.run(encoded, whole.orElse(ByteString.EMPTY)), this::spawn));
-                        feeds.add(
-                                InputFeed.remote(context, session.orElseThrow(), job.taskOn(host.name()), id(number)));
+                        feeds.add(InputFeed.remote(context, session.orElseThrow(), job.taskOn(host), id(number)));
                     }
+                    pmi.ifPresent(exchange -> results.get(own).thenAccept(code -> exchange.ended(own, code)));
                 }
                 if (streamed) {
                     stream(chunks.orElseThrow(), feeds);
                 }
-                return awaitAll(plan);
+                return awaitAll(plan, pmi.map(PmiExchange::aborted).orElseGet(CompletableFuture::new));
             });
         } finally {
             session.ifPresent(Session::close);
@@ -148,55 +190,9 @@ public final class Step {
                 });
     }
 
-    /** mpirun has one input, output and environment for all ranks. */
-    private int runMpi(StepPlan plan, StepRequest request, ProcessBuilder mpirun) throws IOException {
-        String reason = ", because mpirun starts this program";
-        for (String stream : List.of("input", "output", "error")) {
-            if (!plan.isShared(stream)
-                    && !(stream.equals("input") && options.list(stream).contains("0"))) {
-                options.refuse(stream, "one file for all tasks" + reason);
-            }
-        }
-        if (!ExportedEnvironment.exportsAll(options.list("export"))) {
-            options.refuse("export", "ALL, with or without more variables" + reason);
-        }
-        if (plan.bindsGpus() && request.gpusPerTask() > 0 && request.tasks().get(0) > 1) {
-            options.refuse("gpus-per-task", "with --gpu-bind=none" + reason);
-            options.refuse("gpu-bind", "none" + reason);
-            warn("each task sees all GPUs of its node" + reason);
-        }
-        Stream.of("label", "wait", "propagate")
-                .filter(options::has)
-                .forEach(name -> warn("--" + name + " is ignored" + reason));
-        mpirun.directory(plan.directory().toFile()).inheritIO();
-        mpirun.environment().putAll(ExportedEnvironment.named(options.list("export"), job.environment()));
-        plan.sharedFile("input").ifPresent(file -> mpirun.redirectInput(file.toFile()));
-        plan.sharedFile("output")
-                .ifPresent(file -> mpirun.redirectOutput(ProcessBuilder.Redirect.appendTo(file.toFile())));
-        plan.sharedFile("error")
-                .ifPresent(file -> mpirun.redirectError(ProcessBuilder.Redirect.appendTo(file.toFile())));
-        Process started = mpirun.start();
-        plan.timeLimit().ifPresent(limit -> after(limit, started::destroy));
-        return ExitGuard.run(
-                context, started::destroy, () -> started.onExit().join().exitValue());
-    }
-
     private void after(Duration delay, Runnable work) {
         CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS, this::spawn)
                 .execute(work);
-    }
-
-    private boolean isMpi(StepPlan plan) throws IOException {
-        if (options.get("mpi").filter("none"::equalsIgnoreCase).isPresent()) {
-            return false;
-        }
-        if (MpiProgram.isLinked(options.operands().get(0), job.variable("PATH"), plan.directory())) {
-            return true;
-        }
-        if (options.has("mpi")) {
-            warn("--mpi: there is no PMI server; if this program uses MPI, start it with mpirun");
-        }
-        return false;
     }
 
     private void warn(String warning) {
@@ -205,7 +201,7 @@ public final class Step {
 
     /** Unique in the job, although every node can start steps. */
     private String id(int number) {
-        return job.variable("SURESTATE_INDEX") + "." + number;
+        return job.variable("SURESTATE_GROUP") + "." + job.variable("SURESTATE_INDEX") + "." + number;
     }
 
     private Path directory(int number) {
@@ -251,7 +247,7 @@ public final class Step {
         }
     }
 
-    private int awaitAll(StepPlan plan) {
+    private int awaitAll(StepPlan plan, CompletableFuture<Integer> aborted) {
         List<CompletableFuture<Integer>> running = new ArrayList<>(results);
         // Each node watches its own tasks; this covers the nodes on which none has ended.
         plan.waitAfterFirstTask()
@@ -260,9 +256,13 @@ public final class Step {
         int worst = 0;
         try {
             while (!running.isEmpty()) {
-                CompletableFuture.anyOf(Stream.concat(running.stream(), Stream.of(inputFailure))
+                CompletableFuture.anyOf(Stream.concat(running.stream(), Stream.of(inputFailure, aborted))
                                 .toArray(CompletableFuture[]::new))
                         .join();
+                if (aborted.isDone()) {
+                    stopAndWait();
+                    return aborted.join();
+                }
                 running.removeIf(CompletableFuture::isDone);
                 worst = results.stream()
                         .filter(CompletableFuture::isDone)

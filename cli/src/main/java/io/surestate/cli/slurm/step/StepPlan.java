@@ -3,6 +3,7 @@ package io.surestate.cli.slurm.step;
 import com.google.protobuf.ByteString;
 import io.surestate.api.HostRanges;
 import io.surestate.cli.slurm.batch.CallerLimits;
+import io.surestate.cli.slurm.batch.ContainerJob;
 import io.surestate.cli.slurm.batch.ExportedEnvironment;
 import io.surestate.cli.slurm.batch.FileNames;
 import io.surestate.cli.slurm.batch.SbatchOptions;
@@ -18,12 +19,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Describes a step's tasks on each node, in the format of the agent's {@code surestate-step}. Immutable. */
 final class StepPlan {
+    /** Those of a surrounding step, which mean nothing in this one. */
+    static final Set<String> PMI_VARIABLES = Set.of("PMI_FD", "PMI_RANK", "PMI_SIZE", "SLURM_STEP_ID");
+
     private final JobAllocation job;
     private final SlurmOptions options;
     private final StepRequest request;
@@ -32,10 +37,11 @@ final class StepPlan {
     private final int tasks;
     private final CallerLimits limits;
 
-    StepPlan(JobAllocation job, SlurmOptions options, StepRequest request, List<Slots.Share> shares, int id) {
-        this.job = job;
-        this.options = options;
-        this.request = request;
+    /** @param shares of all parts of the step */
+    StepPlan(StepPart part, List<Slots.Share> shares, int id) {
+        this.job = part.job();
+        this.options = part.options();
+        this.request = part.request();
         this.shares = shares;
         this.id = id;
         this.limits = CallerLimits.read(job.environment());
@@ -46,9 +52,14 @@ final class StepPlan {
         return Path.of(options.get("chdir").orElse("")).toAbsolutePath();
     }
 
-    /** @param streamed whether the input follows in chunks */
-    ByteString encode(int node, boolean streamed) {
-        List<String> fields = new ArrayList<>();
+    /**
+     * Describes the tasks on one node of this part.
+     *
+     * @param streamed whether the input follows in chunks
+     * @param pmi the fields for the node's PMI server; empty = it has none
+     */
+    ByteString encode(int node, boolean streamed, List<String> pmi) {
+        List<String> fields = new ArrayList<>(pmi);
         options.operands().forEach(word -> fields.add("word " + word));
         // A task's own directory exists on its node only.
         if (job.isLocal(shares.get(node).host())
@@ -66,8 +77,16 @@ final class StepPlan {
         limits.umask().ifPresent(mask -> fields.add("umask " + mask));
         fields.add("limits " + limits.propagated(options));
         environment(node).forEach((name, value) -> fields.add("variable " + name + "=" + value));
+        if (!pmi.isEmpty()) {
+            // An agent without a PMI server keeps this PMI_FD, on which MPICH fails. Open MPI 4 fails on the step's id.
+            Stream.of("PMI_FD=" + ContainerJob.NO_PMI_SOCKET, "PMI_SIZE=" + tasks, "SLURM_STEP_ID=" + id)
+                    .forEach(variable -> fields.add("variable " + variable));
+        }
         for (int local = 0; local < shares.get(node).tasks(); local++) {
             addRank(fields, node, local);
+            if (!pmi.isEmpty()) {
+                fields.add("variable PMI_RANK=" + (shares.get(node).firstRank() + local));
+            }
         }
         return ByteString.copyFromUtf8(String.join("\0", fields) + "\0");
     }
@@ -95,8 +114,9 @@ final class StepPlan {
                 .equals("0");
     }
 
-    private Map<String, String> environment(int node) {
+    Map<String, String> environment(int node) {
         Map<String, String> env = ExportedEnvironment.withFunctions(job.environment());
+        env.keySet().removeAll(PMI_VARIABLES);
         List<String> export = options.list("export");
         if (!ExportedEnvironment.exportsAll(export)) {
             env.keySet().removeIf(name -> !name.matches("SLURM.*|SSCTL.*|CUDA_DEVICE_ORDER|PATH|HOME|USER"));
@@ -108,7 +128,8 @@ final class StepPlan {
                         "NNODES STEP_NUM_NODES",
                         Integer.toString(shares.size()),
                         "TASKS_PER_NODE STEP_TASKS_PER_NODE",
-                        TaskCounts.format(request.tasks()))
+                        TaskCounts.format(
+                                shares.stream().map(Slots.Share::tasks).toList()))
                 .forEach((names, value) -> Stream.of(names.split(" ", -1))
                         .filter(name -> name.startsWith("STEP") || !options.has("preserve-env"))
                         .forEach(name -> env.put("SLURM_" + name, value)));

@@ -108,6 +108,10 @@ record StepRequest(
         }
     }
 
+    StepRequest onFirstCandidates() {
+        return new StepRequest(candidates.subList(0, tasks.size()), tasks, cpusPerTask, gpusPerTask, gpusPerNode);
+    }
+
     int gpusFor(int tasksOnNode) {
         return Math.max(gpusPerNode, tasksOnNode * gpusPerTask);
     }

@@ -208,7 +208,7 @@ class SbatchJobTest implements SbatchJob.ClusterFacts {
                 "--time=<hours>|HH:MM:SS",
                 "--mem = 4G|an option",
                 "-p a long remark|# before a comment",
-                "hetjob|several groups",
+                "hetjob -N2|an option",
                 "--array=a,b|indices",
                 "-d afterok:|TYPE:JOB",
                 "-d afterok:1?afterok:2|no ?",

@@ -15,9 +15,26 @@ import java.util.Optional;
 
 /** Validates exec requests and resolves their target task. Pure. */
 final class ExecAdmission {
+    private static final int PORT_MAX = 65_535;
+
     private ExecAdmission() {}
 
     static void check(ExecStart start) {
+        if (start.getPort() == 0) {
+            checkCommand(start);
+        } else {
+            Problems.range("port", start.getPort(), 1, PORT_MAX);
+            if (start.getCommandCount() > 0 || start.hasTerminal()) {
+                throw Problems.invalid("port: given together with a command or a terminal (expected: one of them)");
+            }
+        }
+        if (!start.getGroup().isEmpty() && !start.getNode().isEmpty()) {
+            throw Problems.invalid("node: given together with a group (expected: one of them)");
+        }
+        Problems.length("node", start.getNode(), ApiLimits.NAME_CHARS_MAX);
+    }
+
+    private static void checkCommand(ExecStart start) {
         Problems.range("command arguments", start.getCommandCount(), 1, JobLimits.COMMAND_ARGUMENTS_MAX);
         Problems.range(
                 "command characters",
@@ -27,10 +44,6 @@ final class ExecAdmission {
         if (start.getCommand(0).isEmpty() || start.getCommandList().stream().anyMatch(word -> word.indexOf(0) >= 0)) {
             throw Problems.invalid(Names.message("command", start.getCommand(0), "a program, and no NUL"));
         }
-        if (!start.getGroup().isEmpty() && !start.getNode().isEmpty()) {
-            throw Problems.invalid("node: given together with a group (expected: one of them)");
-        }
-        Problems.length("node", start.getNode(), ApiLimits.NAME_CHARS_MAX);
         Problems.length("terminal.type", start.getTerminal().getType(), ApiLimits.LABEL_CHARS_MAX);
         Problems.range("terminal.rows", start.getTerminal().getRows(), 0, AgentLimits.TERMINAL_SIDE_MAX);
         Problems.range("terminal.columns", start.getTerminal().getColumns(), 0, AgentLimits.TERMINAL_SIDE_MAX);

@@ -34,6 +34,12 @@ class ExecAdmissionTest {
                 ExecStart.newBuilder().addAllCommand(Collections.nCopies(JobLimits.COMMAND_ARGUMENTS_MAX + 1, "x")),
                 "command arguments");
         refuses(ExecStart.newBuilder().addCommand("x".repeat(JobLimits.COMMAND_CHARS_MAX + 1)), "command characters");
+        assertThatCode(() -> ExecAdmission.check(
+                        ExecStart.newBuilder().setPort(65_535).build()))
+                .doesNotThrowAnyException();
+        refuses(ExecStart.newBuilder().setPort(65_536), "port");
+        refuses(ExecStart.newBuilder().setPort(-1), "port");
+        refuses(WELL.clone().setPort(80), "together with a command");
         refuses(WELL.clone().setGroup("g").setNode("n"), "node");
         refuses(WELL.clone().setTerminal(Terminal.newBuilder().setRows(-1)), "terminal.rows");
         refuses(WELL.clone().setTerminal(Terminal.newBuilder().setType("x".repeat(64))), "terminal.type");

@@ -1,0 +1,88 @@
+package io.surestate.cli.slurm;
+
+import io.surestate.api.JobNumbers;
+import io.surestate.api.v1.ExecResponse;
+import io.surestate.api.v1.ExecStart;
+import io.surestate.api.v1.GetJobResponse;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.TaskState;
+import io.surestate.cli.CliContext;
+import io.surestate.cli.CliException;
+import io.surestate.cli.connect.Session;
+import io.surestate.cli.job.PendingReason;
+import io.surestate.cli.job.RemoteCommand;
+import io.surestate.cli.slurm.batch.ClusterQueries;
+import io.surestate.client.ExecCall;
+import io.surestate.client.SurestateException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The job of salloc or srun --pty. It lasts as long as one command on its first node, and has that command's result. */
+final class InteractiveJob {
+    static final String SCRIPT = "#!/bin/sh\nexec surestate-interactive hold\n";
+    /** An image need not have Perl. */
+    static final List<String> CONTAINER_COMMAND =
+            List.of("sh", "-c", "trap 'exit 0' USR1; trap 'exit 1' USR2; trap 'exit 143' TERM; sleep infinity & wait");
+
+    private static final int SIGNAL_BASE = 128;
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
+
+    private final CliContext context;
+    private final Session session;
+    private final SlurmSubmission submission;
+    private final Job job;
+
+    InteractiveJob(CliContext context, Session session, Job job) {
+        this.context = context;
+        this.session = session;
+        this.submission = new SlurmSubmission(context, session);
+        this.job = job;
+    }
+
+    void awaitStart() {
+        ClusterQueries cluster = new ClusterQueries(session, context.environment());
+        PendingReason reason = new PendingReason(context);
+        GetJobResponse reply;
+        do {
+            context.pause().sleep(POLL_INTERVAL);
+            reply = cluster.find(job.getUid()).orElseThrow();
+            reason.observe(reply);
+        } while (SlurmState.of(reply.getJob()) == SlurmState.PENDING
+                || reply.getTasksList().stream().anyMatch(task -> task.getState() == TaskState.TASK_STATE_ALLOCATED));
+        SlurmState state = SlurmState.of(reply.getJob());
+        if (state.isFinal()) {
+            throw CliException.refused("job " + JobNumbers.of(job.getUid()) + ": " + state
+                    + " before the command began: " + reply.getJob().getStatus().getReason());
+        }
+    }
+
+    /** Returns the command's exit code, once the job has ended. */
+    int run(List<String> command, boolean terminal) {
+        boolean container = !job.getSpec().getGroups(0).getImage().isEmpty();
+        ExecStart task = RemoteCommand.task(job.getTenant(), job.getUid() + "/main/0", "");
+        List<String> words = new ArrayList<>(container ? List.of() : List.of("surestate-interactive", "enter"));
+        words.addAll(command);
+        int code = new RemoteCommand(context, session).run(task, words, true, terminal);
+        List<String> end = container
+                ? List.of("sh", "-c", code == 0 ? "kill -USR1 1" : "kill -USR2 1")
+                : List.of("surestate-interactive", "end", Integer.toString(code));
+        try (ExecCall call = session.exec(task.toBuilder().addAllCommand(end).build())) {
+            ExecResponse answer = call.next();
+            while (!answer.hasEnd()) {
+                answer = call.next();
+            }
+            // The end of the job may kill this command too.
+            if (answer.getEnd().getExitCode() != 0 && answer.getEnd().getExitCode() <= SIGNAL_BASE) {
+                submission.cancel(job, "its command ended");
+            }
+        } catch (SurestateException ended) {
+            submission.cancel(job, "its command ended");
+        }
+        while (submission.poll(job).map(SlurmState::of).equals(Optional.of(SlurmState.RUNNING))) {
+            context.pause().sleep(POLL_INTERVAL);
+        }
+        return code;
+    }
+}

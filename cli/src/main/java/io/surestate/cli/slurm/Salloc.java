@@ -1,0 +1,71 @@
+package io.surestate.cli.slurm;
+
+import io.surestate.api.JobNumbers;
+import io.surestate.api.v1.Job;
+import io.surestate.cli.CliContext;
+import io.surestate.cli.ExitCode;
+import io.surestate.cli.connect.Connection;
+import io.surestate.cli.connect.Session;
+import io.surestate.cli.slurm.batch.Components;
+import io.surestate.cli.slurm.batch.SbatchOptions;
+import io.surestate.cli.slurm.batch.Script;
+import io.surestate.cli.slurm.batch.SlurmOptions;
+import io.surestate.cli.slurm.batch.Submitter;
+import io.surestate.cli.slurm.step.ExitGuard;
+import java.util.List;
+import picocli.CommandLine.Command;
+
+/** Allocates nodes for a shell or a command. */
+@Command(
+        preprocessor = SlurmCommand.RawArguments.class,
+        description = {
+            "Allocate nodes, and run a command or your shell on the first. The job ends with it.",
+            "Options: those of sbatch for resources and times, and --no-shell."
+        },
+        footer = {"", "Examples:", "  ssctl slurm salloc -N 2 --gpus-per-node 8 -t 60"})
+final class Salloc extends SlurmCommand {
+    Salloc(CliContext context, Connection connection) {
+        super(context, connection);
+    }
+
+    @Override
+    int run(List<String> words) {
+        SlurmOptions commandLine = Components.parseJob(SbatchOptions.SALLOC, words);
+        Submitter submitter = Submitter.of(context, "salloc");
+        SlurmOptions options = SbatchOptions.mergeForSalloc(commandLine, submitter);
+        boolean detached = options.has("no-shell");
+        if (detached) {
+            commandLine.requireNoOperands();
+        }
+        Script script = Script.of(
+                commandLine.operands().stream().findFirst().orElse("interactive"),
+                detached ? "#!/bin/sh\nexec sleep infinity\n" : InteractiveJob.SCRIPT);
+        List<String> command = commandLine.operands().isEmpty()
+                ? List.of(context.environment().getOrDefault("SHELL", "/bin/sh"))
+                : commandLine.operands();
+        try (Session session = connection.open()) {
+            SlurmSubmission submission = new SlurmSubmission(context, session);
+            Job job = submission.send(submission.translateAttached(script, options, List.of(), submitter), options);
+            if (options.has("test-only")) {
+                return ExitCode.DONE;
+            }
+            return ExitGuard.run(context, () -> submission.cancel(job, "salloc ended"), () -> {
+                InteractiveJob interactive = new InteractiveJob(context, session, job);
+                interactive.awaitStart();
+                say(options, "Granted", job);
+                if (detached) {
+                    return ExitCode.DONE;
+                }
+                int code = interactive.run(command, context.interactive());
+                say(options, "Relinquishing", job);
+                return code;
+            });
+        }
+    }
+
+    private void say(SlurmOptions options, String event, Job job) {
+        if (!options.has("quiet")) {
+            context.err().println("salloc: " + event + " job allocation " + JobNumbers.of(job.getUid()));
+        }
+    }
+}

@@ -1,0 +1,138 @@
+package io.surestate.cli.slurm.batch;
+
+import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.TaskGroup;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Reads command lines whose components are separated by a colon, and maps a heterogeneous job's components to groups. */
+public final class Components {
+    public static final String SEPARATOR = ":";
+    /** The variables that repeat what one component requested. */
+    public static final Pattern REQUEST_VARIABLE = Pattern.compile(
+            "SLURM_(NTASKS\\w*|NPROCS|TASKS_PER_NODE|CPUS_PER_\\w+|GPUS|GPUS_PER_\\w+|GPU_BIND|MEM_PER_\\w+|JOB_PARTITION)");
+    /** Options of which a job or step has one value, that of its first component. */
+    private static final List<String> COMMON = List.of(
+            "time",
+            "begin",
+            "deadline",
+            "dependency",
+            "hold",
+            "nice",
+            "priority",
+            "job-name",
+            "comment",
+            "signal",
+            "stop-grace",
+            "type",
+            "requeue",
+            "no-requeue",
+            "input",
+            "output",
+            "error",
+            "open-mode",
+            "label",
+            "mpi",
+            "kill-on-bad-exit",
+            "wait",
+            "overlap");
+    /** Options that a component takes from the first unless it has its own. */
+    private static final List<String> INHERITED = List.of("partition", "export", "chdir", "propagate");
+
+    private Components() {}
+
+    /** For sbatch and salloc: {@code OPTIONS [: OPTIONS]... OPERANDS}. The first component gets the operands. */
+    public static SlurmOptions parseJob(OptionSyntax syntax, List<String> words) {
+        SlurmOptions first = syntax.parseUntilOperand(words);
+        while (first.operands().indexOf(SEPARATOR) == 0) {
+            SlurmOptions next = syntax.parseUntilOperand(
+                    first.operands().subList(1, first.operands().size()));
+            first.clearOperands();
+            next.operands().forEach(first::addOperand);
+            next.clearOperands();
+            first.addComponent(next);
+        }
+        return first;
+    }
+
+    /**
+     * For srun: {@code OPTIONS [COMMAND] [: OPTIONS [COMMAND]]...}. A component without a command runs the next one's.
+     * After {@code --}, a colon is an argument.
+     */
+    public static SlurmOptions parseStep(List<String> words) {
+        List<SlurmOptions> all = new ArrayList<>();
+        List<String> rest = words;
+        while (true) {
+            SlurmOptions component = SbatchOptions.SRUN.parseUntilOperand(rest);
+            all.add(component);
+            List<String> operands = component.operands();
+            int start = rest.size() - operands.size();
+            int colon = operands.indexOf(SEPARATOR);
+            if (colon < 0 || (start > 0 && rest.get(start - 1).equals("--"))) {
+                break;
+            }
+            component.clearOperands();
+            operands.subList(0, colon).forEach(component::addOperand);
+            rest = operands.subList(colon + 1, operands.size());
+        }
+        for (int at = all.size() - 2; at >= 0; at--) {
+            if (all.get(at).operands().isEmpty()) {
+                all.get(at + 1).operands().forEach(all.get(at)::addOperand);
+            }
+        }
+        all.stream().skip(1).forEach(all.get(0)::addComponent);
+        return all.get(0);
+    }
+
+    /** Gives the later components what they share with the first. */
+    static void share(SlurmOptions first, Submitter submitter) {
+        for (SlurmOptions later : first.components().stream().skip(1).toList()) {
+            for (SlurmOptions component : List.of(first, later)) {
+                Stream.of("array", "container-image", "pty", "jobid")
+                        .forEach(name -> component.refuse(name, "none with several components"));
+            }
+            for (String name : COMMON) {
+                if (later.has(name) && !later.get(name).equals(first.get(name))) {
+                    submitter.warn("--" + name + " counts only in the first component");
+                }
+                later.remove(name);
+            }
+            Stream.concat(COMMON.stream(), INHERITED.stream())
+                    .filter(name -> !later.has(name))
+                    .forEach(name -> first.get(name).ifPresent(value -> later.put(name, value)));
+        }
+    }
+
+    /** Joins the jobs that the components would be alone. The first one's script leads; the others' tasks hold their nodes. */
+    static JobSpec join(List<JobSpec> components) {
+        JobSpec.Builder job = components.get(0).toBuilder().clearGroups();
+        for (int at = 0; at < components.size(); at++) {
+            if (!components.get(at).getPoolsList().equals(job.getPoolsList())) {
+                throw Values.bad(
+                        "--partition",
+                        String.join(",", components.get(at).getPoolsList()),
+                        "the same pools in all components; choose among their nodes with --constraint");
+            }
+            TaskGroup alone = components.get(at).getGroups(0);
+            List<String> command = new ArrayList<>(alone.getCommandList());
+            command.add(1, "component=" + at);
+            TaskGroup.Builder group = alone.toBuilder().setLeader(at == 0);
+            if (at > 0) {
+                command.subList(command.indexOf("--") + 1, command.size()).clear();
+                group.setName("het" + at)
+                        .clearOutput()
+                        .clearError()
+                        .clearAppendOutput()
+                        .clearEnv();
+                alone.getEnvList().stream()
+                        .filter(variable -> variable.getName().matches("SLURM_(?!BASH_FUNC_).*|PERL_BADLANG|PATH"))
+                        .forEach(group::addEnv);
+            }
+            group.addEnvBuilder().setName("SLURM_HET_SIZE").setValue(Integer.toString(components.size()));
+            job.addGroups(group.clearCommand().addAllCommand(command));
+        }
+        return job.build();
+    }
+}

@@ -1,0 +1,121 @@
+package io.surestate.cli.slurm.step;
+
+import io.surestate.cli.CliException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Decides whether a command needs the launcher of Open MPI, which does not speak PMI-1, and finds it. */
+final class OpenMpiDetection {
+    /** The names of a program's libraries are near its start. */
+    private static final int HEAD_BYTES = 4 << 20;
+    /** MPICH and its derivatives have the version 12. */
+    private static final Pattern OPEN_MPI = Pattern.compile("\0libmpi(_\\w+)?\\.so\\.(20|40|80)\0");
+
+    private static final Pattern MPICH = Pattern.compile("\0libmpi\\w*\\.so\\.12\0");
+    /** An indented import may never run. */
+    private static final Pattern MPI4PY = Pattern.compile("(?m)(^|; *)(from|import) mpi4py\\b");
+
+    private final List<Path> path;
+    private final Path directory;
+
+    /** @param directory the working directory of the tasks */
+    OpenMpiDetection(String path, Path directory) {
+        this.path = Stream.of(path.split(":", -1)).map(directory::resolve).toList();
+        this.directory = directory;
+    }
+
+    /**
+     * The launcher; empty if PMI-1 is to be served.
+     *
+     * @param mpi the value of {@code --mpi}, in lower case
+     */
+    Optional<String> launcherFor(List<String> command, String mpi) throws IOException {
+        Optional<Path> program = find(command.get(0));
+        String head = program.isPresent() ? head(program.get()) : "";
+        boolean binary = head.startsWith("ELF", 1);
+        // An environment's Python is often named by its path, without the environment on PATH.
+        List<Path> launchers = Stream.concat(
+                        program.map(Path::getParent).filter(own -> !path.contains(own)).stream(), path.stream())
+                .flatMap(entry -> Stream.of("mpirun", "mpirun.openmpi").map(entry::resolve))
+                .filter(Files::isExecutable)
+                .toList();
+        if (binary && OPEN_MPI.matcher(head).find()) {
+            for (Path launcher : launchers) {
+                if (isOpenMpi(launcher)) {
+                    return Optional.of(name(launcher));
+                }
+            }
+            throw CliException.refused(
+                    "srun: " + command.get(0) + " uses Open MPI (expected: its mpirun on PATH, or --mpi=none)");
+        }
+        boolean wanted = mpi.startsWith("pmix")
+                || mpi.equals("openmpi")
+                || (mpi.isEmpty() && ((!binary && MPI4PY.matcher(head).find()) || runsMpi4py(command)));
+        if (!wanted || (binary && MPICH.matcher(head).find())) {
+            return Optional.empty();
+        }
+        // The first installation on PATH is the one that the script has chosen.
+        for (Path launcher : launchers) {
+            if (Objects.equals(launcher.getParent(), launchers.get(0).getParent()) && isOpenMpi(launcher)) {
+                return Optional.of(name(launcher));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Whether Python is given a script, a module or a command that uses mpi4py. */
+    private boolean runsMpi4py(List<String> command) throws IOException {
+        Optional<String> source = command.stream()
+                .dropWhile(word -> !word.matches("(.*/)?python[0-9.]*"))
+                .skip(1)
+                .filter(word -> !word.startsWith("-"))
+                .findFirst();
+        if (source.isEmpty()) {
+            return false;
+        }
+        return source.get().matches("mpi4py(\\.\\w+)*")
+                || MPI4PY.matcher(source.get()).find()
+                || MPI4PY.matcher(head(directory.resolve(source.get()))).find();
+    }
+
+    private static boolean isOpenMpi(Path launcher) throws IOException {
+        return Files.exists(launcher.resolveSibling("ompi_info"))
+                && !String.valueOf(launcher.toRealPath().getFileName()).contains("hydra");
+    }
+
+    /** Called by its path, mpirun puts its directory first on the PATH of the ranks. */
+    private String name(Path launcher) {
+        String name = String.valueOf(launcher.getFileName());
+        return path.stream()
+                        .map(entry -> entry.resolve(name))
+                        .filter(Files::isExecutable)
+                        .findFirst()
+                        .equals(Optional.of(launcher))
+                ? name
+                : launcher.toString();
+    }
+
+    private Optional<Path> find(String program) {
+        return Stream.concat(program.contains("/") ? Stream.empty() : path.stream(), Stream.of(directory))
+                .map(entry -> entry.resolve(program))
+                .filter(Files::isRegularFile)
+                .findFirst();
+    }
+
+    private static String head(Path file) throws IOException {
+        if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
+            return "";
+        }
+        try (InputStream in = Files.newInputStream(file)) {
+            return new String(in.readNBytes(HEAD_BYTES), StandardCharsets.ISO_8859_1);
+        }
+    }
+}

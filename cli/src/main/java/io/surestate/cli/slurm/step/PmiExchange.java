@@ -1,0 +1,205 @@
+package io.surestate.cli.slurm.step;
+
+import io.surestate.cli.CliContext;
+import io.surestate.cli.ExitCode;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Joins the PMI servers of a step's nodes (the agent's {@code surestate-pmi.pl}): at each barrier, every node gets the new
+ * keys of all. Nodes connect directly, as their ranks do, and only once a rank uses MPI. They prove themselves with a secret
+ * of the step. Thread-safe.
+ */
+final class PmiExchange implements AutoCloseable {
+    private static final int GREETING_MILLIS = 10_000;
+    private static final int SECRET_BYTES = 16;
+    private static final int NODE_DIGITS = 6;
+    /** The longest value that PMI's clients are told to expect. */
+    private static final int VALUE_CHARS_MAX = 1_023;
+
+    private final CliContext context;
+    private final List<Slots.Share> shares;
+    private final String secret;
+    private final Optional<ServerSocket> listener;
+    private final Map<Integer, Socket> nodes = new HashMap<>();
+    private final Set<Integer> waiting = new HashSet<>();
+    /** Exit codes by node. */
+    private final Map<Integer, Integer> ended = new HashMap<>();
+
+    private final StringBuilder keys = new StringBuilder();
+    private final CompletableFuture<Integer> aborted = new CompletableFuture<>();
+
+    /** A step of one node needs no port. */
+    PmiExchange(CliContext context, List<Slots.Share> shares) throws IOException {
+        this.context = context;
+        this.shares = shares;
+        byte[] random = new byte[SECRET_BYTES];
+        context.random().nextBytes(random);
+        this.secret = HexFormat.of().formatHex(random);
+        this.listener = shares.size() > 1 ? Optional.of(new ServerSocket(0, shares.size())) : Optional.empty();
+    }
+
+    void start() {
+        listener.ifPresent(
+                socket -> context.threads().newThread(() -> accept(socket)).start());
+    }
+
+    /**
+     * For the plan of a node.
+     *
+     * @param application the number of the node's part of the step
+     * @param address of this node
+     */
+    List<String> fields(int node, int application, String address) {
+        List<String> fields = new ArrayList<>(List.of(
+                "pmi-size " + shares.stream().mapToInt(Slots.Share::tasks).sum(), "pmi-application " + application));
+        Optional.of(mapping())
+                .filter(mapping -> mapping.length() <= VALUE_CHARS_MAX)
+                .ifPresent(mapping -> fields.add("pmi-mapping " + mapping));
+        listener.ifPresent(socket -> fields.add(
+                String.format(Locale.ROOT, "pmi-exchange %s %d %s%06d", address, socket.getLocalPort(), secret, node)));
+        return fields;
+    }
+
+    /** Which ranks share a node: runs of first node, number of nodes and ranks on each. */
+    private String mapping() {
+        StringJoiner runs = new StringJoiner(",", "(vector,", ")");
+        int first = 0;
+        for (int next = 1; next <= shares.size(); next++) {
+            if (next == shares.size()
+                    || shares.get(next).tasks() != shares.get(first).tasks()) {
+                runs.add("(" + first + "," + (next - first) + ","
+                        + shares.get(first).tasks() + ")");
+                first = next;
+            }
+        }
+        return runs.toString();
+    }
+
+    /** Completes with the step's exit code if it must end. */
+    CompletableFuture<Integer> aborted() {
+        return aborted;
+    }
+
+    private void accept(ServerSocket socket) {
+        try {
+            while (true) {
+                admit(socket.accept());
+            }
+        } catch (IOException failed) {
+            if (!socket.isClosed()) {
+                abort(ExitCode.REFUSED, "the port for PMI failed: " + failed.getMessage());
+            }
+        }
+    }
+
+    private void admit(Socket socket) throws IOException {
+        try {
+            socket.setSoTimeout(GREETING_MILLIS);
+            byte[] given = socket.getInputStream().readNBytes(secret.length());
+            if (MessageDigest.isEqual(given, secret.getBytes(StandardCharsets.US_ASCII))) {
+                int node = Integer.parseInt(
+                        new String(socket.getInputStream().readNBytes(NODE_DIGITS), StandardCharsets.US_ASCII));
+                socket.setSoTimeout(0);
+                socket.setTcpNoDelay(true);
+                joined(node, socket);
+                context.threads().newThread(() -> listen(node, socket)).start();
+                return;
+            }
+        } catch (IOException | NumberFormatException stranger) {
+            // It is closed below.
+        }
+        socket.close();
+    }
+
+    private void listen(int node, Socket socket) {
+        try (BufferedReader in =
+                new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.ISO_8859_1))) {
+            for (String line = in.readLine(); line != null; line = in.readLine()) {
+                hear(node, line);
+            }
+        } catch (IOException broken) {
+            // The node's exit code tells what became of its tasks.
+        }
+    }
+
+    private synchronized void joined(int node, Socket socket) {
+        nodes.put(node, socket);
+    }
+
+    private synchronized void hear(int node, String line) {
+        if (line.startsWith("put ")) {
+            keys.append(line).append('\n');
+        } else if (line.matches("abort [0-9]{1,3}")) {
+            abort(Integer.parseInt(line.substring("abort ".length())), "");
+        } else if (line.equals("barrier") && waiting.add(node) && waiting.size() == shares.size()) {
+            sendToAll(keys + "barrier\n");
+            keys.setLength(0);
+            waiting.clear();
+        }
+        checkForMissingNodes();
+    }
+
+    /** All tasks of this node have ended. */
+    synchronized void ended(int node, int code) {
+        ended.put(node, code);
+        checkForMissingNodes();
+    }
+
+    private void checkForMissingNodes() {
+        ended.forEach((node, code) -> {
+            if (!waiting.isEmpty() || (code != 0 && !nodes.isEmpty())) {
+                abort(
+                        Math.max(1, code),
+                        shares.get(node).host().name() + ": its tasks have ended, and others need them for MPI");
+            }
+        });
+    }
+
+    /** @param reason empty if a node has given it */
+    private synchronized void abort(int code, String reason) {
+        if (aborted.complete(code)) {
+            if (!reason.isEmpty()) {
+                context.err().println("srun: error: " + reason);
+            }
+            sendToAll("abort " + code + "\n");
+        }
+    }
+
+    private void sendToAll(String lines) {
+        byte[] bytes = lines.getBytes(StandardCharsets.ISO_8859_1);
+        for (Socket socket : nodes.values()) {
+            try {
+                socket.getOutputStream().write(bytes);
+            } catch (IOException gone) {
+                // As in listen.
+            }
+        }
+    }
+
+    @Override
+    public synchronized void close() throws IOException {
+        if (listener.isPresent()) {
+            listener.get().close();
+        }
+        for (Socket socket : nodes.values()) {
+            socket.close();
+        }
+    }
+}

@@ -1,0 +1,172 @@
+# Serves version 1 of the Process Management Interface to one node's ranks of a step, each on a socket of its own. MPICH
+# and its derivatives learn their rank and their peers' addresses from it. Requests and replies are lines of KEY=VALUE.
+#
+# At each barrier the nodes exchange their new keys through srun (PmiExchange), which is first contacted when a rank
+# uses MPI. Both directions have the lines "put KEY VALUE", "barrier" and "abort EXIT-CODE".
+package Pmi;
+use strict;
+use warnings;
+use Fcntl qw(F_SETFD);
+use Socket qw(AF_UNIX IPPROTO_TCP MSG_NOSIGNAL PF_UNSPEC SOCK_STREAM TCP_NODELAY);
+
+use constant { LINE_BYTES_MAX => 65536, CONNECT_SECONDS => 60 };
+
+my $OPEN_MPI_ADVICE = 'this program uses Open MPI: start it with srun --mpi=pmix and with its mpirun on PATH, or with --mpi=none for tasks that run alone';
+
+sub new {
+    my ($class, $plan, $ranks) = @_;
+    my %self = map { $_ => $plan->{"pmi-$_"}[0] } qw(size application exchange);
+    return bless { %self, ranks => $ranks, keys => { PMI_process_mapping => $plan->{'pmi-mapping'}[0] }, peers => {}, new => [], waiting => [] }, $class;
+}
+
+# Returns the rank's end of its socket.
+sub socket_for {
+    my ($self, $rank) = @_;
+    socketpair my $own, my $end, AF_UNIX, SOCK_STREAM, PF_UNSPEC or main::fail("socketpair: $!");
+    $self->listen_to($own, sub { $self->answer($own, $rank, @_) }, sub { });
+    return $end;
+}
+
+sub rank_started {
+    my ($self, $rank, $pid) = @_;
+    $self->{pids}{$rank} = $pid;
+}
+
+# Called in the rank's process.
+sub hand_over {
+    my ($end) = @_;
+    fcntl $end, F_SETFD, 0;
+    $ENV{PMI_FD} = fileno $end;
+}
+
+# For IO::Select: pairs of a socket and of what to call when it is readable.
+sub sockets {
+    return values %{ $_[0]{peers} };
+}
+
+# The step's exit code, once it must end.
+sub failure {
+    return $_[0]{failure};
+}
+
+sub listen_to {
+    my ($self, $socket, $on_line, $on_end) = @_;
+    my $pending = '';
+    $self->{peers}{$socket} = [ $socket, sub {
+        my $read = sysread $socket, $pending, LINE_BYTES_MAX, length $pending;
+        return if !defined $read && $!{EINTR};
+        $on_line->("$1") while $pending =~ s/\A(.*)\n//;
+        return if $read && length $pending < LINE_BYTES_MAX;
+        delete $self->{peers}{$socket};
+        $on_end->();
+    } ];
+}
+
+sub send_lines {
+    my ($socket, @lines) = @_;
+    my $text = join '', map { "$_\n" } @lines;
+    while (length $text) {
+        my $sent = send $socket, $text, MSG_NOSIGNAL;
+        return if !defined $sent && !$!{EINTR};
+        substr $text, 0, $sent // 0, '';
+    }
+}
+
+sub answer {
+    my ($self, $socket, $rank, $line) = @_;
+    my %request = $line =~ /(\w+)=(\S*)/g;
+    my ($command, $key) = ($request{cmd} // $request{mcmd} // '', $request{key} // '');
+    my %replies = (
+        get_maxes         => 'maxes kvsname_max=256 keylen_max=64 vallen_max=1024',
+        get_appnum        => "appnum appnum=$self->{application}",
+        get_universe_size => "universe_size size=$self->{size}",
+        get_my_kvsname    => 'my_kvsname kvsname=step',
+        finalize          => 'finalize_ack',
+    );
+    my $reply = $replies{$command};
+    if ($command eq 'init' && ($request{pmi_version} // '') eq '1') {
+        $self->{used} = 1;
+        $self->exchange;
+        $reply = 'response_to_init pmi_version=1 pmi_subversion=1 rc=0';
+    } elsif ($command eq 'put') {
+        $self->{keys}{$key} = $request{value} // '';
+        push @{ $self->{new} }, "put $key $self->{keys}{$key}";
+        $reply = 'put_result rc=0 msg=success';
+    } elsif ($command eq 'get') {
+        $reply = defined $self->{keys}{$key} ? "get_result rc=0 msg=success value=$self->{keys}{$key}" : 'get_result rc=-1 msg=key_not_found value=unknown';
+    } elsif ($command eq 'barrier_in') {
+        return $self->enter_barrier($socket);
+    } elsif ($command eq 'abort') {
+        # MPICH leaves that to its process manager, and would return from MPI_Abort.
+        kill '-KILL', $self->{pids}{$rank};
+        return $self->abort((($request{exitcode} // '') =~ /\A(-?\d{1,9})\z/ ? $1 % 256 : 0) || 1, "task $rank aborted the step");
+    }
+    return $self->abort(1, "task $rank: only PMI-1 without spawning and name publishing is served; start this program with mpirun") if !defined $reply;
+    send_lines($socket, "cmd=$reply");
+}
+
+# The connection to srun; none in a step of one node.
+sub exchange {
+    my ($self) = @_;
+    my ($host, $port, $greeting) = split / /, delete $self->{exchange} // (return $self->{srun}), 3;
+    require IO::Socket::IP;
+    $self->{srun} = IO::Socket::IP->new(PeerHost => $host, PeerPort => $port, Timeout => CONNECT_SECONDS);
+    if (!$self->{srun}) {
+        $self->abort(1, "cannot reach srun at $host port $port: $@");
+        return;
+    }
+    setsockopt $self->{srun}, IPPROTO_TCP, TCP_NODELAY, 1;
+    $self->listen_to($self->{srun}, sub { $self->hear(@_) }, sub { $self->abort(1, 'the connection to srun has ended') });
+    send_lines($self->{srun}, $greeting);
+    return $self->{srun};
+}
+
+sub hear {
+    my ($self, $line) = @_;
+    my ($kind, $first, $second) = split / /, $line, 3;
+    $self->{keys}{$first} = $second if $kind eq 'put';
+    $self->{failure} //= $first if $kind eq 'abort';
+    $self->leave_barrier if $kind eq 'barrier';
+}
+
+sub enter_barrier {
+    my ($self, $socket) = @_;
+    push @{ $self->{waiting} }, $socket;
+    $self->check_barrier;
+    return if @{ $self->{waiting} } < $self->{ranks} || $self->{failure};
+    my @new = splice @{ $self->{new} };
+    $self->{srun} ? send_lines($self->{srun}, @new, 'barrier') : $self->leave_barrier;
+}
+
+sub leave_barrier {
+    send_lines($_, 'cmd=barrier_out') for splice @{ $_[0]{waiting} };
+}
+
+sub check_barrier {
+    my ($self) = @_;
+    my ($rank, $code) = @{ $self->{ended} // return };
+    $self->abort($code || 1, "task $rank has ended, and others wait for it in MPI") if @{ $self->{waiting} };
+}
+
+sub rank_ended {
+    my ($self, $rank, $code) = @_;
+    $self->{ended} //= [ $rank, $code ];
+    $self->abort($code, "task $rank failed, which ends a step that uses MPI") if $code && $self->{used};
+    $self->check_barrier;
+}
+
+# Open MPI does not speak PMI-1. Version 4 then fails, but version 5 only warns and runs each task as rank 0 of 1.
+sub read_errors {
+    my ($self, $text) = @_;
+    $self->abort(1, $OPEN_MPI_ADVICE) if $text =~ /^(?:No PMIx server was reachable, but|The application appears to have been direct launched)/m;
+}
+
+sub abort {
+    my ($self, $code, $reason) = @_;
+    return if $self->{failure};
+    $self->{failure} = $code;
+    warn "srun: error: $ENV{SURESTATE_NODE}: $reason\n";
+    send_lines($_, "abort $code") for $self->exchange // ();
+}
+
+1;
