@@ -310,7 +310,7 @@ class SlurmJobsTest {
     @Test
     void srunGivesItsFilesAndVariablesToMpirun() throws Exception {
         Files.writeString(project.resolve("solver"), "\177ELF\0libmpi.so.40\0");
-        UserShell.script(project.resolve("mpirun"), "printf '%s\\n' \"$* $SEED $(cat)\"");
+        UserShell.script(project.resolve("mpirun"), "for last; do :; done; echo \"$1 $2 $last $SEED $(cat)\"");
         script("""
     #!/bin/bash
     #SBATCH -n2 -o job.out

@@ -49,7 +49,8 @@ final class OpenMpiDetection {
                 .toList();
         if (binary && OPEN_MPI.matcher(head).find()) {
             for (Path launcher : launchers) {
-                if (isOpenMpi(launcher)) {
+                // It may be a site's wrapper, which has nothing beside it.
+                if (isOpenMpi(launcher) || !Files.exists(launcher.resolveSibling("mpiexec.hydra"))) {
                     return Optional.of(name(launcher));
                 }
             }
