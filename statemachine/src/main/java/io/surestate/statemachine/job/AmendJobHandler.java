@@ -1,5 +1,6 @@
 package io.surestate.statemachine.job;
 
+import io.surestate.api.JobGates;
 import io.surestate.api.Ranges;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Job;
@@ -94,7 +95,7 @@ public final class AmendJobHandler {
     private static Outcome amendAll(StateTransaction txn, Job job, AmendJob command) {
         txn.state().elements(job).stream()
                 .map(JobEntry::job)
-                .filter(element -> !JobTimers.isEnding(element))
+                .filter(element -> !JobTimers.isEnding(element) && !JobGates.isRemote(element))
                 .forEach(element -> amend(txn, element, command));
         return Outcomes.job(amend(txn, job, command));
     }

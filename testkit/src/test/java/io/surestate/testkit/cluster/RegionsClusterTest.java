@@ -195,7 +195,11 @@ class RegionsClusterTest {
             release("cut");
             assertThat(west.alice(RUN + "--follow --regions any -- printenv SURESTATE_NODE"))
                     .contains("west");
-            west.admin("cluster history --max-age 1s");
+            west.admin("cluster history --max-size 1Mi");
+            for (int filler = 0; filler < 50; filler++) {
+                west.alice(RUN + "--name filler --hold --env FILL=" + "x".repeat(30_000) + " -- true");
+                west.alice("job cancel filler");
+            }
             eventually().until(() -> !west.admin("job list --all").contains("cut.east"));
             assertThat(east.alice("job get cut")).contains("RUNNING", "region west: ");
         } finally {

@@ -30,6 +30,9 @@ import java.util.stream.Stream;
 record StagedTask(StateView view, Job job, TaskGroup group) {
     /** Refuses every caller but the agent of the allocation's node. */
     static StagedTask of(StateView view, StagedAllocation named) {
+        if (named.getNode().isEmpty()) {
+            throw Problems.invalid("allocation.node: empty (expected: the caller's node)");
+        }
         Authorizer.nodeRefusal(named.getNode()).ifPresent(refused -> {
             throw refused;
         });
