@@ -13,7 +13,7 @@ public final class Ranges {
 
     public static Optional<String> problem(String field, long value, long min, long max) {
         return value < min || value > max
-                ? Optional.of(field + ": " + value + " (expected: " + min + "-" + max + ")")
+                ? Optional.of(field + ": " + value + " (expected: " + min + (min < 0 ? " to " : "-") + max + ")")
                 : Optional.empty();
     }
 

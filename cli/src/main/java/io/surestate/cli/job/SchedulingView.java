@@ -13,7 +13,7 @@ import io.surestate.cli.output.Ages;
 import io.surestate.cli.output.Table;
 import java.util.stream.Collectors;
 
-/** Formats a job's times, dependencies, array progress and annotations for {@code ssctl job get}. */
+/** Formats a job's priority, times, dependencies, array progress and annotations for {@code ssctl job get}. */
 final class SchedulingView {
     private SchedulingView() {}
 
@@ -21,7 +21,8 @@ final class SchedulingView {
         Job job = reply.getJob();
         JobSpec spec = job.getSpec();
         String expires = ages.until(job.getStatus().getExpiresMillis());
-        table.pair(
+        table.pair("Priority:", spec.getPriority() == 0 ? "" : Integer.toString(spec.getPriority()))
+                .pair(
                         "Time limit:",
                         spec.getTimeLimitMillis() == 0
                                 ? ""
