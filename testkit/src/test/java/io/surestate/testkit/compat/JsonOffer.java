@@ -72,6 +72,7 @@ final class JsonOffer {
                             "--workload openb:PODS --cluster openb:MACHINES")),
             entry("status", List.of("")),
             entry("tenant get", List.of("x")),
+            entry("region list", List.of("")),
             entry("tenant list", List.of("")),
             entry("token create", List.of("x --role viewer")),
             entry("token list", List.of("--all")),
