@@ -2,6 +2,7 @@ package io.surestate.server.subsystem.staging;
 
 import io.surestate.api.ElementName;
 import io.surestate.api.IndexSet;
+import io.surestate.api.JobGates;
 import io.surestate.api.Names;
 import io.surestate.api.limits.StagingLimits;
 import io.surestate.api.v1.Allocation;
@@ -98,7 +99,14 @@ record StagedTask(StateView view, Job job, TaskGroup group) {
         return IndexSet.parse(array.getSpec().getArray().getIndices());
     }
 
-    private static Stream<InputSource> tasksOf(int position, JobLookup.Found found, String directory) {
+    static Stream<InputSource> tasksOf(int position, JobLookup.Found found, String directory) {
+        if (JobGates.isRemote(found.job())) {
+            throw Refused.of(
+                    ErrorCode.ERROR_CODE_NOT_FOUND,
+                    "input: " + found.job().getName() + " ran in region "
+                            + found.job().getStatus().getRouting().getRegion()
+                            + " (expected: a job that ran in this cluster)");
+        }
         return found.tasks().stream()
                 .filter(task -> task.getState() == TaskState.TASK_STATE_SUCCEEDED)
                 .map(task -> InputSource.newBuilder()
