@@ -667,12 +667,12 @@
     <!-- Builds and tests the OCI image too: mvn verify -Pimage -->
     <profile>
       <id>image</id>
-      <modules>
-        <module>image</module>
-      </modules>
       <properties>
         <groups>image</groups>
       </properties>
+      <modules>
+        <module>image</module>
+      </modules>
     </profile>
     <profile>
       <id>lint-tests</id>

@@ -24,7 +24,10 @@ class ChartTest {
 
         assertThat(resources)
                 .extracting(type -> HasMetadata.getSingular(type).replace("surestate", ""))
-                .containsExactlyInAnyOrderElementsOf(ConfigResources.kinds());
+                // Only servers write the records of jobs that peers have sent.
+                .containsExactlyInAnyOrderElementsOf(ConfigResources.kinds().stream()
+                        .filter(kind -> !kind.equals("jobimport"))
+                        .toList());
         assertThat(resources)
                 .allSatisfy(type -> assertThat(definitions).contains("name: " + HasMetadata.getFullResourceName(type)));
     }

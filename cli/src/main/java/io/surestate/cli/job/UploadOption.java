@@ -51,7 +51,7 @@ final class UploadOption {
 
     private static String packAndSend(
             Path directory, Session session, String tenant, boolean checkOnly, Submitter submitter) {
-        if (!Files.isDirectory(directory)) {
+        if (directory.toString().isEmpty() || !Files.isDirectory(directory)) {
             throw Values.bad("--upload", directory.toString(), "a directory");
         }
         try {

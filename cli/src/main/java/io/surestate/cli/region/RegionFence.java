@@ -12,6 +12,7 @@ import io.surestate.cli.connect.Connection;
 import io.surestate.cli.connect.Session;
 import io.surestate.cli.input.ConfirmationPrompt;
 import io.surestate.cli.input.RequestIdOption;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -33,7 +34,7 @@ public final class RegionFence extends ClusterCommand {
     private String name = "";
 
     @Option(names = "--job", paramLabel = "JOB", description = "Only this job. Default: all that were sent there.")
-    private String job = "";
+    private Optional<String> job = Optional.empty();
 
     @Option(names = "--stopped", description = "Confirm that they do not run there. Required.")
     private boolean stopped;
@@ -53,6 +54,9 @@ public final class RegionFence extends ClusterCommand {
 
     @Override
     protected int execute(Session session) {
+        if (job.filter(String::isEmpty).isPresent()) {
+            throw CliException.usage("--job: empty (expected: a job, or no --job for all)");
+        }
         if (!stopped) {
             throw CliException.usage(
                     "--stopped: missing (expected: given; make sure first that the jobs do not run there)");
@@ -71,7 +75,7 @@ public final class RegionFence extends ClusterCommand {
                 FenceRegionRequest.newBuilder()
                         .setHeader(session.header(mutation.requestId()))
                         .setName(name)
-                        .setJob(job)
+                        .setJob(job.orElse(""))
                         .setStopped(true)
                         .build());
         context.out().println(Words.counted(reply.getJobs(), "job") + " taken back from " + name);

@@ -62,7 +62,7 @@ class ImageWaitTest {
                             getClass().getClassLoader(),
                             new Class<?>[] {TaskDriver.class},
                             (proxy, method, arguments) ->
-                                    method.getName().equals("images") ? images : method.invoke(tasks, arguments)),
+                                    method.getName().equals("downloads") ? images : method.invoke(tasks, arguments)),
                     new FakeWatchdog(),
                     request -> {},
                     () -> NodeSnapshot.of(NodeSpec.getDefaultInstance()),

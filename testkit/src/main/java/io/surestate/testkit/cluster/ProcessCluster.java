@@ -4,6 +4,7 @@ import io.surestate.client.Endpoint;
 import io.surestate.manifest.config.ConfigFile;
 import io.surestate.server.config.ServerConfig;
 import io.surestate.server.subsystem.backup.BackupConfig;
+import io.surestate.server.subsystem.webhook.WebhookConfig;
 import io.surestate.testkit.cluster.TestHosts.Host;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -118,8 +119,11 @@ public final class ProcessCluster implements AutoCloseable {
     void startServer(ServerConfig config, String... options) {
         // Released servers know this key by its alias only.
         String yaml = ConfigFile.write(config).replace("reserveAfter:", "keepRoomAfter:");
+        // Released servers refuse a section that they do not know.
+        if (config.webhooks().equals(WebhookConfig.NONE)) {
+            yaml = yaml.replaceFirst("(?m)^webhooks:.*\\n(?: .*\\n?)*", "");
+        }
         if (config.backup().equals(BackupConfig.NONE)) {
-            // Released servers refuse a section that they do not know.
             yaml = yaml.replaceFirst("(?m)^backup:.*\\n(?: .*\\n?)*", "");
         }
         List<String> arguments = new ArrayList<>(List.of("--config", write(config.serverId(), yaml)));

@@ -18,7 +18,7 @@ class ExampleJobsTest {
     void everyExampleIsReadAndAdmitted() throws IOException {
         List<Path> examples;
         try (Stream<Path> files = Files.list(Repository.file("conf/examples"))) {
-            examples = files.toList();
+            examples = files.filter(Files::isRegularFile).toList();
         }
         assertThat(examples).hasSizeGreaterThanOrEqualTo(3);
         for (Path example : examples) {

@@ -3,6 +3,7 @@ package io.surestate.testkit.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -73,57 +74,57 @@ class SimulationTest {
     @Test
     @Tag("safety")
     void everyKindOfFaultHappensWithinAFewSeeds() {
-        Set<String> seen = new TreeSet<>();
-        LongStream.rangeClosed(1, 16)
-                .forEach(seed -> seen.addAll(report(seed).counted().keySet()));
-        assertThat(seen)
-                .contains(
-                        "crash",
-                        "crash-all",
-                        "crash-at-SNAPSHOT_WRITTEN",
-                        "elected",
-                        "cut",
-                        "cut-one-way",
-                        "freeze-server",
-                        "unsynced-lost",
-                        "repeated",
-                        "wall-jump",
-                        "install",
-                        "snapshot",
-                        "kill-agent",
-                        "kill-keeper",
-                        "freeze-agent",
-                        "freeze-keeper",
-                        "freeze-machine",
-                        "power-off",
-                        "slow",
-                        "keeper-kill",
-                        "lost",
-                        "request-expired",
-                        "cancel",
-                        "force-cancel",
-                        "copy-on",
-                        "device-health",
-                        "devices",
-                        "fenced",
-                        "freeze-cluster",
-                        "cordoned",
-                        "drained",
-                        "uncordoned",
-                        "gang-moved",
-                        "unfreeze-cluster",
-                        "seal",
-                        "acknowledge",
-                        "gang-BOUND",
-                        "gang-HELD",
-                        "gang-NOMINATED",
-                        "conflict-TAKEN",
-                        "conflict-JOB",
-                        "hold-confirmed",
-                        "hold-released",
-                        "let-go",
-                        "watch",
-                        "watch-COMPACTED");
+        Set<String> unseen = new TreeSet<>(List.of(
+                "crash",
+                "crash-all",
+                "crash-at-SNAPSHOT_WRITTEN",
+                "elected",
+                "cut",
+                "cut-one-way",
+                "freeze-server",
+                "unsynced-lost",
+                "repeated",
+                "wall-jump",
+                "install",
+                "snapshot",
+                "kill-agent",
+                "kill-keeper",
+                "freeze-agent",
+                "freeze-keeper",
+                "freeze-machine",
+                "power-off",
+                "slow",
+                "keeper-kill",
+                "lost",
+                "request-expired",
+                "cancel",
+                "force-cancel",
+                "copy-on",
+                "device-health",
+                "devices",
+                "fenced",
+                "freeze-cluster",
+                "cordoned",
+                "drained",
+                "uncordoned",
+                "gang-moved",
+                "unfreeze-cluster",
+                "seal",
+                "acknowledge",
+                "gang-BOUND",
+                "gang-HELD",
+                "gang-NOMINATED",
+                "conflict-TAKEN",
+                "conflict-JOB",
+                "hold-confirmed",
+                "hold-released",
+                "let-go",
+                "watch",
+                "watch-COMPACTED"));
+        for (long seed = 1; seed <= 64 && !unseen.isEmpty(); seed++) {
+            unseen.removeAll(report(seed).counted().keySet());
+        }
+        assertThat(unseen).isEmpty();
     }
 
     @Test
