@@ -2,9 +2,11 @@ package io.surestate.cli.slurm.batch;
 
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.TaskGroup;
+import io.surestate.cli.CliException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Reads command lines whose components are separated by a colon, and maps a heterogeneous job's components to groups. */
@@ -59,7 +61,7 @@ public final class Components {
 
     /**
      * For srun: {@code OPTIONS [COMMAND] [: OPTIONS [COMMAND]]...}. A component without a command runs the next one's.
-     * After {@code --}, a colon is an argument.
+     * A colon is an argument after {@code --}, and after a command if no component follows it.
      */
     public static SlurmOptions parseStep(List<String> words) {
         List<SlurmOptions> all = new ArrayList<>();
@@ -69,7 +71,11 @@ public final class Components {
             all.add(component);
             List<String> operands = component.operands();
             int start = rest.size() - operands.size();
-            int colon = operands.indexOf(SEPARATOR);
+            int colon = IntStream.range(0, operands.size())
+                    .filter(at -> operands.get(at).equals(SEPARATOR))
+                    .filter(at -> at == 0 || isComponent(operands.subList(at + 1, operands.size())))
+                    .findFirst()
+                    .orElse(-1);
             if (colon < 0 || (start > 0 && rest.get(start - 1).equals("--"))) {
                 break;
             }
@@ -84,6 +90,14 @@ public final class Components {
         }
         all.stream().skip(1).forEach(all.get(0)::addComponent);
         return all.get(0);
+    }
+
+    private static boolean isComponent(List<String> words) {
+        try {
+            return !SbatchOptions.SRUN.parseUntilOperand(words).operands().isEmpty();
+        } catch (CliException optionOfTheProgram) {
+            return false;
+        }
     }
 
     /** Gives the later components what they share with the first. */

@@ -15,6 +15,9 @@ class ComponentsTest {
             value = {
                 "-n1 a x : -n2 b | 1 [a, x]; 2 [b]",
                 "-n1 : -n2 : -n3 b | 1 [b]; 2 [b]; 3 [b]",
+                "-n1 cut -d : -f1 /etc/passwd | 1 [cut, -d, :, -f1, /etc/passwd]",
+                "-n1 column -s : | 1 [column, -s, :]",
+                "-n1 cut -d : -f1 : -n2 b | 1 [cut, -d, :, -f1]; 2 [b]",
                 "-n1 -- cut -d : -f1 | 1 [cut, -d, :, -f1]",
                 "-n1 a : -n2 -- b : c | 1 [a]; 2 [b, :, c]"
             })
