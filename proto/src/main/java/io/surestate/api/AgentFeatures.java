@@ -23,7 +23,7 @@ public final class AgentFeatures {
         if (group.getSecretsCount() > 0 || group.getImagePullSecretsCount() > 0) {
             return Optional.of("secrets");
         }
-        if (!group.getUpload().isEmpty() || group.getInputsCount() > 0) {
+        if (StagedFiles.areNeededBy(group)) {
             return Optional.of(group.getUpload().isEmpty() ? "inputs" : "upload");
         }
         if (group.getImage().isEmpty()) {

@@ -33,6 +33,11 @@ public final class JobGates {
         return !job.getStatus().getRouting().getDispatchId().isEmpty();
     }
 
+    /** Whether the job was sent to this peer. */
+    public static boolean isSentTo(Job job, String region) {
+        return isRemote(job) && job.getStatus().getRouting().getRegion().equals(region);
+    }
+
     /** Whether the job is pending and has never had resources, so that another region could still run it. */
     public static boolean hasNeverStarted(Job job) {
         JobStatus status = job.getStatus();

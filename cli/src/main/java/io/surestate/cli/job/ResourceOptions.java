@@ -304,7 +304,7 @@ final class ResourceOptions {
         }
     }
 
-    private static long quantity(ToLongBiFunction<String, String> parser, String option, String text) {
+    static long quantity(ToLongBiFunction<String, String> parser, String option, String text) {
         try {
             return parser.applyAsLong(option, text);
         } catch (IllegalArgumentException bad) {

@@ -4,7 +4,6 @@ import io.surestate.api.v1.Dependencies;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Label;
 import io.surestate.api.v1.TaskGroup;
-import io.surestate.cli.CliException;
 import io.surestate.cli.slurm.batch.DependencyList;
 import io.surestate.cli.slurm.batch.SlurmOptions;
 import io.surestate.cli.slurm.batch.Submitter;
@@ -119,14 +118,6 @@ final class SchedulingOptions {
     @Option(names = "--annotation", paramLabel = "KEY=VALUE", description = "Attach a note; may be repeated.")
     private Map<String, String> annotations = new TreeMap<>();
 
-    private static long dataBytes(String size) {
-        try {
-            return Quantity.bytes("--data", size);
-        } catch (IllegalArgumentException malformed) {
-            throw CliException.usage(String.valueOf(malformed.getMessage()));
-        }
-    }
-
     /** Adds the options on which other sbatch options depend. */
     void addTo(SlurmOptions options) {
         time.ifPresent(text -> options.put("time", text));
@@ -146,7 +137,9 @@ final class SchedulingOptions {
         if (!regions.isEmpty()) {
             spec.clearRegions().addAllRegions(regions);
         }
-        data.forEach((region, size) -> spec.addDataBuilder().setRegion(region).setSizeBytes(dataBytes(size)));
+        data.forEach((region, size) -> spec.addDataBuilder()
+                .setRegion(region)
+                .setSizeBytes(ResourceOptions.quantity(Quantity::bytes, "--data", size)));
         if (!pools.isEmpty()) {
             spec.clearPools().addAllPools(pools).getGroupsBuilderList().forEach(TaskGroup.Builder::clearPools);
         }

@@ -1,6 +1,7 @@
 package io.surestate.cli.job;
 
 import io.surestate.api.Capabilities;
+import io.surestate.api.StagedFiles;
 import io.surestate.api.TaskSizes;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ExplainJobRequest;
@@ -89,9 +90,7 @@ record Submission(Job job, boolean defaultMemory) {
         if (spec.getPoolsCount() > 0 || spec.getGroupsList().stream().anyMatch(group -> group.getPoolsCount() > 0)) {
             return Optional.of("ILLEGAL_STATE: pools: set");
         }
-        if (spec.getNotifyCount() > 0
-                || spec.getGroupsList().stream()
-                        .anyMatch(group -> !group.getUpload().isEmpty() || group.getInputsCount() > 0)) {
+        if (spec.getNotifyCount() > 0 || StagedFiles.areNeededBy(spec)) {
             return Optional.of("ILLEGAL_STATE: notify, upload or inputs: set");
         }
         if (spec.getRegionsCount() > 0) {

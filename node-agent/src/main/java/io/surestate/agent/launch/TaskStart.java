@@ -15,6 +15,7 @@ import io.surestate.agent.proc.ProcessTable;
 import io.surestate.agent.segment.NetworkSegments;
 import io.surestate.agent.staging.StagingDirectory;
 import io.surestate.api.Names;
+import io.surestate.api.StagedFiles;
 import io.surestate.api.v1.CoreShare;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.NetworkMode;
@@ -119,7 +120,7 @@ public final class TaskStart {
         } else {
             prepareAnonymous(task, directory, checkpoints, account);
         }
-        if (StagingDirectory.isNeededBy(task.getGroup())) {
+        if (StagedFiles.areNeededBy(task.getGroup())) {
             StagingDirectory.of(settings.tasksDir(), directory.id()).moveInto(directory.work());
         }
         if (task.getGang().getMasterPort() == 0

@@ -2,6 +2,7 @@ package io.surestate.agent.staging;
 
 import io.surestate.agent.driver.DownloadService;
 import io.surestate.agent.host.DurableFiles;
+import io.surestate.api.StagedFiles;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.ImageResolution;
 import io.surestate.api.v1.StagedAllocation;
@@ -44,7 +45,7 @@ public final class Staging implements DownloadService {
     public boolean isReady(DesiredTask task) {
         String id = task.getAllocation().getId();
         // The driver refuses an id that is no plain name.
-        if (!StagingDirectory.isNeededBy(task.getGroup()) || !id.matches("[A-Za-z0-9-]+")) {
+        if (!StagedFiles.areNeededBy(task.getGroup()) || !id.matches("[A-Za-z0-9-]+")) {
             return true;
         }
         return downloads.computeIfAbsent(id, first -> begin(id, task)).done().isDone();

@@ -3,7 +3,6 @@ package io.surestate.agent.staging;
 import io.surestate.agent.host.Accounts;
 import io.surestate.agent.host.DurableFiles;
 import io.surestate.api.Names;
-import io.surestate.api.v1.TaskGroup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -20,10 +19,6 @@ import java.util.stream.Stream;
 public record StagingDirectory(Path path) {
     /** The agent's own files in a task's directory. */
     private static final String RESERVED = ".surestate";
-
-    public static boolean isNeededBy(TaskGroup group) {
-        return !group.getUpload().isEmpty() || group.getInputsCount() > 0;
-    }
 
     public static StagingDirectory of(Path tasksDir, String allocationId) {
         return new StagingDirectory(parent(tasksDir).resolve(allocationId));

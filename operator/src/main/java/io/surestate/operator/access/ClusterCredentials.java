@@ -1,9 +1,9 @@
 package io.surestate.operator.access;
 
 import io.fabric8.kubernetes.api.model.Secret;
+import io.surestate.api.Tokens;
 import io.surestate.operator.crd.Problem;
 import io.surestate.operator.crd.SurestateCluster;
-import io.surestate.operator.kube.Digest;
 import io.surestate.operator.kube.Metadata;
 import io.surestate.operator.spec.ClusterNames;
 import io.surestate.operator.spec.ClusterSpec;
@@ -18,7 +18,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -67,13 +66,12 @@ public record ClusterCredentials(SecretStore secrets, ClusterNames names, Instan
         // Not from the cache: one that is behind would replace the token.
         Map<String, String> admin =
                 new Keyring(SecretStore.files(secrets.fetch(names.admin())), authority, lifetime, now).files();
-        String token =
-                admin.computeIfAbsent(TOKEN, absent -> "sst_" + HexFormat.of().formatHex(random()));
+        String token = admin.computeIfAbsent(TOKEN, absent -> Tokens.generate());
         admin.put(
                 "ssctl.yaml",
                 "server: " + String.join(",", names.endpoints()) + "\nca: ca.pem\ntokenFile: " + TOKEN + "\n");
         secrets.write(names.cluster(), names.admin(), admin, Optional.empty());
-        return Digest.of(token.strip());
+        return Tokens.sha256Hex(token.strip());
     }
 
     /** The authority as last written; empty if its Secret is absent or not usable. */

@@ -18,7 +18,7 @@ import java.util.Optional;
 public final class JobImports {
     private JobImports() {}
 
-    /** What the origin is told about a dispatch. */
+    /** The report on a dispatch for its origin. */
     public static DispatchReport report(ClusterState state, String origin, String dispatchId) {
         return RegionTable.imported(state, origin, dispatchId)
                 .map(record -> copy(state, record)

@@ -109,8 +109,7 @@ public final class RegionKind extends ResourceKind<Region> {
         }
         return after.jobs().stream()
                 .map(JobEntry::job)
-                .filter(job -> JobGates.isRemote(job)
-                        && job.getStatus().getRouting().getRegion().equals(region.getName()))
+                .filter(job -> JobGates.isSentTo(job, region.getName()))
                 .findFirst()
                 .map(job -> rejected(
                         ErrorCode.ERROR_CODE_ILLEGAL_STATE,

@@ -30,7 +30,7 @@ final class PmiExchange implements AutoCloseable {
     private static final int GREETING_MILLIS = 10_000;
     private static final int SECRET_BYTES = 16;
     private static final int NODE_DIGITS = 6;
-    /** The longest value that PMI's clients are told to expect. */
+    /** The longest value that the PMI server announces to its clients. */
     private static final int VALUE_CHARS_MAX = 1_023;
 
     private final CliContext context;

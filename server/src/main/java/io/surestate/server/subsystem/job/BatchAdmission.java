@@ -8,6 +8,7 @@ import io.surestate.api.ElementName;
 import io.surestate.api.IndexSet;
 import io.surestate.api.LabelSelector;
 import io.surestate.api.Names;
+import io.surestate.api.StagedFiles;
 import io.surestate.api.TaskSizes;
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.limits.JobLimits;
@@ -166,7 +167,7 @@ final class BatchAdmission {
         if (spec.getRegionsCount() > 0) {
             return FeatureLevels.REGIONS;
         }
-        if (spec.getNotifyCount() > 0 || spec.getGroupsList().stream().anyMatch(StagingAdmission::isStaged)) {
+        if (spec.getNotifyCount() > 0 || StagedFiles.areNeededBy(spec)) {
             return FeatureLevels.STAGING_AND_WEBHOOKS;
         }
         if (spec.getGroupsList().stream().anyMatch(group -> group.getPoolsCount() > 0)) {

@@ -5,6 +5,7 @@ import io.surestate.api.DependencyKind;
 import io.surestate.api.ElementName;
 import io.surestate.api.ImageReference;
 import io.surestate.api.Names;
+import io.surestate.api.StagedFiles;
 import io.surestate.api.limits.StagingLimits;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobInput;
@@ -22,13 +23,9 @@ import java.util.stream.Collectors;
 final class StagingAdmission {
     private StagingAdmission() {}
 
-    static boolean isStaged(TaskGroup group) {
-        return !group.getUpload().isEmpty() || group.getInputsCount() > 0;
-    }
-
     /** Tasks with such files start in their own directory. */
     static void admit(TaskGroup.Builder group) {
-        if (!isStaged(group.build())) {
+        if (!StagedFiles.areNeededBy(group)) {
             return;
         }
         String at = "groups." + group.getName();

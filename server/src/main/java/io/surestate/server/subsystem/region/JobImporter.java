@@ -3,6 +3,7 @@ package io.surestate.server.subsystem.region;
 import io.surestate.api.JobGates;
 import io.surestate.api.Names;
 import io.surestate.api.Roles;
+import io.surestate.api.StagedFiles;
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.EstimateJobRequest;
@@ -101,7 +102,7 @@ public record JobImporter(
                 .orElseThrow(() -> Problems.invalid(Names.message(
                         "tenant", sent.getTenant(), "one of the tenants of region " + origin.getName() + " there")));
         JobSpec spec = sent.getSpec();
-        if (spec.getRegionsCount() > 0 || spec.hasArray() || spec.hasDependencies() || RegionAdmission.isStaged(spec)) {
+        if (spec.getRegionsCount() > 0 || spec.hasArray() || spec.hasDependencies() || StagedFiles.areNeededBy(spec)) {
             throw Problems.invalid(
                     "regions, array, dependencies, upload or inputs: set (expected: none in a job of a peer)");
         }

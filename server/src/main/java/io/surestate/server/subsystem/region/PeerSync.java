@@ -81,9 +81,7 @@ final class PeerSync {
     }
 
     private Stream<Job> sent(ClusterState state) {
-        return jobs.apply(state)
-                .filter(job -> JobGates.isRemote(job)
-                        && job.getStatus().getRouting().getRegion().equals(region));
+        return jobs.apply(state).filter(job -> JobGates.isSentTo(job, region));
     }
 
     void poll() {
@@ -158,7 +156,7 @@ final class PeerSync {
 
     /** The peer may have started any of the jobs, so they all stay committed to it. */
     private CompletableFuture<Boolean> failed(List<Job> open, Throwable failure) {
-        error = Router.message(failure).replace("region " + region + ": ", "");
+        error = Router.message(region, failure);
         urgent |= !open.isEmpty();
         return CompletableFuture.completedFuture(false);
     }

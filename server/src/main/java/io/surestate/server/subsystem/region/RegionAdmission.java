@@ -1,6 +1,7 @@
 package io.surestate.server.subsystem.region;
 
 import io.surestate.api.Names;
+import io.surestate.api.StagedFiles;
 import io.surestate.api.limits.RegionLimits;
 import io.surestate.api.v1.DataLocation;
 import io.surestate.api.v1.JobSpec;
@@ -44,14 +45,9 @@ final class RegionAdmission {
             }
             Problems.range("data.size", data.getSizeBytes(), 1, DATA_BYTES_MAX);
         }
-        if (isStaged(spec) || !spec.getScheduler().equals(Names.SCHEDULER_DEFAULT)) {
+        if (StagedFiles.areNeededBy(spec) || !spec.getScheduler().equals(Names.SCHEDULER_DEFAULT)) {
             throw Problems.invalid("regions: set (expected: not with upload, inputs or an external scheduler)");
         }
-    }
-
-    static boolean isStaged(JobSpec spec) {
-        return spec.getGroupsList().stream()
-                .anyMatch(group -> !group.getUpload().isEmpty() || group.getInputsCount() > 0);
     }
 
     /** @param encrypted whether this cluster has TLS */

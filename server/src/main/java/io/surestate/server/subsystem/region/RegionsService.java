@@ -145,8 +145,7 @@ final class RegionsService extends RegionsGrpc.RegionsImplBase {
                 ? view.state().jobs().stream().map(JobEntry::job)
                 : Stream.of(scope.require(view, request.getJob()));
         ReportDispatches.Builder command = ReportDispatches.newBuilder();
-        jobs.filter(job -> JobGates.isRemote(job)
-                        && job.getStatus().getRouting().getRegion().equals(request.getName()))
+        jobs.filter(job -> JobGates.isSentTo(job, request.getName()))
                 .forEach(job -> command.addEntriesBuilder()
                         .setJobUid(job.getUid())
                         .getReportBuilder()

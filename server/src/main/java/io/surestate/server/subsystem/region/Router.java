@@ -145,7 +145,7 @@ final class Router {
         return (obstacle.isEmpty()
                         ? at.estimate(request.build())
                         : CompletableFuture.completedFuture(refusal(obstacle)))
-                .exceptionally(failure -> refusal(message(failure).replace("region " + region.getName() + ": ", "")))
+                .exceptionally(failure -> refusal(message(region.getName(), failure)))
                 .thenApply(answer -> new RegionScores.Estimate(
                         region, answer, peer.map(PeerSync::latencyMillis).orElse(0L)));
     }
@@ -189,6 +189,11 @@ final class Router {
 
     private static EstimateJobResponse refusal(String why) {
         return EstimateJobResponse.newBuilder().setRefusal(why).build();
+    }
+
+    /** For a place that names the region already. */
+    static String message(String region, Throwable failure) {
+        return message(failure).replace("region " + region + ": ", "");
     }
 
     static String message(Throwable failure) {

@@ -78,8 +78,9 @@ record StagedTask(StateView view, Job job, TaskGroup group) {
         if (!found.job().getSpec().hasArray()) {
             return tasksOf(position, found, input.getName());
         }
-        Problems.range("elements of " + input.getName(), indices(found.job()).size(), 1, StagingLimits.SOURCES_MAX);
-        List<JobLookup.Found> succeeded = indices(found.job()).stream()
+        IndexSet indices = IndexSet.parse(found.job().getSpec().getArray().getIndices());
+        Problems.range("elements of " + input.getName(), indices.size(), 1, StagingLimits.SOURCES_MAX);
+        List<JobLookup.Found> succeeded = indices.stream()
                 .mapToObj(index -> find(new ElementName(input.getJob(), index).toString()))
                 .filter(element -> element.job().getStatus().getPhase() == JobPhase.JOB_PHASE_SUCCEEDED)
                 .toList();
@@ -93,10 +94,6 @@ record StagedTask(StateView view, Job job, TaskGroup group) {
                         position,
                         element,
                         input.getName() + "/" + element.job().getElement().getIndex()));
-    }
-
-    private static IndexSet indices(Job array) {
-        return IndexSet.parse(array.getSpec().getArray().getIndices());
     }
 
     static Stream<InputSource> tasksOf(int position, JobLookup.Found found, String directory) {
