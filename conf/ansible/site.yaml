@@ -1,4 +1,12 @@
 # Installs, configures or upgrades a cluster: ansible-playbook -i INVENTORY site.yaml
+# With localhost, this play also runs if no group matches, which Ansible would report as a success.
+- name: Check the inventory
+  hosts: surestate_servers:surestate_agents:localhost
+  gather_facts: false
+  any_errors_fatal: true
+  tasks:
+    - ansible.builtin.import_role: {name: surestate, tasks_from: check}
+
 - name: Prepare the cluster
   hosts: surestate_servers
   gather_facts: false

@@ -1,12 +1,3 @@
-- name: Check the inventory
-  run_once: true
-  ansible.builtin.assert:
-    quiet: true
-    that:
-      - groups.surestate_servers | length in [1, 3, 5]
-      - surestate_version is defined and surestate_packages is defined
-    fail_msg: The group surestate_servers needs 1, 3 or 5 hosts, and surestate_version and surestate_packages must be set.
-
 - name: Look for data
   ansible.builtin.stat: {path: /var/lib/surestate/identity, get_checksum: false}
   register: surestate_data
@@ -41,6 +32,10 @@
              + groups.surestate_servers | map('extract', surestate_hosts) | map('regex_replace', '^', '--host=') | list }}
         creates: "{{ surestate_cluster_dir }}/cluster.yaml"
       environment: {SSCTL_CONFIG: ""}
+
+    - name: Record the servers of the first run
+      when: surestate_is_new
+      ansible.builtin.copy: {content: "{{ surestate_server_list }}", dest: "{{ surestate_first_servers }}", mode: "0600"}
 
     - name: Create the files of the agents
       ansible.builtin.command:

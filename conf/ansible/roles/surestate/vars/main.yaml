@@ -26,3 +26,6 @@ surestate_hosts: >-
   {%- set _ = hosts.update({name: name ~ '=' ~ hostvars[name].surestate_address | default(hostvars[name].ansible_host | default(name))}) -%}
   {%- endfor -%}
   {{ hosts }}
+surestate_server_list: "{{ groups.surestate_servers | map('extract', surestate_hosts) | sort | join(' ') }}"
+# The list of the first run, as the inventory spelled it; cluster.yaml has normalized addresses.
+surestate_first_servers: "{{ surestate_cluster_dir }}/first-servers"

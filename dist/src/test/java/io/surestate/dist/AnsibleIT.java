@@ -58,7 +58,7 @@ class AnsibleIT {
                 .orElseThrow()
                 .substring(0, 2);
 
-        assertThat(play(VERSION).output().lines().filter(line -> line.contains("changed=")))
+        assertThat(play(VERSION).output().lines().filter(line -> line.matches("h\\d .*changed=.*")))
                 .hasSize(3)
                 .allMatch(line -> line.contains("changed=0") && line.contains("failed=0"));
 
@@ -97,7 +97,7 @@ class AnsibleIT {
         run(tool("exec 4 test -s /usr/lib/surestate/lib/surestated.jsa"));
         Shell.Result second = play(VERSION);
         assertThat(second.exit()).isZero();
-        assertThat(second.output()).contains("changed=0");
+        assertThat(second.output()).containsPattern("h4 .*changed=0");
         assertThat(play("0.2.0").output()).contains("has a newer version").doesNotContain("changed: ");
 
         run(tool("exec 4 rpm -e surestate-agent surestate-server surestate-cli surestate-common"));
