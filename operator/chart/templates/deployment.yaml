@@ -1,3 +1,6 @@
+{{- if not (regexMatch "^([^/@ ]+/)*[a-z0-9][-_.a-z0-9]*$" .Values.image) }}
+{{- fail (printf "image: %s (expected: --set image=REGISTRY/surestate, without a scheme, tag or digest)" (default "absent" .Values.image)) }}
+{{- end }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -22,7 +25,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: operator
-          image: {{ printf "%s:%s" (required "image: absent (expected: --set image=REGISTRY/surestate, without a tag)" .Values.image) .Chart.AppVersion | quote }}
+          image: {{ printf "%s:%s" .Values.image .Chart.AppVersion | quote }}
           command: [surestate-operator]
           env:
             - {name: SURESTATE_IMAGE, value: {{ quote .Values.image }}}

@@ -39,8 +39,7 @@ final class Site implements AutoCloseable {
     static final String PREVIOUS = "0.2.0";
 
     private static final Path HOME = Path.of("target/kubernetes").toAbsolutePath();
-    private static final Path BIN =
-            Path.of(System.getenv().getOrDefault("SURESTATE_FRAMEWORKS", "absent"), "kubernetes/bin");
+    static final Path BIN = Path.of(System.getenv().getOrDefault("SURESTATE_FRAMEWORKS", "absent"), "kubernetes/bin");
     private static final Path RELEASED = Path.of(
                     System.getenv().getOrDefault("SURESTATE_RELEASES", "../testkit/target/released"))
             .resolve("010e0aa4/dist/target/surestate")
