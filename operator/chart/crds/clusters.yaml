@@ -38,6 +38,10 @@ spec:
                 image:
                   description: The repository of the image, without a tag. By default, that of the Helm chart.
                   type: string
+                  maxLength: 255
+                  x-kubernetes-validations:
+                    - rule: self.matches('^([^/@ ]+/)*[a-z0-9][-_.a-z0-9]*$')
+                      message: must be a repository without a scheme, tag or digest; spec.version is the tag
                 imagePullSecrets:
                   type: array
                   items:
@@ -55,7 +59,13 @@ spec:
                   type: object
                   default: {}
                   properties:
-                    size: {type: string, default: 20Gi}
+                    size:
+                      type: string
+                      default: 20Gi
+                      maxLength: 32
+                      x-kubernetes-validations:
+                        - rule: isQuantity(self) && quantity(self).isGreaterThan(quantity('0'))
+                          message: must be a positive quantity, such as 20Gi
                     className: {type: string}
                   x-kubernetes-validations:
                     - {rule: self == oldSelf, message: cannot be changed}
@@ -76,7 +86,17 @@ spec:
                   type: object
                   properties:
                     config: {description: "Keys of surestated.yaml.", type: object, x-kubernetes-preserve-unknown-fields: true}
-                    podTemplate: {description: "Merged into the pod template, whose container is named server.", type: object, x-kubernetes-preserve-unknown-fields: true}
+                    podTemplate:
+                      description: Merged into the pod template, whose container is named server.
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                      properties:
+                        metadata:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                          properties:
+                            labels: {type: object, additionalProperties: {type: string}}
+                            annotations: {type: object, additionalProperties: {type: string}}
                 agent:
                   description: Without it, no agents run.
                   type: object
@@ -97,7 +117,17 @@ spec:
                           level: {type: string}
                           nodeLabel: {type: string}
                     config: {description: "Keys of surestate-agent.yaml.", type: object, x-kubernetes-preserve-unknown-fields: true}
-                    podTemplate: {description: "Merged into the pod template, whose container is named agent.", type: object, x-kubernetes-preserve-unknown-fields: true}
+                    podTemplate:
+                      description: Merged into the pod template, whose container is named agent.
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                      properties:
+                        metadata:
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                          properties:
+                            labels: {type: object, additionalProperties: {type: string}}
+                            annotations: {type: object, additionalProperties: {type: string}}
                 backup:
                   type: object
                   required: [claimName]

@@ -162,6 +162,39 @@ class OperatorIT {
     }
 
     @Test
+    @Order(3)
+    void theApiServerRefusesAMalformedCluster() {
+        Map.of(
+                        "image: 'surestate:0.3.0'", "without a scheme, tag or digest",
+                        "storage: {size: 20GB}", "such as 20Gi",
+                        "storage: {size: '0'}", "such as 20Gi",
+                        "server: {podTemplate: {metadata: {annotations: [a]}}}", "must be of type object",
+                        "agent: {nodeSelector: {}, podTemplate: {metadata: a}}", "must be of type object",
+                        "replicas: 3", "unknown field")
+                .forEach((field, message) -> assertThatThrownBy(() -> site.apply(
+                                "SurestateCluster", "wrong", "{version: " + Site.CURRENT + ", " + field + "}"))
+                        .hasMessageContaining(message));
+    }
+
+    @Test
+    @Order(3)
+    void aMalformedJobIsAConditionAndRunsOnceItIsCorrected() {
+        site.apply("SurestateJob", "stray", "{clusterName: mian, command: [echo]}");
+        assertThat(site.awaitReason(SurestateJob.class, "stray", "Synced", "ClusterNotFound"))
+                .contains("mian");
+        Map.of("comand", "[echo]", "labels", "3", "name", "other").forEach((key, value) -> {
+            site.apply("SurestateJob", "typo", "{clusterName: main, command: [echo], " + key + ": " + value + "}");
+            assertThat(site.awaitReason(SurestateJob.class, "typo", "Synced", "InvalidSpec"))
+                    .contains(key);
+        });
+
+        site.apply("SurestateJob", "typo", "{clusterName: main, command: [echo]}");
+
+        site.awaitReason(SurestateJob.class, "typo", "Complete", "Succeeded");
+        site.kubectl("delete surestatejob stray typo --timeout=3m");
+    }
+
+    @Test
     @Order(4)
     void aConfigurationThatStopsAServerStopsOnlyOneAndCanBeTakenBack() {
         List<String> pods = serverPods();
@@ -200,6 +233,10 @@ class OperatorIT {
 
         site.kubelet.killAt(this::isStep);
         site.change("{'servers':3}");
+        // The operator restarts after each of six steps, which is too much for one wait on a busy machine.
+        for (String server : List.of("main-server-4", "main-server-3")) {
+            eventually().until(() -> !voters().contains(server));
+        }
         site.awaitReason("Ready", "Reconciled");
 
         assertThat(voters()).containsExactlyInAnyOrder("main-server-0", "main-server-1", "main-server-2");
