@@ -32,7 +32,7 @@ import picocli.CommandLine.Command;
         preprocessor = SlurmCommand.RawArguments.class,
         description = {
             "Start tasks on the nodes of the surrounding sbatch job, or else as a new job.",
-            "Options: those of sbatch, and -l, -K, -W, -r, --overlap, --gpu-bind=none, --jobid, --pty, --mpi, --het-group. A colon separates components."
+            "Options: those of sbatch, and -l, -K, -W, -r, --overlap, --gpu-bind=none, --jobid, --pty, --mpi, --het-group. A colon before options such as -n and another command separates components."
         },
         footer = {"", "Examples:", "  ssctl slurm srun -N 2 -l hostname", "  ssctl slurm srun --gres=gpu:1 --pty bash"})
 final class Srun extends SlurmCommand {
@@ -56,7 +56,7 @@ final class Srun extends SlurmCommand {
 
     @Override
     int run(List<String> words) {
-        SlurmOptions options = Components.parseStep(words);
+        SlurmOptions options = Components.parseStep(words, context.environment().containsKey("SLURM_HET_SIZE"));
         if (options.has("surestate-components")) {
             JobAllocation.find(context.environment())
                     .ifPresent(job ->
@@ -184,6 +184,9 @@ final class Srun extends SlurmCommand {
         List<String> words = new ArrayList<>();
         for (int at = 0; at < components.size(); at++) {
             SlurmOptions component = components.get(at);
+            if (components.size() > 1) {
+                words.add("--het-group=" + at);
+            }
             (at == 0 ? STEP_OPTIONS : List.of("gpu-bind"))
                     .forEach(name -> component
                             .get(name)

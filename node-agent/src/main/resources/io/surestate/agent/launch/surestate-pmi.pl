@@ -155,10 +155,10 @@ sub rank_ended {
     $self->check_barrier;
 }
 
-# Open MPI does not speak PMI-1. Version 4 then fails, but version 5 only warns and runs each task as rank 0 of 1.
+# Open MPI does not speak PMI-1. It fails on the variables of srun's SingletonGuard, with a message that lacks the remedy.
 sub read_errors {
     my ($self, $text) = @_;
-    $self->abort(1, $OPEN_MPI_ADVICE) if $text =~ /^(?:No PMIx server was reachable, but|The application appears to have been direct launched)/m;
+    $self->abort(1, $OPEN_MPI_ADVICE) if $text =~ /^(?:PMIx_Init failed for the following reason|No PMIx server was reachable, but|The application appears to have been direct launched)/m;
 }
 
 sub abort {

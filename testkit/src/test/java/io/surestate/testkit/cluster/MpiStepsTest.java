@@ -60,9 +60,11 @@ class MpiStepsTest extends TwoNodeSlurm {
         assertThat(batch("#SBATCH -N2\n" + load(mpi) + """
                 srun ./wrapper || echo failed
                 grep -m1 -o 'start it with srun --mpi=pmix' errors.out
+                srun sh -c './wrapper 2>/dev/null' || echo failed unheard
                 srun --mpi=none ./wrapper && echo alone
+                srun --mpi=pmix -o task-%t echo no MPI && cat task-1
                 """))
-                .containsExactly("failed", "start it with srun --mpi=pmix", "alone");
+                .containsExactly("failed", "start it with srun --mpi=pmix", "failed unheard", "alone", "no MPI");
     }
 
     @Test

@@ -61,9 +61,11 @@ public final class Components {
 
     /**
      * For srun: {@code OPTIONS [COMMAND] [: OPTIONS [COMMAND]]...}. A component without a command runs the next one's.
-     * A colon is an argument after {@code --}, and after a command if no component follows it.
+     * A colon is an argument after {@code --}, and after a command unless {@link StepSeparator} says otherwise.
+     *
+     * @param heterogeneousJob whether srun is called in one
      */
-    public static SlurmOptions parseStep(List<String> words) {
+    public static SlurmOptions parseStep(List<String> words, boolean heterogeneousJob) {
         List<SlurmOptions> all = new ArrayList<>();
         List<String> rest = words;
         while (true) {
@@ -73,11 +75,16 @@ public final class Components {
             int start = rest.size() - operands.size();
             int colon = IntStream.range(0, operands.size())
                     .filter(at -> operands.get(at).equals(SEPARATOR))
-                    .filter(at -> at == 0 || isComponent(operands.subList(at + 1, operands.size())))
+                    .filter(at -> at == 0
+                            || StepSeparator.isAt(operands, at, heterogeneousJob && !component.has("het-group")))
                     .findFirst()
                     .orElse(-1);
             if (colon < 0 || (start > 0 && rest.get(start - 1).equals("--"))) {
                 break;
+            }
+            if (start + colon == 0 && !heterogeneousJob) {
+                throw CliException.usage(
+                        "component " + (all.size() - 1) + ": empty (expected: options or a command before the colon)");
             }
             component.clearOperands();
             operands.subList(0, colon).forEach(component::addOperand);
@@ -90,14 +97,6 @@ public final class Components {
         }
         all.stream().skip(1).forEach(all.get(0)::addComponent);
         return all.get(0);
-    }
-
-    private static boolean isComponent(List<String> words) {
-        try {
-            return !SbatchOptions.SRUN.parseUntilOperand(words).operands().isEmpty();
-        } catch (CliException optionOfTheProgram) {
-            return false;
-        }
     }
 
     /** Gives the later components what they share with the first. */

@@ -6,6 +6,7 @@ import io.surestate.api.v1.Resources;
 import io.surestate.api.v1.TaskGroup;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -14,9 +15,6 @@ import java.util.stream.Stream;
  * that start steps, so it holds one script, or one task of srun.
  */
 public record ContainerJob(SlurmOptions options, Submitter submitter) {
-    /** A value of {@code PMI_FD} that is no open file. */
-    public static final String NO_PMI_SOCKET = "999999";
-
     static final String OPTIONS = """
     container-image= container-mounts= container-workdir= container-mount-home no-container-mount-home container-writable
     no-container-remap-root container-entrypoint no-container-entrypoint image-pull-secret=
@@ -85,11 +83,12 @@ public record ContainerJob(SlurmOptions options, Submitter submitter) {
             group.getTopologyBuilder().setSpread("node").setMaxPerDomain(perNode);
         }
         if (tasks > 1 && !options.has("pty") && !options.get("mpi").orElse("").equalsIgnoreCase("none")) {
-            // Containers have no PMI server. With these, MPI fails or warns instead of running each task as rank 0.
-            group.addEnvBuilder().setName("PMI_FD").setValue(NO_PMI_SOCKET);
-            group.addEnvBuilder().setName("SLURM_STEP_ID").setValue("0");
+            // Containers have no PMI server.
+            Map<String, String> guard = SingletonGuard.variables(0);
+            group.getEnvList().forEach(exported -> guard.remove(exported.getName()));
+            guard.forEach((name, value) -> group.addEnvBuilder().setName(name).setValue(value));
             if (options.has("mpi")) {
-                submitter.warn("--mpi: tasks in containers cannot use MPI");
+                submitter.warn("--mpi: tasks in containers cannot use MPI, and fail in MPI_Init");
             }
         }
         apply(group.setCount(tasks).setLeader(false), command);

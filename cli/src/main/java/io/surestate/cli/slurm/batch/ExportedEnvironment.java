@@ -21,7 +21,7 @@ public final class ExportedEnvironment {
             "(SURESTATE|SSCTL|SLURMD?|SSH|XDG_SESSION)_.*|_|PWD|OLDPWD|SHLVL|HOSTNAME|HOME|USER|LOGNAME|TMPDIR|DISPLAY|XDG_RUNTIME_DIR|DBUS_SESSION_BUS_ADDRESS|KRB5CCNAME|LS_COLORS|.*_VISIBLE_DEVICES");
     /** What the agent gave to the job from which this one is submitted. */
     private static final Pattern OF_PARENT_JOB = Pattern.compile(
-            "(OMPI|PRTE)_MCA_(plm.*|ras|.*_hostfile)|(HYDRA|CUDA_MPS|PET)_.*|MASTER_(ADDR|PORT)|(LOCAL_|NODE_|GROUP_)?(RANK|WORLD_SIZE)|JAX_(COORDINATOR_ADDRESS|LOCAL_DEVICE_IDS)|JOB_COMPLETION_INDEX");
+            "(OMPI|PRTE)_MCA_(plm.*|ras|.*_hostfile)|(HYDRA|CUDA_MPS|PET)_.*|PMI_(FD|RANK|SIZE)|PMIX_(NAMESPACE|RANK)|MASTER_(ADDR|PORT)|(LOCAL_|NODE_|GROUP_)?(RANK|WORLD_SIZE)|JAX_(COORDINATOR_ADDRESS|LOCAL_DEVICE_IDS)|JOB_COMPLETION_INDEX");
 
     private static final Pattern SECRET_NAME =
             Pattern.compile("(?i).*(TOKEN|PASSWORD|PASSWD|PASSPHRASE|_PASS|_PWD|_PAT|_JWT|_KEY|APIKEY|SECRET)");

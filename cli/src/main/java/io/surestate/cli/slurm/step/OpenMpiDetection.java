@@ -47,7 +47,7 @@ final class OpenMpiDetection {
                 .flatMap(entry -> Stream.of("mpirun", "mpirun.openmpi").map(entry::resolve))
                 .filter(Files::isExecutable)
                 .toList();
-        if (binary && OPEN_MPI.matcher(head).find()) {
+        if (namesOpenMpi(head)) {
             for (Path launcher : launchers) {
                 // It may be a site's wrapper, which has nothing beside it.
                 if (isOpenMpi(launcher) || !Files.exists(launcher.resolveSibling("mpiexec.hydra"))) {
@@ -70,6 +70,16 @@ final class OpenMpiDetection {
             }
         }
         return Optional.empty();
+    }
+
+    /** Whether the program certainly uses Open MPI. */
+    boolean isLinked(String program) throws IOException {
+        Optional<Path> file = find(program);
+        return file.isPresent() && namesOpenMpi(head(file.get()));
+    }
+
+    private static boolean namesOpenMpi(String head) {
+        return head.startsWith("ELF", 1) && OPEN_MPI.matcher(head).find();
     }
 
     /** Whether Python is given a script, a module or a command that uses mpi4py. */

@@ -1,8 +1,8 @@
 package io.surestate.cli.slurm.step;
 
 import io.surestate.cli.CliException;
-import io.surestate.cli.slurm.batch.ContainerJob;
 import io.surestate.cli.slurm.batch.ExportedEnvironment;
+import io.surestate.cli.slurm.batch.SingletonGuard;
 import io.surestate.cli.slurm.batch.SlurmOptions;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -106,7 +106,7 @@ record OpenMpiLaunch(List<StepPart> parts, List<Slots.Share> shares, int number)
                 .collect(Collectors.joining(" "));
         List<String> words = new ArrayList<>(List.of("-n", Integer.toString(tasks), "sh", "-c", RANK, nodes));
         // A program that uses MPICH after all fails on it, instead of running alone.
-        words.add("PMI_FD=" + ContainerJob.NO_PMI_SOCKET);
+        words.add("PMI_FD=" + SingletonGuard.NO_PMI_SOCKET);
         // The daemons on other nodes are started without Slurm's variables.
         new TreeMap<>(new StepPlan(part, shares, number).environment(firstNode)).forEach((name, value) -> {
             if (name.matches("SLURM_(?!PROCID|LOCALID|NODEID|GTIDS|TASK_PID|[CG]PUS_ON_NODE|BASH_FUNC_)\\w+")) {

@@ -101,12 +101,22 @@ public final class Step {
         if (single || mpi.equals("none")) {
             return runTasks(parts, shares, number, Optional.empty());
         }
+        OpenMpiDetection detection = new OpenMpiDetection(job.variable("PATH"), plan.directory());
         for (StepPart part : parts) {
-            Optional<String> launcher = new OpenMpiDetection(job.variable("PATH"), plan.directory())
-                    .launcherFor(part.options().operands(), mpi);
+            Optional<String> launcher = detection.launcherFor(part.options().operands(), mpi);
             if (launcher.isPresent()) {
                 OpenMpiLaunch launch = new OpenMpiLaunch(parts, shares, number);
-                launch.check(components.all(), this::warn);
+                try {
+                    launch.check(components.all(), this::warn);
+                } catch (CliException unsupported) {
+                    if (detection.isLinked(part.options().operands().get(0))) {
+                        throw unsupported;
+                    }
+                    // Many scripts give --mpi=pmix to programs that use no MPI.
+                    warn("starting the tasks without mpirun, so they fail if they use Open MPI: "
+                            + unsupported.getMessage());
+                    break;
+                }
                 plan.truncateFiles();
                 Process started =
                         launch.command(launcher.get(), directory(number)).start();

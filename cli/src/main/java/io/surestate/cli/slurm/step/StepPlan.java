@@ -3,10 +3,10 @@ package io.surestate.cli.slurm.step;
 import com.google.protobuf.ByteString;
 import io.surestate.api.HostRanges;
 import io.surestate.cli.slurm.batch.CallerLimits;
-import io.surestate.cli.slurm.batch.ContainerJob;
 import io.surestate.cli.slurm.batch.ExportedEnvironment;
 import io.surestate.cli.slurm.batch.FileNames;
 import io.surestate.cli.slurm.batch.SbatchOptions;
+import io.surestate.cli.slurm.batch.SingletonGuard;
 import io.surestate.cli.slurm.batch.SlurmOptions;
 import io.surestate.cli.slurm.batch.TaskCounts;
 import io.surestate.cli.slurm.batch.Times;
@@ -27,7 +27,8 @@ import java.util.stream.Stream;
 /** Describes a step's tasks on each node, in the format of the agent's {@code surestate-step}. Immutable. */
 final class StepPlan {
     /** Those of a surrounding step, which mean nothing in this one. */
-    static final Set<String> PMI_VARIABLES = Set.of("PMI_FD", "PMI_RANK", "PMI_SIZE", "SLURM_STEP_ID");
+    static final Set<String> PMI_VARIABLES =
+            Set.of("PMI_FD", "PMI_RANK", "PMI_SIZE", "PMIX_NAMESPACE", "PMIX_RANK", "SLURM_STEP_ID");
 
     private final JobAllocation job;
     private final SlurmOptions options;
@@ -78,9 +79,8 @@ final class StepPlan {
         fields.add("limits " + limits.propagated(options));
         environment(node).forEach((name, value) -> fields.add("variable " + name + "=" + value));
         if (!pmi.isEmpty()) {
-            // An agent without a PMI server keeps this PMI_FD, on which MPICH fails. Open MPI 4 fails on the step's id.
-            Stream.of("PMI_FD=" + ContainerJob.NO_PMI_SOCKET, "PMI_SIZE=" + tasks, "SLURM_STEP_ID=" + id)
-                    .forEach(variable -> fields.add("variable " + variable));
+            SingletonGuard.variables(id).forEach((name, value) -> fields.add("variable " + name + "=" + value));
+            fields.add("variable PMI_SIZE=" + tasks);
         }
         for (int local = 0; local < shares.get(node).tasks(); local++) {
             addRank(fields, node, local);

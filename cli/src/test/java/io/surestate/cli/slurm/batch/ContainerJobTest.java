@@ -59,6 +59,9 @@ class ContainerJobTest {
         assertThat(group.getResources().getDevices(0).getCount()).isEqualTo(2);
         assertThat(group.getDeviceSharing()).isEqualTo(DeviceSharing.DEVICE_SHARING_ALL);
         assertThat(group.getCommandList()).containsExactly("train");
+        assertThat(group.getEnvList())
+                .extracting(EnvVar::getName)
+                .contains("PMI_FD", "SLURM_STEP_ID", "PMIX_NAMESPACE");
     }
 
     @ParameterizedTest
