@@ -88,6 +88,12 @@ public final class Dev implements Callable<Integer> {
             description = "Run N such clusters as peer regions, 10 ports apart; at most 4. Default: 1.")
     private int regions = 1;
 
+    @Option(
+            names = "--allow-webhook",
+            paramLabel = "URL",
+            description = "Let jobs notify this URL and those below it, such as http://127.0.0.1:8000. Repeatable.")
+    private List<String> webhooks = new ArrayList<>();
+
     public Dev(CliContext context, Connection connection) {
         this.context = context;
         this.connection = connection;
@@ -121,7 +127,8 @@ public final class Dev implements Callable<Integer> {
                             List.of(servers.get(region)),
                             nodes(own),
                             Timeouts.ordinary(),
-                            "")));
+                            ""),
+                    webhooks));
         }
         ShutdownHook shutdown = new ShutdownHook(() -> {
             context.out().println("Stopping.");
@@ -195,7 +202,11 @@ public final class Dev implements Callable<Integer> {
             until.found("a ready node", READY_MAX, () -> status(session).filter(seen -> seen.getNodesReady() > 0));
             String seconds = String.format(Locale.ROOT, "%.1f", (context.time().millis() - begun) / 1000.0);
             String command = connection.commandFor(server.endpoint());
-            context.out().println("Surestate is ready after " + seconds + " s: one server, one node.");
+            context.out()
+                    .println("Surestate is ready after " + seconds + " s: one server, one node"
+                            + (regions == 1
+                                    ? "."
+                                    : " in each region. These are the addresses of " + DevRegions.name(0) + ":"));
             context.out().println();
             context.out().println("  clients   " + server.endpoint());
             context.out().println("  console   http://127.0.0.1:" + server.httpPort() + "/ui");

@@ -30,6 +30,7 @@ public final class LocalCluster implements AutoCloseable {
 
     private final Installation installation;
     private final Plan plan;
+    private final List<String> webhooks;
     private final Map<String, ChildProcess> children = new LinkedHashMap<>();
     private boolean closed;
 
@@ -99,6 +100,12 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     public LocalCluster(Installation installation, Plan plan) {
+        this(installation, plan, List.of());
+    }
+
+    /** @param webhooks the servers' {@code webhooks.allow} */
+    public LocalCluster(Installation installation, Plan plan, List<String> webhooks) {
+        this.webhooks = List.copyOf(webhooks);
         this.installation = installation;
         this.plan = plan;
     }
@@ -120,6 +127,7 @@ public final class LocalCluster implements AutoCloseable {
                 server.directory().resolve("surestated.yaml"),
                 LocalConfigs.server(plan.clusterId(), server, plan.servers(), plan.timing(), used)
                         + LocalConfigs.poolProviders(plan.nodes())
+                        + LocalConfigs.webhooks(webhooks)
                         + LocalConfigs.secretKeys(
                                 SecretKeyFile.create(server.directory().resolveSibling(SecretKeyFile.NAME)))
                         + plan.security()

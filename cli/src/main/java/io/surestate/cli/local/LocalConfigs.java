@@ -79,6 +79,14 @@ final class LocalConfigs {
         return providers.isEmpty() ? "" : "poolProviders: [" + providers + "]\n";
     }
 
+    static String webhooks(List<String> allowed) {
+        return allowed.isEmpty()
+                ? ""
+                : allowed.stream()
+                        .map(LocalConfigs::quoted)
+                        .collect(Collectors.joining(", ", "webhooks: {allow: [", "]}\n"));
+    }
+
     static String secretKeys(Path file) {
         return "secretKeyFile: " + quoted(file.toAbsolutePath().toString()) + "\n";
     }

@@ -32,7 +32,8 @@ class LocalClusterTest {
         LocalNode node = new LocalNode("n1", directory.resolve("n1"), "0", "1Gi", "");
         return new LocalCluster(
                 installation,
-                new LocalCluster.Plan("test", directory, List.of(server), List.of(node), Timeouts.quick(), "here"));
+                new LocalCluster.Plan("test", directory, List.of(server), List.of(node), Timeouts.quick(), "here"),
+                List.of("http://127.0.0.1:8000"));
     }
 
     @Test
@@ -91,5 +92,15 @@ class LocalClusterTest {
     @Test
     void givesOutDifferentFreePorts() {
         assertThat(FreePorts.take(9)).doesNotHaveDuplicates().allMatch(FreePorts::isFree);
+    }
+
+    @Test
+    void allowsTheGivenWebhooks() throws IOException {
+        LocalCluster cluster = cluster(installation("exit", "exit"));
+        cluster.start();
+        cluster.close();
+        assertThat(directory.resolve("s1/surestated.yaml"))
+                .content()
+                .containsPattern("webhooks: \\{allow: \\[.http://127.0.0.1:8000.]}");
     }
 }
