@@ -1,5 +1,7 @@
 package io.surestate.cli.job;
 
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.RequeueJobRequest;
 import io.surestate.cli.CliContext;
@@ -8,6 +10,7 @@ import io.surestate.cli.connect.ClusterCommand;
 import io.surestate.cli.connect.Connection;
 import io.surestate.cli.connect.Session;
 import io.surestate.cli.input.RequestIdOption;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -45,9 +48,15 @@ public final class JobRequeue extends ClusterCommand {
                 .setJob(job)
                 .setHold(hold)
                 .build();
-        String name =
-                session.call(JobsGrpc.getRequeueJobMethod(), request).getJob().getName();
-        context.out().println(name + (hold ? " requeued and held" : " requeued"));
+        Job after = session.call(JobsGrpc.getRequeueJobMethod(), request).getJob();
+        if (Set.of(JobPhase.JOB_PHASE_PENDING, JobPhase.JOB_PHASE_NOMINATED)
+                .contains(after.getStatus().getPhase())) {
+            context.out()
+                    .println(after.getName() + " is not running; it "
+                            + (after.getSpec().getHeld() ? "is held until ssctl job release" : "waits in the queue"));
+        } else {
+            context.out().println(after.getName() + (after.getSpec().getHeld() ? " requeued and held" : " requeued"));
+        }
         return ExitCode.DONE;
     }
 }

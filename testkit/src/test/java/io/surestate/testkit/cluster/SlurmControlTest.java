@@ -94,7 +94,9 @@ class SlurmControlTest {
                 cat other code
                 sacct -nPD -j $id -o State
                 scontrol requeue $other 2>&1 | grep -o 'without --no-requeue'
-                scancel $other
+                held=$(sbatch --parsable -H --wrap true)
+                ssctl job requeue $held | grep -o 'is not running; it is held'
+                scancel $other $held
                 """))
                 .containsExactly(
                         "only an admin",
@@ -103,7 +105,8 @@ class SlurmControlTest {
                         "0",
                         "REQUEUED",
                         "COMPLETED",
-                        "without --no-requeue");
+                        "without --no-requeue",
+                        "is not running; it is held");
     }
 
     @Test
