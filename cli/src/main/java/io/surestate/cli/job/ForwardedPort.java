@@ -7,6 +7,9 @@ import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ExecResponse;
 import io.surestate.api.v1.ExecStart;
+import io.surestate.api.v1.GetJobRequest;
+import io.surestate.api.v1.JobsGrpc;
+import io.surestate.api.v1.TaskState;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.CliException;
 import io.surestate.cli.connect.Session;
@@ -84,7 +87,7 @@ final class ForwardedPort {
         } catch (SurestateException refused) {
             // A node that forwards too many connections has the same code as a task that has ended.
             if (PERMANENT.contains(refused.code())
-                    || refused.detail().getMessage().contains("does not run")) {
+                    || (refused.code() == ErrorCode.ERROR_CODE_ILLEGAL_STATE && taskHasEnded())) {
                 onFailure.accept(refused);
             } else if (!(refused.getCause() instanceof StatusRuntimeException status
                     && status.getStatus().getCode() == Status.Code.CANCELLED)) {
@@ -92,6 +95,22 @@ final class ForwardedPort {
             }
         } finally {
             places.release();
+        }
+    }
+
+    private boolean taskHasEnded() {
+        GetJobRequest request = GetJobRequest.newBuilder()
+                .setTenant(target.getTenant())
+                .setJob(target.getJob())
+                .build();
+        try {
+            return session.call(JobsGrpc.getGetJobMethod(), request).getTasksList().stream()
+                    .filter(task -> target.getGroup().isEmpty()
+                            || (task.getGroup().equals(target.getGroup()) && task.getIndex() == target.getIndex()))
+                    .filter(task -> target.getNode().isEmpty() || task.getNode().equals(target.getNode()))
+                    .noneMatch(task -> task.getState() == TaskState.TASK_STATE_RUNNING);
+        } catch (SurestateException unknown) {
+            return PERMANENT.contains(unknown.code());
         }
     }
 
