@@ -168,10 +168,7 @@ public final class RegionChannels implements AutoCloseable {
         } else if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
             why = "no answer in time";
         } else {
-            why = String.valueOf(
-                    status.getCause() == null
-                            ? status.getDescription()
-                            : status.getCause().getMessage());
+            why = TransportFailures.describe(status);
         }
         ErrorCode code = verdict.map(ErrorDetail::getCode)
                 .filter(Set.of(

@@ -166,6 +166,8 @@ class RegionsClusterTest {
                 .contains("PERMISSION_DENIED");
         assertThat(east.as("CN=alice,OU=research,O=user").run("job hold far").err())
                 .contains("--region west");
+        assertThat(east.as("CN=alice,OU=research,O=user").run("job top far").err())
+                .contains("--region west");
         TlsFiles there = west.layout.pki().issue("CN=admin,O=admin", TestPki.valid());
         assertThat(east.admin("job list --region west --cert " + there.cert() + " --key " + there.key()))
                 .contains("far.east");

@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** Answers at the origin for jobs that were sent to another region, from their copies. Thread-safe. */
-record RemoteJobs(RegionChannels regions) {
+public record RemoteJobs(RegionChannels regions) {
     private static final Duration READ_LIMIT = Duration.ofSeconds(2);
 
     /** With the tasks of the copy; while its region does not answer, with none. */
@@ -78,7 +78,7 @@ record RemoteJobs(RegionChannels regions) {
     }
 
     /** For what only the region of the copy can do. */
-    static Optional<Refused> refusal(Job job) {
+    public static Optional<Refused> refusal(Job job) {
         JobRouting routing = job.getStatus().getRouting();
         return Optional.of(job)
                 .filter(JobGates::isRemote)
