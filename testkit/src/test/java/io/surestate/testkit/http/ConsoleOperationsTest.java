@@ -117,7 +117,8 @@ class ConsoleOperationsTest {
                 assertThat(browser.text("tbody")).containsPattern("1 large speech anonymous 0 72 2h \\w+ in \\d"));
         browser.screenshot("queue");
         browser.follow("Explain");
-        browser.awaitText("main", "Why it waits", "(binding)", "Position 1 in the queue");
+        browser.awaitText(
+                "main", "Why it waits", "(binding)", "Position 1 in the queue", "9 pending", "No task has been placed");
         browser.screenshot("explanation");
     }
 
@@ -151,7 +152,8 @@ class ConsoleOperationsTest {
     @Test
     void chartsANodeAndCordonsAndDrainsIt() throws IOException {
         browser.follow("Nodes");
-        browser.awaitText("tbody", "fake-00015 Cordoned");
+        browser.awaitText("tbody tr:first-child", "fake-00015 Cordoned");
+        browser.awaitText("main", "16 nodes: 1 cordoned, 15 ready");
         browser.screenshot("nodes");
         String node = api.get("/v1/jobs/resnet?tenant=vision")
                 .json(200)

@@ -14,6 +14,7 @@ export function explanationPanel() {
     'Nodes excluded': numeric((effect) => effect.excludedNodes),
   }, 'No constraint excludes a node.');
   const element = Object.assign(panel(h('h2', {}, 'Why it waits'), summary, constraints.element), { hidden: true });
+  element.classList.add('notice');
 
   function show(explanation) {
     element.hidden = !explanation;
@@ -23,7 +24,7 @@ export function explanationPanel() {
       'What would help': explanation.suggestion,
       'Waits for': explanation.waitsFor?.map((what) => h('div', {}, what)),
       'Position': explanation.position && `${count(explanation.position)} in the queue`,
-      'Expected start': expectedStart(explanation),
+      'Expected start': !explanation.partial && expectedStart(explanation),
     }));
     const effects = explanation.constraints ?? [];
     constraints.element.hidden = !effects.length;

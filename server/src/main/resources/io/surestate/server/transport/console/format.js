@@ -45,3 +45,7 @@ export const printable = (text) => text.replace(CONTROLS, '\ufffd');
 
 /** Drops terminal codes. A carriage return starts a line, so that it cannot hide earlier output. */
 export const plainOutput = (text) => printable(text.replace(TERMINAL_CODES, '').replace(/\r+\n?/g, '\n'));
+
+/** How many items are in each state, as in "7 running, 1 failed". */
+export const tally = (items, stateOf) =>
+  [...Map.groupBy(items, stateOf)].map(([state, own]) => `${count(own.length)} ${sentence(state).toLowerCase()}`).join(', ');

@@ -4,7 +4,7 @@ import {
   badge, errorBox, facts, h, link, nodeLink, note, panel, section, spacer, time, toolbar, update,
 } from './dom.js';
 import { explanationPanel } from './explanation.js';
-import { plural, sentence } from './format.js';
+import { plural, sentence, tally } from './format.js';
 import { measured, USAGE_COLUMNS } from './job-usage.js';
 import { requested, taskCount } from './resources.js';
 import { keyed, Table } from './table.js';
@@ -22,6 +22,7 @@ export function jobView(context) {
   const state = h('div', { className: 'toolbar' });
   const actions = h('div', { id: 'actions', className: 'toolbar' });
   const overview = panel(note('Loading…'));
+  overview.classList.add('paired');
   const explanation = explanationPanel();
   const tasks = new Table({
     Task: (task) => `${task.group}/${task.index}`,
@@ -29,7 +30,7 @@ export function jobView(context) {
     Node: (task) => (task.remote ? task.node : nodeLink(task.node)),
     ...USAGE_COLUMNS,
     Output: ({ node, group, index }) => node && link('Logs', 'logs', { ...params, group, index }),
-  }, 'No tasks.');
+  }, 'No task has been placed.');
   const events = new Table({
     Time: keyed((event) => Date.parse(event.time), (event) => time(event.time)),
     Event: (event) => sentence(event.kind),
@@ -46,11 +47,14 @@ export function jobView(context) {
     update(state, badge(job.status.phase), placed && link('Show on fabric', 'fabric', { job: job.uid, colour: 'job' }));
     update(actions, jobActions(context, job).map((action) => actionButton(action, signal, () => load().catch(() => {}))));
     update(overview, describe(job));
+    // The full explanation takes a forecast, which can be slow.
+    if (waits(job) && explanation.element.hidden) explanation.show({ reason: job.pendingReason, partial: true });
     const usage = placed ? await get(path`jobs/${job.uid}/usage`, query, signal) : {};
     const live = new Map(usage.tasks?.map((task) => [`${task.group}/${task.index}`, task.usage]));
     update(warning, usage.warning);
     const remote = job.status.routing?.dispatchId;
-    tasks.show((job.tasks ?? []).map((task) => ({ ...task, remote, use: measured(job, task, live.get(`${task.group}/${task.index}`)) })));
+    const shown = job.tasks?.some((task) => task.node || task.state !== 'PENDING') ? job.tasks : [];
+    tasks.show(shown.map((task) => ({ ...task, remote, use: measured(job, task, live.get(`${task.group}/${task.index}`)) })));
     events.show((await list(path`jobs/${job.uid}/events`, 'events', query, signal)).items.reverse());
     explanation.show(waits(job) ? await get(path`jobs/${job.uid}/explanation`, query, signal) : undefined);
   }
@@ -95,11 +99,12 @@ function describe(job) {
     'Started': time(job.status.started),
     'Finished': time(job.status.finished),
     'Request': `${plural(taskCount(job), 'task')}, ${plural(devices, 'device')}, ${plural(cores, 'core')}`,
+    'Tasks': tally(job.tasks ?? [], (task) => task.state),
     'Time limit': job.timeLimit,
     'Priority': job.priority,
     'Attempt': job.status.attempt,
     'Labels': Object.entries(job.labels ?? {}).map(([key, value]) => `${key}=${value}`).join(', '),
     'Command': job.groups.map(({ name, command = [] }) =>
-      h('div', {}, `${name}: `, h('code', {}, command.map(quoted).join(' ')))),
+      h('div', {}, job.groups.length > 1 && `${name}: `, h('code', {}, command.map(quoted).join(' ')))),
   });
 }

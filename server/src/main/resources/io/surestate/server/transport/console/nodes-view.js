@@ -1,6 +1,6 @@
 import { list } from './api.js';
 import { badge, clipped, errorBox, h, labelled, meter, nodeLink, note, remember, spacer, toolbar, update } from './dom.js';
-import { bytes, count, plural } from './format.js';
+import { bytes, count, plural, tally } from './format.js';
 import { conditionsOf, nodeState } from './node-health.js';
 import { capacity } from './resources.js';
 import { keyed, Table } from './table.js';
@@ -42,7 +42,7 @@ export function nodesView({ params, signal }) {
     const shown = nodes.filter(({ name, state, domain, conditions }) =>
       [name, state, domain, conditions].join(' ').toLowerCase().includes(text));
     table.show(shown);
-    update(summary, plural(shown.length, 'node'));
+    update(summary, [plural(shown.length, 'node'), tally(shown, (node) => node.state)].filter(Boolean).join(': '));
   }
 
   filter.oninput = () => {
@@ -50,7 +50,7 @@ export function nodesView({ params, signal }) {
     refresh();
   };
   poll(POLL_MS, signal, errors, async () => {
-    nodes = (await list('nodes', 'nodes', {}, signal)).items.map(row);
+    nodes = (await list('nodes', 'nodes', {}, signal)).items.map(row).sort((a, b) => !a.conditions - !b.conditions);
     refresh();
   });
   return [toolbar('Nodes', summary, spacer(), labelled('Filter', filter)), errors, table.element];

@@ -28,7 +28,8 @@ export class Table {
   #rows = [];
   #page = 0;
   #order;
-  #body = h('tbody', {});
+  #body = h('tbody', {}, h('tr', { className: 'loading' }, h('td', { className: 'muted' }, 'Loading…')));
+  #head = h('thead', { hidden: true });
   #range = note();
   #previous = h('button', { onclick: () => this.#turnTo(this.#page - 1) }, 'Previous');
   #next = h('button', { onclick: () => this.#turnTo(this.#page + 1) }, 'Next');
@@ -44,8 +45,8 @@ export class Table {
         h('button', { onclick: () => this.#sortBy(column) }, name));
       return column;
     });
-    const head = h('thead', {}, h('tr', {}, this.#columns.map((column) => column.heading)));
-    this.element = stack(this.#pager, h('table', {}, head, this.#body));
+    this.#head.append(h('tr', {}, this.#columns.map((column) => column.heading)));
+    this.element = stack(this.#pager, h('table', {}, this.#head, this.#body));
   }
 
   /** @param {T[]} rows */
@@ -78,12 +79,13 @@ export class Table {
     this.#page = Math.min(page, last);
     const first = this.#page * PAGE_ROWS;
     const visible = this.#rows.slice(first, first + PAGE_ROWS);
+    this.#head.hidden = !visible.length;
     this.#pager.hidden = last === 0;
     this.#previous.disabled = this.#page === 0;
     this.#next.disabled = this.#page === last;
     update(this.#range, `${count(first + 1)} to ${count(first + visible.length)} of ${count(this.#rows.length)}`);
     update(this.#body, visible.length
       ? visible.map((row) => h('tr', {}, this.#columns.map(({ cell, className }) => h('td', { className }, cell(row)))))
-      : h('tr', {}, h('td', { colSpan: this.#columns.length, className: 'muted' }, this.#empty)));
+      : h('tr', {}, h('td', { className: 'muted' }, this.#empty)));
   }
 }

@@ -28,7 +28,7 @@ export const TENANT_COLUMNS = {
     [swatch(tenantColour(name)), link(name, 'jobs', { filter: `${name}/` }), parent && note(`in ${parent}`)],
   'Weight': numeric((tenant) => Number(tenant.weight ?? 1)),
   'Share': keyed((tenant) => tenant.sharePpm, ({ sharePpm }) => meter(sharePpm, 1e6, percent(sharePpm / 1e6))),
-  'Fair share': numeric((tenant) => tenant.fairSharePpm / 1e6, percent),
+  'Fair share': keyed((tenant) => tenant.fairSharePpm, ({ fairSharePpm }) => meter(fairSharePpm, 1e6, percent(fairSharePpm / 1e6))),
   'Devices': quotaColumn(isDevice),
   'CPU cores': quotaColumn(({ resource }) => resource === 'cpu'),
   'Memory': quotaColumn(({ resource }) => resource === 'memory'),

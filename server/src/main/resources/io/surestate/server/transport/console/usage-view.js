@@ -10,6 +10,12 @@ const HOUR_MS = 3_600_000;
 const HOURS = { '1h': 1, '5m': 1 / 12, '24h': 24, '7d': 168 };
 const RANGES = { '5m': '5 minutes', '1h': 'hour', '24h': '24 hours', '7d': '7 days' };
 const RESOURCES = { devices: 'Devices', cores: 'CPU cores' };
+/** For uPlot: the least seconds between ticks, their label, and what is added in a new year, month or day. */
+const TIME_TICKS = [
+  [86_400, '{YYYY}-{MM}-{DD}'],
+  [60, '{HH}:{mm}', '\n{YYYY}-{MM}-{DD}', null, '\n{YYYY}-{MM}-{DD}', null, null, null, 1],
+  [0, '{HH}:{mm}:{ss}'],
+];
 const STEPS = 300;
 const REDRAW_MS = 2_000;
 const CURVES_MAX = 10;
@@ -114,7 +120,7 @@ function chartOptions(curves, label, width) {
     height: 320,
     cursor: { drag: { x: false } },
     scales: { y: { range: (_chart, _min, max) => [0, Math.max(1, 1.1 * max)] } },
-    axes: [{ ...axis, space: 90 }, { ...axis, label, size: 64 }],
-    series: [{}, ...curves.map(({ tenant }) => ({ label: tenant, stroke: tenantColour(tenant), width: 2 }))],
+    axes: [{ ...axis, space: 90, values: TIME_TICKS }, { ...axis, label, size: 64 }],
+    series: [{ value: '{YYYY}-{MM}-{DD} {HH}:{mm}' }, ...curves.map(({ tenant }) => ({ label: tenant, stroke: tenantColour(tenant), width: 2 }))],
   };
 }
