@@ -17,10 +17,11 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Runs three server processes for a benchmark. Their temporary directory and logs are kept if it fails. */
+/** Runs server processes for a benchmark, three by default. Their temporary directory and logs are kept if it fails. */
 final class BenchCluster {
     /** What bin/surestated adds to its options file by default. */
-    private static final String LAUNCHER_FLAGS = "-Xmx1g -XX:+UseTransparentHugePages";
+    private static final String LAUNCHER_FLAGS = "-Xmx1g -XX:+UseTransparentHugePages"
+            + (Runtime.version().feature() >= 25 ? " -XX:+UseCompactObjectHeaders" : "");
 
     private BenchCluster() {}
 
@@ -56,12 +57,21 @@ final class BenchCluster {
         }
     }
 
+    static int leaderIndex(Api api) {
+        return Integer.parseInt(api.status().getLeaderId().substring(1)) - 1;
+    }
+
     static void run(Work work) throws IOException, InterruptedException {
         run(UnaryOperator.identity(), work);
     }
 
     static void run(UnaryOperator<ClusterLayout> settings, Work work) throws IOException, InterruptedException {
-        ClusterLayout layout = settings.apply(ClusterLayout.of(Files.createTempDirectory("surestate-bench"), 3));
+        run(3, settings, work);
+    }
+
+    static void run(int servers, UnaryOperator<ClusterLayout> settings, Work work)
+            throws IOException, InterruptedException {
+        ClusterLayout layout = settings.apply(ClusterLayout.of(Files.createTempDirectory("surestate-bench"), servers));
         ExecutorService threads = Executors.newCachedThreadPool();
         try (ProcessCluster cluster = ProcessCluster.start(layout);
                 Api api = Api.of(layout)) {

@@ -24,6 +24,7 @@ import picocli.CommandLine.Spec;
         synopsisSubcommandLabel = "NAME",
         subcommands = {
             AgentFleet.class,
+            ColdStart.class,
             CommitLoad.class,
             Compare.class,
             ConsoleFrames.class,
@@ -32,6 +33,7 @@ import picocli.CommandLine.Spec;
             FailoverTime.class,
             Faults.class,
             ForecastCost.class,
+            IdleCost.class,
             ImageStart.class,
             JobListTime.class,
             JobLoad.class,

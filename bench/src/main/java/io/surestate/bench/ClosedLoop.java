@@ -9,6 +9,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
@@ -47,6 +48,7 @@ final class ClosedLoop {
 
     private final Supplier<Worker> workers;
     private final Executor starter;
+    private final AtomicLong succeeded = new AtomicLong();
     private final AtomicLong failures = new AtomicLong();
     private final Histogram micros = new ConcurrentHistogram(LATENCY_MICROS_MAX, 3);
     private final AtomicReference<String> firstFailure = new AtomicReference<>("");
@@ -84,6 +86,23 @@ final class ClosedLoop {
 
     void stop() {
         stopping = true;
+    }
+
+    /** Calls so far, with those of the warm-up. */
+    long succeeded() {
+        return succeeded.get();
+    }
+
+    void requireNoFailure() {
+        if (failures.get() > 0) {
+            throw new BenchmarkFailed(failures.get() + " commands failed" + firstFailure.get());
+        }
+    }
+
+    private void countFailure(String cause) {
+        if (failures.incrementAndGet() == 1) {
+            firstFailure.set(", the first with " + cause);
+        }
     }
 
     Result run(int inFlight, int seconds, int warmUpSeconds) throws InterruptedException {
@@ -126,9 +145,19 @@ final class ClosedLoop {
         }
 
         <R> StreamObserver<R> observer() {
+            return observer(response -> true);
+        }
+
+        /** A response that is no success, such as a conflict, counts as a failure. */
+        <R> StreamObserver<R> observer(Predicate<R> isSuccess) {
             return new StreamObserver<>() {
                 @Override
                 public void onNext(R response) {
+                    if (!isSuccess.test(response)) {
+                        countFailure(String.valueOf(response));
+                        return;
+                    }
+                    succeeded.incrementAndGet();
                     if (measuring) {
                         micros.recordValue(Math.min(LATENCY_MICROS_MAX, (System.nanoTime() - sentNanos) / 1_000));
                     }
@@ -136,9 +165,7 @@ final class ClosedLoop {
 
                 @Override
                 public void onError(Throwable failure) {
-                    if (failures.incrementAndGet() == 1) {
-                        firstFailure.set(", the first with " + failure.getMessage());
-                    }
+                    countFailure(String.valueOf(failure.getMessage()));
                     next.run();
                 }
 

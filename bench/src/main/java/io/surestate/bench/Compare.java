@@ -1,8 +1,6 @@
 package io.surestate.bench;
 
 import com.google.errorprone.annotations.FormatMethod;
-import io.grpc.health.v1.HealthCheckRequest;
-import io.grpc.health.v1.HealthGrpc;
 import io.surestate.testkit.cluster.Api;
 import io.surestate.testkit.cluster.ClusterLayout;
 import io.surestate.testkit.cluster.ProcessCluster;
@@ -15,8 +13,8 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -24,13 +22,14 @@ import picocli.CommandLine.Option;
 /** Measures Surestate and its peers in turns, so that drift of the machine affects both alike. */
 @Command(
         name = "compare",
-        description = "Measure commits beside etcd, scheduling beside kube-scheduler, failover and pauses.",
+        description = "Measure device claims beside etcd, scheduling beside kube-scheduler, failover and pauses.",
         footer = "Needs etcd, kube-apiserver and kube-scheduler on the PATH. Progress goes to standard error.")
 final class Compare implements Callable<Integer> {
-    private static final List<Integer> IN_FLIGHT = List.of(1, 16, 64, 256);
-    private static final int TURN_SECONDS = 4;
+    private static final List<Shape> SHAPES =
+            List.of(new Shape(1, 1), new Shape(1, 16), new Shape(1, 256), new Shape(64, 8));
+    private static final int SERVERS = 3;
     private static final int CALLERS = 32;
-    private static final int NODES = 40;
+    private static final int NODES = DeviceSlots.NODES;
     private static final int JOBS = 6_000;
     private static final int PODS = 1_500;
     private static final int GANGS = 600;
@@ -42,6 +41,8 @@ final class Compare implements Callable<Integer> {
         scheduling,
         failover
     }
+
+    private record Shape(int devices, int inFlight) {}
 
     @FunctionalInterface
     private interface Load {
@@ -79,12 +80,14 @@ final class Compare implements Callable<Integer> {
             api.submit(Api.shellJob("first", 1, "true"));
             api.cancel("first");
 
+            ClaimReleaseLoop.startNodes(cluster, api);
             if (parts.contains(Part.commits)) {
-                commits(api);
+                commits(cluster, api);
             }
             if (parts.contains(Part.scheduling)) {
-                scheduling(cluster, api, threads);
+                scheduling(api, threads);
             }
+            cluster.stopAgent("fake");
             row(
                     "| Longest pause of a server | %d ms | | |",
                     ServerPauses.of(cluster).longestMillis());
@@ -116,53 +119,60 @@ final class Compare implements Callable<Integer> {
         }
     }
 
-    private void commits(Api api) throws IOException, InterruptedException {
-        warmUp(turn ->
-                SubmitCancelLoop.atLeader(api.client()).run(IN_FLIGHT.get(turn % IN_FLIGHT.size()), TURN_SECONDS, 0));
+    private void commits(ProcessCluster cluster, Api api) throws IOException, InterruptedException {
+        warmUp(turn -> ownTurn(cluster, api, SHAPES.get(turn % SHAPES.size())));
         try (PeerProcesses processes = new PeerProcesses();
-                EtcdCluster etcd = EtcdCluster.start(processes, 3)) {
-            progress("warm-up, etcd", etcd.puts().run(64, 2 * TURN_SECONDS, 0));
-            for (int inFlight : IN_FLIGHT) {
-                inTurns("Commits/s", () -> SubmitCancelLoop.atLeader(api.client()), etcd, inFlight);
+                EtcdCluster etcd = EtcdCluster.start(processes, SERVERS)) {
+            for (Shape shape : SHAPES) {
+                progress("warm-up, etcd", etcdTurn(processes, etcd, shape));
+                List<LedgerTurn> own = new ArrayList<>();
+                List<LedgerTurn> peer = new ArrayList<>();
+                for (int round = 0; round < rounds; round++) {
+                    own.add(progress("Surestate", ownTurn(cluster, api, shape)));
+                    peer.add(progress("etcd", etcdTurn(processes, etcd, shape)));
+                }
+                row(
+                        "| Claims and releases/s, devices: %d, in flight: %d | %s | etcd: %s | %.2f |",
+                        shape.devices(), shape.inFlight(), summary(own), summary(peer), rate(own) / rate(peer));
             }
-            int most = IN_FLIGHT.get(IN_FLIGHT.size() - 1);
-            progress("warm-up", healthChecks(api).run(most, 4 * TURN_SECONDS, 0));
-            inTurns("Health checks/s", () -> healthChecks(api), etcd, most);
         }
     }
 
-    /** Calls that touch neither log nor state: the ceiling of any commit rate with this client and server. */
-    private static ClosedLoop healthChecks(Api api) {
-        HealthGrpc.HealthStub health = HealthGrpc.newStub(SubmitCancelLoop.leaderChannel(api.client()));
-        return new ClosedLoop(() -> completion -> health.withDeadlineAfter(1, TimeUnit.MINUTES)
-                .check(HealthCheckRequest.getDefaultInstance(), completion.observer()));
+    private static LedgerTurn ownTurn(ProcessCluster cluster, Api api, Shape shape) throws InterruptedException {
+        List<ProcessHandle> servers =
+                IntStream.range(0, SERVERS).mapToObj(cluster::serverProcess).toList();
+        return LedgerTurn.run(
+                ClaimReleaseLoop.atLeader(api, shape.devices()),
+                shape.inFlight(),
+                servers,
+                BenchCluster.leaderIndex(api));
     }
 
-    private void inTurns(String name, Supplier<ClosedLoop> calls, EtcdCluster etcd, int inFlight)
+    private static LedgerTurn etcdTurn(PeerProcesses processes, EtcdCluster etcd, Shape shape)
             throws InterruptedException {
-        List<ClosedLoop.Result> own = new ArrayList<>();
-        List<ClosedLoop.Result> peer = new ArrayList<>();
-        for (int round = 0; round < rounds; round++) {
-            own.add(progress("Surestate", calls.get().run(inFlight, TURN_SECONDS, 1)));
-            peer.add(progress("etcd", etcd.puts().run(inFlight, TURN_SECONDS, 1)));
-        }
-        double ownRate = median(own, ClosedLoop.Result::perSecond);
-        double peerRate = median(peer, ClosedLoop.Result::perSecond);
-        row(
-                "| %s, %d in flight | %,.0f, p99 %.1f ms | etcd's commits: %,.0f, p99 %.1f ms | %.2f |",
-                name,
-                inFlight,
-                ownRate,
-                median(own, ClosedLoop.Result::p99Millis),
-                peerRate,
-                median(peer, ClosedLoop.Result::p99Millis),
-                ownRate / peerRate);
+        return LedgerTurn.run(
+                EtcdClaimLoop.atLeader(etcd, shape.devices()),
+                shape.inFlight(),
+                processes.handles(),
+                etcd.leaderIndex());
     }
 
-    private void scheduling(ProcessCluster cluster, Api api, ExecutorService threads)
-            throws IOException, InterruptedException {
-        cluster.startFakeNodes("fake", NODES + "x8");
-        ReadyNodes.await(api, NODES);
+    private static String summary(List<LedgerTurn> turns) {
+        return String.format(
+                Locale.ROOT,
+                "%,.0f, p99 %.1f ms, CPU of leader / follower %,.0f / %,.0f us, %d failed",
+                rate(turns),
+                median(turns, turn -> turn.result().p99Millis()),
+                median(turns, LedgerTurn::leaderMicros),
+                median(turns, LedgerTurn::followerMicros),
+                turns.stream().mapToLong(turn -> turn.result().failures()).sum());
+    }
+
+    private static double rate(List<LedgerTurn> turns) {
+        return median(turns, turn -> turn.result().perSecond());
+    }
+
+    private void scheduling(Api api, ExecutorService threads) throws IOException, InterruptedException {
         List<Double> jobs = new ArrayList<>();
         List<Double> pods = new ArrayList<>();
         List<Double> placements = new ArrayList<>();
@@ -183,7 +193,6 @@ final class Compare implements Callable<Integer> {
                                 .allocatedPerSecond());
             }
         }
-        cluster.stopAgent("fake");
         double peer = median(pods, rate -> rate);
         schedulingRow("Jobs/s of one task, submit to allocated", median(jobs, rate -> rate), peer);
         schedulingRow("Placements/s in gangs of " + GANG_TASKS, median(placements, rate -> rate), peer);

@@ -6,6 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * CPU time used so far for a cluster, in milliseconds.
@@ -49,6 +51,17 @@ record CpuTimes(long servers, long agents, long load, long all, long kernel) {
             }
         }
         return millis;
+    }
+
+    /** As the kernel shortens them. */
+    static Set<String> threadNames(ProcessHandle process) throws IOException {
+        Set<String> names = new TreeSet<>();
+        try (var threads = Files.newDirectoryStream(Path.of("/proc", Long.toString(process.pid()), "task"))) {
+            for (Path thread : threads) {
+                names.add(text(thread.resolve("comm")).strip());
+            }
+        }
+        return names;
     }
 
     CpuTimes since(CpuTimes before) {

@@ -1,6 +1,5 @@
 package io.surestate.bench;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
@@ -17,7 +16,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -26,19 +24,15 @@ import java.util.stream.IntStream;
  * fields that it needs are encoded by number, as in etcd's rpc.proto.
  */
 final class EtcdCluster implements AutoCloseable {
-    private static final MethodDescriptor<Empty, Empty> PUT = method("KV/Put");
+
     private static final MethodDescriptor<Empty, Empty> STATUS = method("Maintenance/Status");
-    private static final int PUT_KEY = 1;
-    private static final int PUT_VALUE = 2;
+
     private static final int STATUS_HEADER = 1;
     private static final int STATUS_LEADER = 4;
     private static final int HEADER_MEMBER = 2;
-    private static final int KEYS = 100_000;
-    private static final ByteString VALUE = ByteString.copyFromUtf8("0123456789".repeat(20));
 
     private final List<Endpoint> members;
     private final ClusterClient client;
-    private final AtomicLong puts = new AtomicLong();
 
     private EtcdCluster(List<Endpoint> members) {
         this.members = members;
@@ -75,20 +69,13 @@ final class EtcdCluster implements AutoCloseable {
         return members.get(0);
     }
 
-    /** Puts of 200 bytes, sent to the leader. */
-    ClosedLoop puts() {
-        Channel leader = client.channel(leader().orElseThrow(() -> new BenchmarkFailed("etcd: no leader")));
-        return new ClosedLoop(() -> completion -> ClientCalls.asyncUnaryCall(
-                leader.newCall(PUT, deadline()), put("key-" + puts.incrementAndGet() % KEYS), completion.observer()));
+    Channel leaderChannel() {
+        return client.channel(members.get(leaderIndex()));
     }
 
-    private static Empty put(String key) {
-        return Empty.newBuilder()
-                .setUnknownFields(UnknownFieldSet.newBuilder()
-                        .mergeLengthDelimitedField(PUT_KEY, ByteString.copyFromUtf8(key))
-                        .mergeLengthDelimitedField(PUT_VALUE, VALUE)
-                        .build())
-                .build();
+    /** In the order in which the members were started. */
+    int leaderIndex() {
+        return members.indexOf(leader().orElseThrow(() -> new BenchmarkFailed("etcd: no leader")));
     }
 
     private Optional<Endpoint> leader() {
@@ -110,11 +97,11 @@ final class EtcdCluster implements AutoCloseable {
         }
     }
 
-    private static CallOptions deadline() {
+    static CallOptions deadline() {
         return CallOptions.DEFAULT.withDeadlineAfter(1, TimeUnit.MINUTES);
     }
 
-    private static MethodDescriptor<Empty, Empty> method(String name) {
+    static MethodDescriptor<Empty, Empty> method(String name) {
         MethodDescriptor.Marshaller<Empty> fields = ProtoUtils.marshaller(Empty.getDefaultInstance());
         return MethodDescriptor.newBuilder(fields, fields)
                 .setType(MethodDescriptor.MethodType.UNARY)

@@ -56,7 +56,7 @@ final class FailoverTime implements Callable<Integer> {
         for (int i = 0; i < WARM_UP_JOBS; i++) {
             submit(api, "before-" + trial + "-" + i);
         }
-        int leader = Integer.parseInt(api.status().getLeaderId().substring(1)) - 1;
+        int leader = BenchCluster.leaderIndex(api);
         long killed = System.nanoTime();
         cluster.killServer(leader);
         submit(api, "after-" + trial);

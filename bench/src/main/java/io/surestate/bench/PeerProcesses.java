@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -42,6 +43,11 @@ final class PeerProcesses implements AutoCloseable {
                         .redirectErrorStream(true)
                         .redirectOutput(log.toFile())
                         .start());
+    }
+
+    /** In the order of their starts. */
+    List<ProcessHandle> handles() {
+        return byLog.values().stream().map(Process::toHandle).toList();
     }
 
     /** Polls until the condition holds; an exception counts as not yet. */

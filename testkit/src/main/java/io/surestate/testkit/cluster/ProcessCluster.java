@@ -163,6 +163,10 @@ public final class ProcessCluster implements AutoCloseable {
         return await(running("s" + (server + 1)));
     }
 
+    public ProcessHandle serverProcess(int server) {
+        return running("s" + (server + 1)).toHandle();
+    }
+
     /** SIGKILL. */
     public void killServer(int server) {
         kill("s" + (server + 1));
