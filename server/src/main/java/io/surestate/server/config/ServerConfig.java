@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  *     cluster; later use {@code ssctl apply}. Default: {@code 5m}.
  * @param holdDown How long a device must stay healthy after its second fault, doubling with each further one; 1s to 1d.
  *     Only for a new cluster; later use {@code ssctl apply}. Default: {@code 1h}.
- * @param snapshotEveryEntries Log entries that trigger a snapshot, at least 100. Command count, log size and age
+ * @param snapshotEveryEntries Log entries that trigger a snapshot, at least 100. Replay time, log size and age
  *     trigger one too. Default: {@code 100000}.
  * @param logSegment Size of one log file; 64Ki to 1Gi, capped at 1/32 of the heap. Larger files slow down starts.
  *     Default: {@code 4Mi}.

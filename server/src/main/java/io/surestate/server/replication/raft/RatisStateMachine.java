@@ -274,9 +274,12 @@ final class RatisStateMachine extends BaseStateMachine {
         updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
         LogEntry decoded = decode(entry);
         CompletableFuture<AppliedEntry> applied = hand(entry.getTerm(), entry.getIndex(), Optional.of(decoded));
-        schedule.count(decoded);
+        int bytes = entry.getStateMachineLogEntry().getLogData().size();
         proposals.committed(entry.getStateMachineLogEntry(), applied);
-        return applied.thenApply(done -> Message.EMPTY);
+        return applied.thenApply(done -> {
+            schedule.count(done, bytes);
+            return Message.EMPTY;
+        });
     }
 
     /** Configuration entries and the first entry of a leader; index 0, always one of these, is no revision. */

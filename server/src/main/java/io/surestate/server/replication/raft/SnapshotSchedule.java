@@ -1,23 +1,19 @@
 package io.surestate.server.replication.raft;
 
-import io.surestate.log.v1.LogEntry;
+import io.surestate.statemachine.AppliedEntry;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 
 /**
- * Says when a snapshot is due, so that a restart has little to apply again: after so many entries, commands or bytes, or some time. Writing
- * one after another takes at most a quarter of the time, most of it waiting for apply and the disk. Thread-safe.
+ * Says when a snapshot is due: once a restart would take too long to replay the log, or after so many entries or bytes, or some time.
+ * Writing one after another takes at most a quarter of the time, most of it waiting for apply and the disk. Thread-safe.
  */
 final class SnapshotSchedule {
-    /** A server that just started applies about as many in a second. */
-    static final long COMMANDS_MAX = 4_000;
-
-    /** Enough once a second has passed: a server that commits slowly replays slowly too. */
-    static final long COMMANDS_AFTER_A_SECOND = 1_000;
+    /** As {@link ReplayTime} estimates it. */
+    static final Duration REPLAY_MAX = Duration.ofSeconds(3);
 
     static final long BYTES_MAX = 32 << 20;
     static final Duration AGE_MAX = Duration.ofMinutes(10);
-    /** After a start, commands do not count for this long: most are replayed, and a snapshot would delay readiness. */
+    /** After a start, the replay time does not count for this long, because a snapshot would delay readiness. */
     static final Duration START_GRACE = Duration.ofSeconds(10);
 
     private static final int PAUSE_FACTOR = 3;
@@ -29,11 +25,11 @@ final class SnapshotSchedule {
     private long begunNanos;
     private long notBeforeNanos;
 
-    private record Counted(long entries, long commands, long bytes) {
+    private record Counted(long entries, long replayNanos, long bytes) {
         static final Counted NOTHING = new Counted(0, 0, 0);
 
         Counted minus(Counted other) {
-            return new Counted(entries - other.entries, commands - other.commands, bytes - other.bytes);
+            return new Counted(entries - other.entries, replayNanos - other.replayNanos, bytes - other.bytes);
         }
     }
 
@@ -44,18 +40,17 @@ final class SnapshotSchedule {
         this.notBeforeNanos = nowNanos;
     }
 
-    /** An entry was committed that no snapshot holds. */
-    synchronized void count(LogEntry entry) {
+    /** An entry of so many bytes was applied that no snapshot holds. */
+    synchronized void count(AppliedEntry entry, int bytes) {
         since = new Counted(
-                since.entries + 1, since.commands + entry.getCommandsCount(), since.bytes + entry.getSerializedSize());
+                since.entries + 1, since.replayNanos + ReplayTime.of(entry).toNanos(), since.bytes + bytes);
     }
 
     synchronized boolean isDue(long nowNanos) {
-        long commands = nowNanos - graceEndNanos >= 0 ? since.commands : 0;
-        boolean much = since.entries >= entriesMax || commands >= COMMANDS_MAX || since.bytes >= BYTES_MAX;
+        boolean slow = since.replayNanos >= REPLAY_MAX.toNanos() && nowNanos - graceEndNanos >= 0;
+        boolean much = since.entries >= entriesMax || since.bytes >= BYTES_MAX;
         boolean old = since.entries > 0 && nowNanos - begunNanos >= AGE_MAX.toNanos();
-        boolean some = commands >= COMMANDS_AFTER_A_SECOND && nowNanos - begunNanos >= TimeUnit.SECONDS.toNanos(1);
-        return (much || some || old) && nowNanos - notBeforeNanos >= 0;
+        return (slow || much || old) && nowNanos - notBeforeNanos >= 0;
     }
 
     /** A snapshot is being written; it holds all that was counted. */

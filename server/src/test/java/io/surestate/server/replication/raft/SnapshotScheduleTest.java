@@ -2,9 +2,9 @@ package io.surestate.server.replication.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.surestate.log.v1.Envelope;
-import io.surestate.log.v1.LogEntry;
-import io.surestate.log.v1.RequestKey;
+import io.surestate.log.v1.Outcome;
+import io.surestate.statemachine.AppliedEntry;
+import io.surestate.statemachine.state.Change;
 import java.time.Duration;
 import java.util.Collections;
 import org.junit.jupiter.api.BeforeEach;
@@ -20,13 +20,17 @@ class SnapshotScheduleTest {
         schedule.end(START);
     }
 
+    private static AppliedEntry entry(int commands, int changes) {
+        return new AppliedEntry(
+                1,
+                0,
+                Collections.nCopies(commands, Outcome.getDefaultInstance()),
+                Collections.nCopies(changes, new Change.NodeRemoved("n")));
+    }
+
     private void count(int entries, int commands) {
-        LogEntry.Builder entry = LogEntry.newBuilder();
-        for (int i = 0; i < commands; i++) {
-            entry.addCommands(Envelope.getDefaultInstance());
-        }
         for (int i = 0; i < entries; i++) {
-            schedule.count(entry.build());
+            schedule.count(entry(commands, commands), 1);
         }
     }
 
@@ -40,20 +44,18 @@ class SnapshotScheduleTest {
 
     @Test
     void isDueAfterManyCommandsInFewEntries() {
-        count(4, (int) SnapshotSchedule.COMMANDS_MAX / 5);
+        count(5, 1_000);
         assertThat(schedule.isDue(START)).isFalse();
-        count(1, (int) SnapshotSchedule.COMMANDS_MAX / 5);
+        count(90, 1_000);
         assertThat(schedule.isDue(START)).isTrue();
     }
 
     @Test
     void isDueAfterManyBytes() {
-        Envelope large = Envelope.newBuilder()
-                .setRequest(RequestKey.newBuilder().setTenant("t".repeat((int) SnapshotSchedule.BYTES_MAX / 2)))
-                .build();
-        schedule.count(LogEntry.newBuilder().addCommands(large).build());
+        int half = (int) SnapshotSchedule.BYTES_MAX / 2;
+        schedule.count(entry(1, 1), half);
         assertThat(schedule.isDue(START)).isFalse();
-        schedule.count(LogEntry.newBuilder().addCommands(large).build());
+        schedule.count(entry(1, 1), half);
         assertThat(schedule.isDue(START)).isTrue();
     }
 
@@ -88,18 +90,17 @@ class SnapshotScheduleTest {
     }
 
     @Test
-    void isDueAfterFewerCommandsOnceASecondHasPassed() {
-        count(1, (int) SnapshotSchedule.COMMANDS_AFTER_A_SECOND);
-        assertThat(schedule.isDue(START + 999_000_000)).isFalse();
-        assertThat(schedule.isDue(START + 1_000_000_000)).isTrue();
+    void isDueAfterFewSmallCommandsThatChangeMuch() {
+        schedule.count(entry(1, 10_000), 50);
+        assertThat(schedule.isDue(START)).isFalse();
+        schedule.count(entry(20, 200_000), 1_000);
+        assertThat(schedule.isDue(START)).isTrue();
     }
 
     @Test
     void replayedCommandsWaitForTheEndOfTheStart() {
         SnapshotSchedule fresh = new SnapshotSchedule(100, START);
-        fresh.count(LogEntry.newBuilder()
-                .addAllCommands(Collections.nCopies((int) SnapshotSchedule.COMMANDS_MAX, Envelope.getDefaultInstance()))
-                .build());
+        fresh.count(entry(20, 200_000), 1_000);
         long end = START + SnapshotSchedule.START_GRACE.toNanos();
         assertThat(fresh.isDue(end - 1)).isFalse();
         assertThat(fresh.isDue(end)).isTrue();

@@ -1,0 +1,22 @@
+package io.surestate.server.replication.raft;
+
+import io.surestate.statemachine.AppliedEntry;
+import java.time.Duration;
+
+/**
+ * Estimates how long a restarted server takes to apply an entry again. The time of the first apply would be no guide,
+ * because a new JVM has not compiled its code yet. {@code bench/run RestartTime} shows the result. Pure.
+ */
+final class ReplayTime {
+    private static final long ENTRY_NANOS = 100_000;
+    private static final long COMMAND_NANOS = 30_000;
+    private static final long CHANGE_NANOS = 25_000;
+
+    private ReplayTime() {}
+
+    static Duration of(AppliedEntry entry) {
+        return Duration.ofNanos(ENTRY_NANOS
+                + COMMAND_NANOS * entry.outcomes().size()
+                + CHANGE_NANOS * entry.changes().size());
+    }
+}
