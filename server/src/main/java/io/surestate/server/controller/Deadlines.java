@@ -31,6 +31,9 @@ public final class Deadlines implements Controller {
     private boolean inFlight;
     private long lastTickMillis;
 
+    /** A revision without pending deadlines. Time alone adds none, so an idle leader need not scan its nodes again. */
+    private long quietRevision;
+
     public Deadlines(ControllerContext at, GroupCommit commit) {
         this.views = at.views();
         this.clock = at.clock();
@@ -42,6 +45,7 @@ public final class Deadlines implements Controller {
     public void begin(long term) {
         inFlight = false;
         lastTickMillis = 0;
+        quietRevision = 0;
     }
 
     @Override
@@ -83,7 +87,15 @@ public final class Deadlines implements Controller {
         });
     }
 
-    private static boolean deadlinePending(ClusterState state, long now) {
+    private boolean deadlinePending(ClusterState state, long now) {
+        if (state.revision() != quietRevision && hasDeadline(state, now)) {
+            return true;
+        }
+        quietRevision = state.revision();
+        return false;
+    }
+
+    private static boolean hasDeadline(ClusterState state, long now) {
         boolean backoff = state.pending().stream()
                 .limit(BACKOFFS_LOOKED_AT)
                 .flatMap(pending -> state.job(pending.uid()).stream())

@@ -18,6 +18,7 @@ class DeadlinesTest {
 
     @Test
     void timePassesInTheLogWhileTheClusterIsFrozenAndNotAfterIt() {
+        server.advance(FREEZE_MILLIS);
         var unused = server.core()
                 .commit()
                 .submit(Envelope.newBuilder()

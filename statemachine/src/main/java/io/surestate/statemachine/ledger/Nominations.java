@@ -87,9 +87,11 @@ final class Nominations {
 
     private static NavigableMap<String, Allocation> gangs(Collection<Allocation> allocations) {
         TreeMap<String, Allocation> gangs = new TreeMap<>();
-        allocations.stream()
-                .filter(Nominations::isNomination)
-                .forEach(nomination -> gangs.putIfAbsent(gangKey(nomination), nomination));
+        for (Allocation allocation : allocations) {
+            if (isNomination(allocation)) {
+                gangs.putIfAbsent(gangKey(allocation), allocation);
+            }
+        }
         return gangs;
     }
 

@@ -94,12 +94,11 @@ record AllocationIndex(TreePSet<Entry> entries) {
     }
 
     private static List<Entry> entries(Allocation allocation) {
-        List<String> keys = keys(allocation);
-        return keys.isEmpty()
-                ? List.of()
-                : keys.stream()
-                        .map(owner -> new Entry(owner, allocation.getNode(), allocation.getId()))
-                        .toList();
+        List<Entry> entries = new ArrayList<>();
+        for (String owner : keys(allocation)) {
+            entries.add(new Entry(owner, allocation.getNode(), allocation.getId()));
+        }
+        return entries;
     }
 
     Collection<Entry> of(String owner) {

@@ -115,7 +115,9 @@ public record DomainTable(TreePMap<String, DomainAmount> byLabel) {
 
     /** The budgets and pools of which a node is a member. */
     public List<DomainAmount> of(Node node) {
-        return all().stream().filter(amount -> amount.hasMember(node)).toList();
+        return isEmpty()
+                ? List.of()
+                : all().stream().filter(amount -> amount.hasMember(node)).toList();
     }
 
     /**
@@ -127,7 +129,7 @@ public record DomainTable(TreePMap<String, DomainAmount> byLabel) {
      */
     public static boolean grant(
             List<DomainAmount> ofNode, Node node, Resources request, Allocation.Builder allocation) {
-        boolean budgeted = ofNode.stream().anyMatch(DomainAmount::isBudget);
+        boolean budgeted = !ofNode.isEmpty() && ofNode.stream().anyMatch(DomainAmount::isBudget);
         if (budgeted || request.getPower().getMaxWatts() > 0) {
             PowerDraw draw = new PowerDraw(node.getSpec(), allocation.getClaim());
             long watts = budgeted ? draw.floor(request.getPower()) : draw.cap(request.getPower());

@@ -82,6 +82,9 @@ final class AttestationController implements Controller {
     private int verifying;
     private long nextPollMillis;
 
+    /** The last pass found neither a policy nor a verdict to withdraw. Only a new policy can change that. */
+    private boolean idle;
+
     /** @param random must be unpredictable */
     AttestationController(
             ControllerContext context, AgentHub agents, Appraiser appraiser, Executor worker, RandomGenerator random) {
@@ -95,6 +98,7 @@ final class AttestationController implements Controller {
     @Override
     public void begin(long term) {
         end();
+        idle = false;
     }
 
     @Override
@@ -106,12 +110,17 @@ final class AttestationController implements Controller {
         nextPollMillis = now + POLL_MILLIS;
         ClusterState state = state();
         List<Long> policies = ResourceKinds.ATTESTATION.revisions(state);
+        if (idle && policies.isEmpty()) {
+            return;
+        }
+        idle = policies.isEmpty();
         attempts.keySet()
                 .removeIf(node -> policies.isEmpty() || agents.attesting(node).isEmpty());
         int challenged = 0;
         for (NodeEntry node : state.nodes()) {
             String name = node.node().getName();
             AttestationVerdict verdict = node.node().getStatus().getAttestation();
+            idle &= !Verdicts.isInForce(verdict);
             if (proposing.contains(name)) {
                 continue;
             }
