@@ -9,6 +9,7 @@ import io.surestate.server.config.MemoryLimits;
 import io.surestate.server.config.ServerConfig;
 import io.surestate.server.config.ServerTls;
 import io.surestate.server.config.Version;
+import io.surestate.server.controller.ControllerWakeUps;
 import io.surestate.server.datadir.DataDir;
 import io.surestate.server.datadir.DivergenceMarker;
 import io.surestate.server.datadir.JoinState;
@@ -31,7 +32,9 @@ import io.surestate.server.subsystem.cluster.MembershipMonitor;
 import io.surestate.server.subsystem.cluster.ServerRegistry;
 import io.surestate.server.subsystem.monitoring.ReplicaMetrics;
 import io.surestate.server.thread.ServerThreads;
+import io.surestate.statemachine.AppliedEntry;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -104,7 +107,7 @@ final class ReplicationAssembly implements AutoCloseable {
         leaderMonitor = new LeaderMonitor(
                 config.serverId(), core.log(), ratis().elections(), channels, config.electionTimeout());
         applyThread = new ApplyThread(core.applyLoop(), this::recordCommitIndex);
-        core.applyLoop().afterChange(this::pollControllersSoon);
+        core.applyLoop().afterApply(this::pollControllersSoon);
     }
 
     ServerCore core() {
@@ -203,8 +206,10 @@ final class ReplicationAssembly implements AutoCloseable {
     }
 
     /** One pending poll is enough, however much was applied; followers run no controllers. */
-    private void pollControllersSoon() {
-        if (core.log().leadership().leading() && pollPending.compareAndSet(false, true)) {
+    private void pollControllersSoon(List<AppliedEntry> entries) {
+        if (core.log().leadership().leading()
+                && ControllerWakeUps.isNeeded(entries, reads.newest().state())
+                && pollPending.compareAndSet(false, true)) {
             threads.onLeaderLoop(() -> {
                 pollPending.set(false);
                 core.poll();

@@ -38,7 +38,7 @@ public final class ApplyLoop implements LogConsumer {
     private final ReentrantLock engineLock = new ReentrantLock();
     private final Consumer<StateView> clock;
     private final ApplyListeners listeners;
-    private final List<Runnable> afterChange = new CopyOnWriteArrayList<>();
+    private final List<Consumer<List<AppliedEntry>>> afterApply = new CopyOnWriteArrayList<>();
 
     private final Views views;
     private volatile @Nullable StateEngine engine;
@@ -78,9 +78,9 @@ public final class ApplyLoop implements LogConsumer {
         onLeadership.add(listener);
     }
 
-    /** Runs after the listeners of each change, on the apply thread; must return at once. */
-    public void afterChange(Runnable work) {
-        afterChange.add(work);
+    /** Runs after the listeners of each applied group, on the apply thread; must return at once. */
+    public void afterApply(Consumer<List<AppliedEntry>> work) {
+        afterApply.add(work);
     }
 
     /** Entries handed over and not applied yet. */
@@ -145,6 +145,7 @@ public final class ApplyLoop implements LogConsumer {
                 applied.stream().filter(entry -> entry.revision() > before).toList();
         if (!news.isEmpty()) {
             show(open.view(), () -> listeners.applied(news));
+            afterApply.forEach(work -> work.accept(news));
         }
         for (int i = 0; i < group.size(); i++) {
             group.get(i).applied().complete(applied.get(i));
@@ -155,7 +156,6 @@ public final class ApplyLoop implements LogConsumer {
         clock.accept(view);
         views.publish(view);
         notification.run();
-        afterChange.forEach(Runnable::run);
     }
 
     @Override

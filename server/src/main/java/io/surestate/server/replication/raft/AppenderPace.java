@@ -13,7 +13,12 @@ record AppenderPace(boolean unacknowledged, boolean commitIndexBehind, long sinc
 
     /** How long to wait when there is no entry to send. Ratis 3.3.0 does not wait at all after a connection failed. */
     long idleMillis() {
-        return Math.min(heartbeatInMillis, announcementInMillis());
+        return Math.min(heartbeatInMillis, isLingering() && unacknowledged ? LINGER_MILLIS : announcementInMillis());
+    }
+
+    /** Whether the next wait is so short that replies and commits need not end it. That is so under steady load. */
+    boolean isLingering() {
+        return (unacknowledged || commitIndexBehind) && sinceReplyMillis < LINGER_MILLIS;
     }
 
     /**

@@ -17,6 +17,8 @@ class PacedAppender extends GrpcLogAppender {
     /** Each commit index is announced once; if that message is lost, the next heartbeat repeats it. */
     private long announced = RaftLog.INVALID_LOG_INDEX;
 
+    private volatile boolean lingering;
+
     PacedAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
         super(server, leader, follower);
     }
@@ -28,7 +30,23 @@ class PacedAppender extends GrpcLogAppender {
 
     @Override
     public long getWaitTimeMs() {
-        return hasAppendEntries() ? super.getWaitTimeMs() : pace().idleMillis();
+        // Cleared before the state is read, so that a change after the read is either signalled or seen after a short
+        // wait.
+        lingering = false;
+        if (hasAppendEntries()) {
+            return super.getWaitTimeMs();
+        }
+        AppenderPace pace = pace();
+        lingering = pace.isLingering();
+        return pace.idleMillis();
+    }
+
+    /** Ratis also calls this, on any thread, for each reply and each commit, which leave nothing to send at once. */
+    @Override
+    public void notifyLogAppender() {
+        if (!lingering || hasAppendEntries() || getHeartbeatWaitTimeMs() <= 0) {
+            super.notifyLogAppender();
+        }
     }
 
     /** Null = nothing is sent. */

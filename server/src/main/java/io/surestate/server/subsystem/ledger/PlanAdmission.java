@@ -183,6 +183,6 @@ final class PlanAdmission {
     }
 
     private static <S> List<S> sorted(List<S> shares, Comparator<S> order) {
-        return shares.stream().sorted(order).toList();
+        return shares.size() < 2 ? shares : shares.stream().sorted(order).toList();
     }
 }

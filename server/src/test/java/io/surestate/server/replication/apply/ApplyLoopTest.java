@@ -70,13 +70,12 @@ class ApplyLoopTest {
 
     @Test
     void theClockComesFirstThenTheViewThenWhoeverActsOnChanges() {
-        loop.afterChange(() -> steps.add("after"));
+        loop.afterApply(entries -> steps.add("after"));
         loop.restore(Optional.of(snapshotAt(3)));
         loop.views().atLeast(4).thenRun(() -> steps.add("published"));
         loop.committed(CommittedEntry.empty(1, 4));
         loop.drain();
-        assertThat(steps)
-                .containsExactly("clock 3", "notified at 3", "after", "clock 4", "published", "notified at 4", "after");
+        assertThat(steps).containsExactly("clock 3", "notified at 3", "clock 4", "published", "notified at 4", "after");
     }
 
     @Test

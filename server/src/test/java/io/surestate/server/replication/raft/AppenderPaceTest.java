@@ -12,6 +12,7 @@ class AppenderPaceTest {
             dead follower,            false, false, 5000, 120, 120, false, false
             just committed,           false, true,     3, 497,   7, false, false
             no further entry came,    false, true,    10, 490,   0, true,  false
+            steady load,              true,  false,    1, 499,  10, false, true
             slow follower,            true,  true,    50, 450, 450, false, true
             slow and heartbeat due,   true,  true,   500,   0,   0, false, false
             """)
@@ -28,5 +29,8 @@ class AppenderPaceTest {
         assertThat(pace.idleMillis()).as(situation).isEqualTo(waits);
         assertThat(pace.isAnnouncementDue()).isEqualTo(announces);
         assertThat(pace.isHeartbeatNeedless()).isEqualTo(skipsHeartbeat);
+        assertThat(pace.isLingering())
+                .as("ignores signals only in a short wait")
+                .isEqualTo(waits > 0 && waits <= 10);
     }
 }

@@ -39,7 +39,11 @@ public final class ChangedNodes implements ApplyListeners {
         }
     }
 
+    /** Agents know nothing of named allocations. */
     private void add(Allocation allocation, long revision) {
+        if (!allocation.hasTask()) {
+            return;
+        }
         revisions.put(allocation.getNode(), revision);
         if (allocation.getSegmentPort() != 0) {
             segments.put(allocation.getTask().getJobUid(), revision);

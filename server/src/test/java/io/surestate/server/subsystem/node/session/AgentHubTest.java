@@ -117,6 +117,28 @@ class AgentHubTest {
     }
 
     @Test
+    void aNamedAllocationSendsNothingToTheAgent() {
+        Heard link = register("n1", "a");
+        Envelope.Builder command = Envelope.newBuilder().setTenant("default");
+        command.getCommitPlanBuilder()
+                .getPlanBuilder()
+                .setScheduler("own")
+                .addGangsBuilder()
+                .setName("gang")
+                .addPlacementsBuilder()
+                .setNode("n1")
+                .setNodeEpoch(server.node("n1").getStatus().getEpoch())
+                .getClaimBuilder()
+                .setMemoryBytes(1);
+
+        var unused = server.core().commit().submit(command.build());
+        server.advance(LoneServer.HEARTBEAT_MILLIS);
+
+        assertThat(server.state().named("default", "gang")).hasSize(1);
+        assertThat(link.timesPlaced()).isEqualTo(1);
+    }
+
+    @Test
     void aHeartbeatRenewsTheLeaseOnlyAfterAConfirmedRound() {
         Heard link = register("n1", "a");
         server.log().confirmReads(false);
