@@ -107,6 +107,19 @@ class LaunchersTest {
                         .toList());
     }
 
+    @ParameterizedTest
+    @CsvSource({"17.0.15,false,false", "22,true,false", "25.0.3,true,true", "26-ea,true,true", "unknown,false,false"})
+    void passesOnlyFlagsThatTheJavaVersionKnows(String version, boolean nativeAccess, boolean compactHeaders)
+            throws IOException {
+        Files.writeString(
+                home.resolve("release"), "JAVA_VERSION=\"" + version + "\"\nJAVA_VERSION_DATE=\"2026-01-20\"\n");
+
+        List<String> flags = arguments("surestated", "");
+
+        assertThat(flags.contains("--enable-native-access=ALL-UNNAMED")).isEqualTo(nativeAccess);
+        assertThat(flags.contains("-XX:+UseCompactObjectHeaders")).isEqualTo(compactHeaders);
+    }
+
     @Test
     void trainsOnlyForANewArchive() {
         assertThat(arguments("surestated", "")).endsWith("io.surestate.server.ServerMain", "my file");
