@@ -8,9 +8,9 @@ import java.time.Duration;
  * because a new JVM has not compiled its code yet. {@code bench/run RestartTime} shows the result. Pure.
  */
 final class ReplayTime {
-    private static final long ENTRY_NANOS = 100_000;
-    private static final long COMMAND_NANOS = 30_000;
-    private static final long CHANGE_NANOS = 25_000;
+    private static final long ENTRY_NANOS = 200_000;
+    private static final long COMMAND_NANOS = 60_000;
+    private static final long CHANGE_NANOS = 50_000;
 
     private ReplayTime() {}
 

@@ -9,7 +9,7 @@ import java.time.Duration;
  */
 final class SnapshotSchedule {
     /** As {@link ReplayTime} estimates it. */
-    static final Duration REPLAY_MAX = Duration.ofSeconds(3);
+    static final Duration REPLAY_MAX = Duration.ofSeconds(4);
 
     static final long BYTES_MAX = 32 << 20;
     static final Duration AGE_MAX = Duration.ofMinutes(10);
