@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "compare",
         description = "Measure device claims beside etcd, scheduling beside kube-scheduler, failover and pauses.",
-        footer = "Needs etcd, kube-apiserver and kube-scheduler on the PATH. Progress goes to standard error.")
+        footer = "Needs etcd on the PATH, and for scheduling also kube-apiserver and kube-scheduler.")
 final class Compare implements Callable<Integer> {
     private static final List<Shape> SHAPES =
             List.of(new Shape(1, 1), new Shape(1, 16), new Shape(1, 256), new Shape(64, 8));
