@@ -117,6 +117,7 @@ class LaunchersTest {
         List<String> flags = arguments("surestated", "");
 
         assertThat(flags.contains("--enable-native-access=ALL-UNNAMED")).isEqualTo(nativeAccess);
+        assertThat(flags.contains("-Xlog:cds=off")).isEqualTo(nativeAccess);
         assertThat(flags.contains("-XX:+UseCompactObjectHeaders")).isEqualTo(compactHeaders);
     }
 
