@@ -127,7 +127,7 @@ final class AgentFleet implements Callable<Integer> {
     private String watchWithKills(ProcessCluster cluster, Api api, ClusterView view) throws InterruptedException {
         int kills = seconds / killEvery;
         for (int i = 0; i < kills; i++) {
-            int leader = Integer.parseInt(api.status().getLeaderId().substring(1)) - 1;
+            int leader = BenchCluster.leaderIndex(api);
             cluster.killServer(leader);
             Thread.sleep(killEvery * 500L);
             cluster.restartServer(leader);

@@ -40,7 +40,7 @@ final class DeviceRaceLoad implements Callable<Integer> {
         BenchCluster.run((cluster, api, threads) -> {
             cluster.startFakeNodes("fake", NODES + "x8");
             ReadyNodes.await(api, NODES);
-            int leader = Integer.parseInt(api.status().getLeaderId().substring(1)) - 1;
+            int leader = BenchCluster.leaderIndex(api);
             DeviceRace.Result result = new DeviceRace(cluster.layout().endpoints()).run(clients, commits, () -> {
                 cluster.killServer(leader);
                 cluster.restartServer(leader);
