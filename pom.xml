@@ -575,6 +575,12 @@
       </properties>
     </profile>
     <profile>
+      <id>upgrades</id>
+      <properties>
+        <groups>upgrades</groups>
+      </properties>
+    </profile>
+    <profile>
       <id>replication</id>
       <properties>
         <groups>replication</groups>

@@ -25,6 +25,11 @@ public record CommandOutput(int code, String out, String err) {
         return of(Map.of("SSCTL_SERVER", server), NO_HOME, arguments);
     }
 
+    /** With these variables, which name the server and the credentials. */
+    public static CommandOutput of(Map<String, String> environment, String... arguments) {
+        return of(environment, NO_HOME, arguments);
+    }
+
     static CommandOutput of(Map<String, String> environment, Path home, String... arguments) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A gang on one agent of 0.1.0, which reserves no ports, and one current agent. */
-@Tag("safety")
+@Tag("upgrades")
 class MixedGangTest {
     private static final Duration SOON = Duration.ofMinutes(2);
 

@@ -15,7 +15,8 @@ import java.util.List;
 /** The releases whose data and calls every later version supports. Their programs are built from their commits. */
 enum Release {
     V0_1_0("0.1.0", "210beaf", 1),
-    V0_2_0("0.2.0", "010e0aa4", 7);
+    V0_2_0("0.2.0", "010e0aa4", 7),
+    V0_3_0("0.3.0", "dce28165", 8);
 
     /** Outside {@code target}, the builds survive a fresh clone. */
     private static final Path BUILDS = Path.of(System.getenv().getOrDefault("SURESTATE_RELEASES", "target/released"))
@@ -29,6 +30,14 @@ enum Release {
         this.version = version;
         this.commit = commit;
         this.featureLevel = featureLevel;
+    }
+
+    static Release newest() {
+        return values()[values().length - 1];
+    }
+
+    static List<Release> older() {
+        return List.of(values()).subList(0, newest().ordinal());
     }
 
     boolean hasLevel(int level) {
@@ -74,7 +83,11 @@ enum Release {
                 "-ntp",
                 "-Dmaven.test.skip=true",
                 "-Dspotless.check.skip=true",
+                "-Denforcer.skip=true",
+                "-Dforbiddenapis.skip=true",
+                // These make only packages and archives.
                 "-Djdeb.skip=true",
+                "-Dmaven.antrun.skip=true",
                 "-pl",
                 "dist",
                 "-am",

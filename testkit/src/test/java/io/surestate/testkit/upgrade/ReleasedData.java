@@ -2,31 +2,93 @@ package io.surestate.testkit.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.surestate.server.access.auth.AuthConfig;
 import io.surestate.server.config.ServerConfig.ServerAddress;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.testkit.cluster.ClusterLayout;
 import io.surestate.testkit.cluster.ClusterLayout.Timing;
+import io.surestate.testkit.cluster.TestPki;
+import io.surestate.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** The contents of a release's data archive, in a directory: a server, an agent, and what {@code ssctl} printed about them. */
 record ReleasedData(Release release, Path directory) {
     static final String AGENT = "n1";
 
+    /** A held job that prints its secret with a script from its upload. */
+    static final String UPLOAD_JOB = "uploaded";
+
     /** The log knows where its server is, so it must be there again: on a loopback address that nothing else uses. */
     private static final String ADDRESS = "127.17.30.1";
 
+    private static final String PEER_ADDRESS = "127.17.30.2";
+
     ClusterLayout layout() {
+        return layout(directory, ADDRESS);
+    }
+
+    /** The same server with authentication, under a new certificate authority. */
+    ClusterLayout securedLayout() {
+        return layout().secured(new AuthConfig(null, null, null, null, null, false));
+    }
+
+    /** A peer region, which runs only while the data is written. */
+    ClusterLayout peerLayout() {
+        return layout(directory.resolve("peer"), PEER_ADDRESS);
+    }
+
+    private static ClusterLayout layout(Path directory, String address) {
         return new ClusterLayout(
                 directory,
-                List.of(new ServerAddress("s1", ADDRESS + ":7301", ADDRESS + ":7300")),
-                List.of(ADDRESS + ":7302"),
+                List.of(new ServerAddress("s1", address + ":7301", address + ":7300")),
+                List.of(address + ":7302"),
                 Timing.ofLease(Duration.ofHours(1)),
                 100,
                 "64Ki");
+    }
+
+    /** The variables with which {@code ssctl} may do everything. */
+    static Map<String, String> adminEnvironment(ClusterLayout layout) {
+        String server = layout.endpoint(0).toString();
+        if (layout.security().isEmpty()) {
+            return Map.of("SSCTL_SERVER", server);
+        }
+        TlsFiles files = layout.pki().issue("CN=admin,O=admin", TestPki.valid());
+        return Map.of(
+                "SSCTL_SERVER", server,
+                "SSCTL_CA", files.ca().toString(),
+                "SSCTL_CERT", files.cert().toString(),
+                "SSCTL_KEY", files.key().toString());
+    }
+
+    boolean hasResources() {
+        return release.hasLevel(FeatureLevels.RESOURCE_KINDS);
+    }
+
+    /** The resource kinds that the data has objects of, and that {@code ssctl get} shows without authentication. */
+    List<String> kinds() {
+        return hasResources()
+                ? List.of(
+                        "budget",
+                        "fabricpool",
+                        "jobimport",
+                        "pool",
+                        "region",
+                        "reservation",
+                        "secret",
+                        "settings",
+                        "tenant")
+                : List.of();
+    }
+
+    /** The other kinds that it has objects of. */
+    List<String> adminKinds() {
+        return hasResources() ? List.of("attestation", "token") : List.of();
     }
 
     /** Commands that print the same before and after an upgrade. */
@@ -65,7 +127,16 @@ record ReleasedData(Release release, Path directory) {
 
     /** What is in {@code state} is made anew from snapshot and log at each start. */
     void pack() throws IOException, InterruptedException {
-        tar("czf", release.data().toString(), "--exclude=s1/state", "s1", "agent-" + AGENT, "expected");
+        String key = directory.relativize(layout().secretKeyFile()).toString();
+        tar(
+                "czf",
+                release.data().toString(),
+                "--exclude=s1/state",
+                "--ignore-failed-read",
+                "s1",
+                "agent-" + AGENT,
+                "expected",
+                key);
     }
 
     private void tar(String... arguments) throws IOException, InterruptedException {

@@ -3,6 +3,7 @@ package io.surestate.testkit.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobStatus;
@@ -26,7 +27,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -50,7 +50,7 @@ class ReleasedDataTest {
     }
 
     private String ssctl(String... arguments) {
-        CommandOutput done = CommandOutput.of(layout.endpoint(0).toString(), arguments);
+        CommandOutput done = CommandOutput.of(ReleasedData.adminEnvironment(layout), arguments);
         assertThat(done.code()).as(done.err()).isZero();
         return done.out();
     }
@@ -63,9 +63,17 @@ class ReleasedDataTest {
                 .isEmpty();
     }
 
-    @Test
-    void backupOfTheReleaseIsRestored() throws Exception {
-        unpack(Release.V0_2_0);
+    private void assertHasObjectsAsBefore(String kind) throws IOException {
+        JsonNode before =
+                new ObjectMapper().readTree(data.expected("get " + kind).toFile());
+        assertThat(before.findValues(kind)).as(kind).isNotEmpty();
+        assertPrintsAsBefore("get " + kind);
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "V0_1_0")
+    void backupOfTheReleaseIsRestored(Release release) throws Exception {
+        unpack(release);
         String yaml = ConfigFile.write(layout.config(0)).replaceFirst("clusterId: .*", "clusterId: restored");
         ServerConfig config =
                 ConfigFile.read(Files.writeString(directory.resolve("new.yaml"), yaml), ServerConfig.class);
@@ -97,6 +105,9 @@ class ReleasedDataTest {
             for (String command : data.lists()) {
                 assertPrintsAsBefore(command);
             }
+            for (String kind : data.kinds()) {
+                assertHasObjectsAsBefore(kind);
+            }
 
             // An agent goes on only where its directory was made.
             Path agent = cluster.agentDirectory(AGENT);
@@ -112,6 +123,31 @@ class ReleasedDataTest {
                     .content()
                     .contains("Reattached to the task")
                     .doesNotContain("Corrupt journal");
+            if (data.hasResources()) {
+                assertJobGetsItsSecretAndUpload(api);
+                cluster.stopServer(0);
+                assertAdminSeesObjectsAsBefore();
+            }
+        }
+    }
+
+    private void assertJobGetsItsSecretAndUpload(Api api) {
+        String job = ReleasedData.UPLOAD_JOB;
+        ssctl("job", "release", job);
+        await().atMost(SOON).until(() -> api.job(job).getJob().getStatus().getPhase() == JobPhase.JOB_PHASE_SUCCEEDED);
+        assertThat(ssctl("job", "logs", job)).isEqualTo("a secret and an upload\n");
+    }
+
+    /** Starts the stopped server with authentication, without which nobody can read these kinds. */
+    private void assertAdminSeesObjectsAsBefore() throws IOException {
+        layout = data.securedLayout();
+        try (ProcessCluster cluster = ProcessCluster.of(layout);
+                Api api = Api.of(layout)) {
+            cluster.restartServer(0);
+            await().atMost(SOON).ignoreExceptions().until(() -> api.status().getRevision() > 0);
+            for (String kind : data.adminKinds()) {
+                assertHasObjectsAsBefore(kind);
+            }
         }
     }
 

@@ -6,13 +6,15 @@ import static org.awaitility.Awaitility.await;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.StateDigest;
+import io.surestate.cli.setup.SecretKeyFile;
 import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.resource.ResourceKind;
+import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.testkit.cluster.Api;
 import io.surestate.testkit.cluster.ClusterLayout;
 import io.surestate.testkit.cluster.Digests;
 import io.surestate.testkit.cluster.ProcessCluster;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Makes the data of {@link ReleasedDataTest} with the programs of a release:
- * {@code mvn -pl testkit -am verify -Dtest=ReleasedDataWriter -Dsurefire.failIfNoSpecifiedTests=false -Dreleased.data=V0_2_0}.
+ * {@code mvn -pl testkit -am verify -Dtest=ReleasedDataWriter -Dsurefire.failIfNoSpecifiedTests=false -Dreleased.data=V0_3_0}.
  */
 class ReleasedDataWriter {
     private static final Duration SOON = Duration.ofMinutes(2);
@@ -45,8 +47,17 @@ class ReleasedDataWriter {
         layout = data.layout();
         released = release.classPath();
         Files.createDirectories(directory.resolve("expected"));
-        try (ProcessCluster cluster = ProcessCluster.start(layout, released);
+        ReleasedResourcesWriter resources = new ReleasedResourcesWriter(data, released);
+        try (ProcessCluster cluster = ProcessCluster.of(layout);
                 Api api = Api.of(layout)) {
+            cluster.useClassPath("s1", released);
+            if (data.hasResources()) {
+                SecretKeyFile.create(layout.secretKeyFile());
+                resources.writeAsAdmin();
+                cluster.restartServer(0);
+            } else {
+                cluster.bootstrapServer(0);
+            }
             cluster.useClassPath(AGENT, released);
             cluster.useClassPath("fake", released);
             cluster.startAgent(AGENT, "0", "1Gi");
@@ -57,6 +68,9 @@ class ReleasedDataWriter {
             awaitPhase(api, "runs", JobPhase.JOB_PHASE_RUNNING);
             cluster.startFakeNodes("fake", "3x8");
             await().atMost(SOON).ignoreExceptions().until(() -> api.readyNodes() == 4);
+            if (data.hasResources()) {
+                resources.write(api);
+            }
             fill(api);
             if (release.hasLevel(FeatureLevels.TENANTS)) {
                 fillQueue(api);
@@ -69,12 +83,25 @@ class ReleasedDataWriter {
             for (String command : data.lists()) {
                 Files.writeString(data.expected(command), ssctl((command + " -o json").split(" ", -1)));
             }
+            for (String kind : data.kinds()) {
+                Files.writeString(data.expected("get " + kind), ssctl("get", kind, "-o", "json"));
+            }
             Files.writeString(data.digest(), digest.getRevision() + " " + digest.getDigest());
             cluster.killServer(0);
             cluster.killNode(AGENT);
             cluster.killAgent("fake");
         }
         data.pack();
+    }
+
+    /** At a release, this version is that release, so a kind that is missing here would be missing in its data. */
+    @Test
+    @EnabledIfSystemProperty(named = "released.data", matches = ".*")
+    void knowsEveryResourceKind() {
+        ReleasedData data = new ReleasedData(Release.newest(), directory);
+        assertThat(Stream.concat(data.kinds().stream(), data.adminKinds().stream()))
+                .containsExactlyInAnyOrderElementsOf(
+                        ResourceKinds.ALL.stream().map(ResourceKind::name).toList());
     }
 
     private boolean hasSnapshot() throws IOException {
@@ -134,24 +161,7 @@ class ReleasedDataWriter {
     }
 
     private String ssctl(String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin/java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                released,
-                "io.surestate.cli.SsctlMain"));
-        command.addAll(List.of(arguments));
-        ProcessBuilder builder = new ProcessBuilder(command)
-                .directory(directory.toFile())
-                .redirectError(ProcessBuilder.Redirect.INHERIT);
-        builder.environment().clear();
-        builder.environment().put("SSCTL_SERVER", layout.endpoint(0).toString());
-        Process process = builder.start();
-        String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.onExit().join().exitValue())
-                .as(String.join(" ", arguments))
-                .isZero();
-        return out;
+        return new ReleasedSsctl(released, directory, ReleasedData.adminEnvironment(layout)).run(arguments);
     }
 
     private static void awaitPhase(Api api, String job, JobPhase phase) {

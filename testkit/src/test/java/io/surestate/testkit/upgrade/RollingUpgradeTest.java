@@ -17,6 +17,7 @@ import io.surestate.testkit.cluster.Digests;
 import io.surestate.testkit.cluster.ProcessCluster;
 import io.surestate.testkit.cluster.SubmitLoad;
 import io.surestate.testkit.compat.CommandOutput;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,12 +26,12 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** From the programs of each release to those of this version, one after another, while clients submit jobs and a task runs. */
-@Tag("safety")
 class RollingUpgradeTest {
     private static final Duration SOON = Duration.ofMinutes(2);
     private static final String AGENT = "n1";
@@ -38,9 +39,21 @@ class RollingUpgradeTest {
     @TempDir
     private Path directory;
 
+    @Test
+    @Tag("safety")
+    void newestReleaseIsReplacedUnderLoad() throws Exception {
+        replaceUnderLoad(Release.newest());
+    }
+
+    /** Each release must be built first, which takes too long for CI. */
     @ParameterizedTest
-    @EnumSource
-    void serversAndAgentsAreReplacedUnderLoad(Release release) throws Exception {
+    @MethodSource("io.surestate.testkit.upgrade.Release#older")
+    @Tag("upgrades")
+    void olderReleaseIsReplacedUnderLoad(Release release) throws Exception {
+        replaceUnderLoad(release);
+    }
+
+    private void replaceUnderLoad(Release release) throws Exception {
         String released = release.classPath();
         ClusterLayout layout = ClusterLayout.of(directory, 3).withShortLog(500);
         try (ProcessCluster cluster = ProcessCluster.start(layout, released);
@@ -62,6 +75,9 @@ class RollingUpgradeTest {
                     awaitMore(load);
                     if (release.hasLevel(FeatureLevels.TENANTS)) {
                         changeTenantsAndReservations(layout, "t" + step);
+                    }
+                    if (release.hasLevel(FeatureLevels.RESOURCE_KINDS)) {
+                        changeResources(layout, "r" + step);
                     }
                     Digests.awaitEqual(layout);
                 }
@@ -93,6 +109,24 @@ class RollingUpgradeTest {
         codes.put("tenant delete NAME-child", 0);
         codes.put("reservation create NAME --nodes n1 --start 2099-01-01T00:00:00Z --duration 1h", 0);
         codes.put("reservation create NAME-bad --nodes absent --duration 1h", 1);
+        assertExitCodes(layout, name, codes);
+    }
+
+    private void changeResources(ClusterLayout layout, String name) throws IOException {
+        Path file = Files.writeString(directory.resolve(name + ".yaml"), """
+                pool: {name: NAME, nodes: [NAME-node]}
+                ---
+                budget: {name: NAME, nodeSelector: [hall=NAME], limit: 100kW}
+                ---
+                fabricpool: {name: NAME, type: STORAGE, capacity: 1Ti, domain: {rack: NAME}}
+                """.replace("NAME", name));
+        Map<String, Integer> codes = new LinkedHashMap<>();
+        codes.put("apply -f " + file, 0);
+        codes.put("delete budget NAME", 0);
+        assertExitCodes(layout, name, codes);
+    }
+
+    private static void assertExitCodes(ClusterLayout layout, String name, Map<String, Integer> codes) {
         String servers = layout.endpoints().stream().map(Object::toString).collect(Collectors.joining(","));
         codes.forEach((line, code) -> {
             CommandOutput done =
