@@ -107,7 +107,7 @@ public final class FeatureLevels {
     public static final int REGIONS = 8;
 
     /** Highest level whose entries this build applies; of new clusters. */
-    public static final int NEWEST = 8;
+    public static final int NEWEST = 9;
 
     private FeatureLevels() {}
 }
