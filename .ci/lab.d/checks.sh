@@ -1,0 +1,89 @@
+# shellcheck shell=bash disable=SC2154,SC2016,SC2034
+# What must work on the node under the shipped unit. Each check runs in a shell of its own, in an empty directory that the node can write, and ends at the
+# first command that fails. $job is a name for its job.
+
+checks=(batch_rdma image_rdma image_memory_limit port_forward node_test node_test_image hook_mount hook_modprobe agent_restart node_test_rdma_denied)
+
+# Runs a job to its end.
+run_job() { client timeout 600 ssctl job run --name "$job" --follow "$@"; }
+
+job_has_printed() { client ssctl job logs "$job" | grep -x "$1"; }
+
+# expect FILE LINE...: the file has each of these lines.
+expect() {
+  local line
+  for line in "${@:2}"; do
+    grep -qxF "$line" "$1" || { echo "missing in $1: $line" && return 1; }
+  done
+}
+
+expect_fast_path() { expect "$1" "rxe0: exchanged messages" "rxe1: exchanged messages" "locked memory: unlimited"; }
+
+# Makes this shell command the prolog of one job.
+run_prolog() {
+  on_node sh -c 'echo "$1" >/run/lab-prolog' - "{ $1; } >$PWD/prolog.out 2>&1; exit 0"
+  trap 'on_node rm /run/lab-prolog' EXIT
+  run_job -- true
+  cat prolog.out
+}
+
+check_batch_rdma() {
+  client timeout 600 sbatch --job-name "$job" --wait --output job.out "$parts/jobs/pingpong.sh" || { cat job.out && false; }
+  expect_fast_path job.out
+}
+
+check_image_rdma() {
+  run_job --image "$image" -- pingpong.sh | tee job.out
+  expect_fast_path job.out
+}
+
+check_image_memory_limit() {
+  run_job --image "$image" --memory 96Mi -- cat /sys/fs/cgroup/memory.max | tee job.out
+  expect job.out $((96 << 20))
+}
+
+check_port_forward() {
+  client ssctl job run --name "$job" --image "$image" --memory 64Mi -- sh -c 'httpd -p 8080 -h /www && echo listening && exec sleep 3600'
+  trap 'stop_process forward; client ssctl job cancel "$job"' EXIT
+  await 300 job_has_printed listening
+  rm -f "$state/forward.log"
+  start_process forward "$state/surestate/bin/ssctl" --server "$host_address:7300" job port-forward "$job" 18080:8080
+  client curl --noproxy '*' --fail --silent --show-error --max-time 120 --retry 8 --retry-connrefused --output page http://127.0.0.1:18080/ ||
+    { cat "$state/forward.log" && false; }
+  expect page "served by the container"
+}
+
+check_node_test() { client timeout 600 ssctl node test lab; }
+
+check_node_test_image() { client timeout 600 ssctl node test lab --image "$image"; }
+
+check_hook_mount() {
+  run_prolog "mkdir -p /mnt/$job && mount -t tmpfs scratch /mnt/$job"
+  on_node umount "/mnt/$job"
+}
+
+check_hook_modprobe() {
+  on_node modprobe --remove nvme-tcp
+  run_prolog "modprobe nvme-tcp"
+  on_node test -d /sys/module/nvme_tcp
+}
+
+# A task that was started again would print its first line twice.
+check_agent_restart() {
+  client ssctl job run --name "$job" -- sh -c 'echo started | tee -a "$1/job.out"; until [ -e "$1/proceed" ]; do sleep 1; done' - "$PWD"
+  trap 'touch proceed' EXIT
+  await 300 job_has_printed started
+  restart_agent
+  touch proceed
+  client timeout 600 ssctl job wait "$job"
+  [[ $(<job.out) == started ]]
+}
+
+check_node_test_rdma_denied() {
+  local code=0
+  trap configure_agent EXIT
+  configure_agent "rdma: never"
+  client timeout 600 ssctl node test lab 2>&1 | tee test.out || code=$?
+  ((code == 1))
+  grep -F drivers.rdma test.out
+}

@@ -1,0 +1,71 @@
+# shellcheck shell=bash disable=SC2154
+# The cluster: a server on the host, and the agent of the node "lab".
+
+build_release() { (cd "$repository" && mvn -B -q -DskipTests package -pl dist -am); }
+
+require_build() {
+  if [[ ! -d $build/surestate ]] || ! compgen -G "$build/surestate-agent_*.deb" >/dev/null; then
+    die "$build has no build (mvn -DskipTests package -pl dist -am makes one)"
+  fi
+}
+
+# Runs a command beside the server, with ssctl and Slurm's commands on its path.
+client() {
+  nsenter --net="$state/network" env HOME="$state" SSCTL_SERVER="$host_address:7300" \
+    PATH="$state/surestate/slurm:$state/surestate/bin:$PATH" "$@"
+}
+
+# The server runs from a copy, so that a build does not replace the jars that it has open.
+restart_server() {
+  local bootstrap=()
+  stop_process server
+  rm -rf "$state/surestate"
+  cp -a "$build/surestate" "$state/"
+  [[ -d $state/server ]] || bootstrap=(--bootstrap)
+  # The lease is long because the emulated agent takes a minute to start.
+  cat >"$state/surestated.yaml" <<YAML
+clusterId: lab
+serverId: server
+servers: [{id: server, peer: "127.0.0.1:7301", client: "$host_address:7300"}]
+dataDir: $state/server
+lease: 5m
+YAML
+  start_process server "$state/surestate/bin/surestated" --config "$state/surestated.yaml" "${bootstrap[@]}"
+}
+
+install_build() {
+  local package
+  restart_server
+  for package in common agent; do
+    cp "$(find "$build" -maxdepth 1 -name "surestate-${package}_*.deb" | sort -V | tail -n 1)" "$shared/$package.deb"
+  done
+  on_node sh -c 'systemctl stop surestate-agent 2>/dev/null; dpkg --install --force-confold --force-unsafe-io --no-triggers "$@"' - \
+    "$shared/common.deb" "$shared/agent.deb" >"$state/dpkg.log" || die "dpkg failed: $(cat "$state/dpkg.log")"
+  say "the packages are installed"
+  configure_agent ""
+}
+
+# configure_agent YAML: restarts the agent with these keys added to its "drivers".
+configure_agent() {
+  cat >"$shared/surestate-agent.yaml" <<YAML
+clusterId: lab
+servers: ["$host_address:7300"]
+dataDir: /var/lib/surestate-agent
+drivers: {controlGroups: REQUIRED, user: nobody, images: [$shared], mounts: [$shared]${1:+, $1}}
+hooks: {prolog: {program: /usr/local/sbin/lab-prolog}}
+YAML
+  # The optimizing compiler and the bytecode verifier slow down the start under emulation.
+  echo 'SURESTATE_AGENT_OPTS="-XX:TieredStopAtLevel=1 -XX:-BytecodeVerificationRemote"' >"$shared/surestate-agent"
+  on_node cp "$shared/surestate-agent.yaml" /etc/surestate/
+  on_node cp "$shared/surestate-agent" /etc/default/
+  restart_agent
+}
+
+restart_agent() {
+  if ! on_node systemctl restart surestate-agent || ! await 300 is_node_ready; then
+    die "the node did not become ready: $(tail -n 5 "$state/server.log"; on_node journalctl --unit surestate-agent --lines 20)"
+  fi
+  say "the agent is ready"
+}
+
+is_node_ready() { client sinfo --noheader --format %T 2>/dev/null | grep -qxE 'idle|mixed|allocated'; }
