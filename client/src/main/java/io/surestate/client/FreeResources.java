@@ -1,5 +1,6 @@
 package io.surestate.client;
 
+import io.surestate.api.DeviceCondition;
 import io.surestate.api.FreeAmounts;
 import io.surestate.api.Names;
 import io.surestate.api.v1.Allocation;
@@ -41,11 +42,16 @@ public final class FreeResources implements FreeAmounts {
         return new FreeResources(node, free);
     }
 
-    /** Without quarantined devices, and without those that are allocated as partitions. */
+    /** Without the devices that are quarantined, withheld by a condition of the node, or allocated as partitions. */
     private static Map<ResourceKey, Long> usable(Node node) {
         Map<ResourceKey, Long> all = new HashMap<>();
         ResourceKey.each(node.getSpec(), (key, amount) -> all.merge(key, amount, Long::sum));
         node.getStatus().getQuarantinedList().forEach(device -> all.remove(ResourceKey.device(device.getOrdinal())));
+        for (DeviceCondition condition : DeviceCondition.of(node.getStatus())) {
+            node.getSpec().getDevicesList().stream()
+                    .filter(device -> condition.blocks(device.getKind(), false))
+                    .forEach(device -> all.remove(ResourceKey.device(device.getOrdinal())));
+        }
         node.getSpec().getDevicesList().stream()
                 .filter(device -> device.getParentPlusOne() > 0)
                 .forEach(partition -> all.remove(ResourceKey.device(partition.getParentPlusOne() - 1)));

@@ -75,6 +75,7 @@ final class SchedulingPass implements Capacity, Reservation {
     private Optional<GangPlacement> found = Optional.empty();
     private Optional<String> withheld = Optional.empty();
     private Optional<String> quarantined = Optional.empty();
+    private Optional<DeviceConditionReason> unready = Optional.empty();
     private boolean shown;
     private int placements;
     private boolean full;
@@ -291,11 +292,13 @@ final class SchedulingPass implements Capacity, Reservation {
                 .map(filter -> filter.reason() + "; on the other nodes, ")
                 .collect(Collectors.joining());
         quarantined = quarantined.or(() -> Optional.of(QuarantineReason.of(tracker.state())));
+        unready = unready.or(() -> Optional.of(DeviceConditionReason.of(tracker.state())));
         return filtered
                 + Stream.of(
                                 parts.scheduler().reason(gang, scope),
                                 withheld.orElseThrow(),
-                                QuarantineReason.concerns(entry.job()) ? quarantined.orElseThrow() : "")
+                                QuarantineReason.concerns(entry.job()) ? quarantined.orElseThrow() : "",
+                                unready.orElseThrow().describe(entry.job()))
                         .filter(text -> !text.isEmpty())
                         .collect(Collectors.joining("; "));
     }

@@ -173,6 +173,7 @@ final class UsageTracker {
         }
         if (before.schedulable() != after.schedulable()
                 || before.attested() != after.attested()
+                || !before.deviceConditions().equals(after.deviceConditions())
                 || before.cordoned() != after.cordoned()
                 || !PoolMembers.member(before).equals(PoolMembers.member(after))
                 || !before.node()

@@ -20,6 +20,7 @@ public final class NodeFilters {
         NodeSelectorFilter.of(group).ifPresent(filters::add);
         TrustedFilter.of(group).ifPresent(filters::add);
         ExclusiveFilter.of(group).ifPresent(filters::add);
+        DeviceConditionFilter.of(group).ifPresent(filters::add);
         return filters;
     }
 

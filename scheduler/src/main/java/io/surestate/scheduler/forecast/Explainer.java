@@ -16,6 +16,7 @@ import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.cluster.BackfillReservation;
 import io.surestate.scheduler.cluster.ClusterQueue;
+import io.surestate.scheduler.cluster.DeviceConditionReason;
 import io.surestate.scheduler.cluster.GateReason;
 import io.surestate.scheduler.cluster.JobFacts;
 import io.surestate.scheduler.cluster.QuarantineReason;
@@ -300,6 +301,7 @@ public final class Explainer {
         if (!effects.fits(job, PlacementViews.usable(state), NodeScope.ALL)) {
             return Stream.of(Stream.of(
                             QuarantineReason.concerns(job) ? QuarantineReason.of(state) : "",
+                            DeviceConditionReason.of(state).describe(job),
                             NodeEligibility.withheld(state))
                     .filter(text -> !text.isEmpty())
                     .collect(Collectors.joining("; ", "hardware that is out of service: ", "")));

@@ -63,6 +63,8 @@ final class NearestFit {
         }
         return (able.isEmpty() ? there : able)
                 .stream()
+                        .filter(row -> able.isEmpty()
+                                || shape.others().filters().stream().allMatch(filter -> filter.allows(row)))
                         .map(missing)
                         .min(Comparator.naturalOrder())
                         .map(shortage -> "the next would start with " + shortage.describe())

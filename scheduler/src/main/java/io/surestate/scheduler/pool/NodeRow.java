@@ -1,5 +1,6 @@
 package io.surestate.scheduler.pool;
 
+import io.surestate.api.DeviceCondition;
 import io.surestate.api.Names;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.scheduler.rule.Rule;
@@ -17,6 +18,7 @@ public final class NodeRow {
     private final NodeSpec spec;
     private final long epoch;
     private final boolean attested;
+    private final List<DeviceCondition> deviceConditions;
     private final int penalty;
     private final Set<Rule> pressure;
     private final Cores cores;
@@ -34,6 +36,7 @@ public final class NodeRow {
         spec = from.spec;
         epoch = from.epoch;
         attested = from.attested;
+        deviceConditions = from.deviceConditions;
         penalty = from.penalty;
         pressure = from.pressure;
         memoryCapacityBytes = from.memoryCapacityBytes;
@@ -63,6 +66,10 @@ public final class NodeRow {
 
     public boolean isAttested() {
         return attested;
+    }
+
+    public List<DeviceCondition> deviceConditions() {
+        return deviceConditions;
     }
 
     public long epoch() {

@@ -1,5 +1,6 @@
 package io.surestate.scheduler.pool;
 
+import io.surestate.api.DeviceCondition;
 import io.surestate.api.Names;
 import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.NodeSpec;
@@ -30,6 +31,7 @@ public final class NodeRowBuilder {
     long epoch;
     int penalty;
     boolean attested;
+    List<DeviceCondition> deviceConditions = List.of();
     Set<Rule> pressure = Set.of();
     long flatCapacityMilli;
     long flatFreeMilli;
@@ -50,6 +52,11 @@ public final class NodeRowBuilder {
     /** Whether the node has an attestation verdict. */
     public NodeRowBuilder attested(boolean value) {
         attested = value;
+        return this;
+    }
+
+    public NodeRowBuilder deviceConditions(List<DeviceCondition> value) {
+        deviceConditions = value;
         return this;
     }
 

@@ -108,7 +108,13 @@ public final class PlacementViews {
         int quarters = quartersHeld(entry);
         return new NodeOffer(
                 node.getName(),
-                List.of(node.getSpec(), node.getStatus().getQuarantinedList(), entry.attested(), quarters, staying),
+                List.of(
+                        node.getSpec(),
+                        node.getStatus().getQuarantinedList(),
+                        entry.attested(),
+                        entry.deviceConditions(),
+                        quarters,
+                        staying),
                 node.getSpec().getDomainsList(),
                 () -> row(entry, entry.usableBeside(staying)).penalty(quarters).build());
     }
@@ -126,7 +132,11 @@ public final class PlacementViews {
         Node node = entry.node();
         return new NodeOffer(
                 node.getName(),
-                List.of(node.getSpec(), node.getStatus().getQuarantinedList(), entry.attested()),
+                List.of(
+                        node.getSpec(),
+                        node.getStatus().getQuarantinedList(),
+                        entry.attested(),
+                        entry.deviceConditions()),
                 node.getSpec().getDomainsList(),
                 () -> row(entry, entry.usableBeside(List.of())).build());
     }
@@ -241,7 +251,7 @@ public final class PlacementViews {
                 entry.node().getName(),
                 List.of(spec, entry.attested()),
                 spec.getDomainsList(),
-                () -> row(entry, entry.capacity()).build());
+                () -> row(entry, entry.capacity()).deviceConditions(List.of()).build());
     }
 
     static NodeRowBuilder row(NodeEntry entry, Amounts free) {
@@ -249,6 +259,7 @@ public final class PlacementViews {
         return NodeRows.of(node.getName(), node.getSpec(), free)
                 .devicesUsable(entry.usableDevices().totalMilli())
                 .attested(entry.attested())
+                .deviceConditions(entry.deviceConditions())
                 .epoch(node.getStatus().getEpoch());
     }
 }

@@ -13,6 +13,7 @@ import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobType;
+import io.surestate.api.v1.NodeConditionList;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NodeStatus;
 import io.surestate.api.v1.NumaNode;
@@ -122,6 +123,15 @@ public final class TestCluster {
     /** Reports the health of a node's first device. */
     public void health(String node, DeviceHealth health) {
         report(node, report -> report.addDevicesBuilder().setHealth(health).setReason("Xid 79"));
+    }
+
+    /** Replaces the node's conditions. */
+    public void conditions(String node, String... names) {
+        report(node, report -> {
+            NodeConditionList.Builder list = report.getConditionsBuilder();
+            List.of(names)
+                    .forEach(name -> list.addConditionsBuilder().setName(name).setReason("repair it"));
+        });
     }
 
     /** Fails the first task of a running job and stops the others. Returns that task's node. */

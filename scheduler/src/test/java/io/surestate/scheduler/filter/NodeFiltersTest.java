@@ -111,4 +111,45 @@ class NodeFiltersTest {
                 .isEqualTo(
                         TaskGroup.newBuilder().setName("g").addCommand("train").build());
     }
+
+    @Test
+    void aGpuTaskWaitsWhileTheDevicesAreNotReady() {
+        List.of("h-0", "h-1", "a-0").forEach(node -> cluster.conditions(node, "nvlink-fabric"));
+        run("waits", 1, group -> {});
+        run("cpu", 1, group -> group.getResourcesBuilder().clearDevices());
+        JobExplanation why = explain("waits");
+
+        assertThat(cluster.runningNames()).containsExactly("cpu");
+        assertThat(excluding(why)).containsExactly("deviceCondition: without the condition nvlink-fabric: 3");
+        assertThat(why.getBindingConstraint()).isEqualTo("deviceCondition");
+        assertThat(cluster.reason("waits"))
+                .contains("3 nodes with devices that are not ready (nvlink-fabric on a-0: repair it)");
+        assertThat(why.getWaitsForList()).singleElement().asString().contains("nvlink-fabric on a-0");
+
+        cluster.conditions("h-1");
+        cluster.settle();
+        assertThat(cluster.nodesOf("waits")).containsExactly("h-1");
+    }
+
+    @Test
+    void aMissingCdiSpecKeepsOnlyContainersOffTheNode() {
+        List.of("h-0", "h-1", "a-0").forEach(node -> cluster.conditions(node, "cdi", "discovery/plugin-x"));
+        run("container", 1, group -> group.setImage("/images/a"));
+        run("host", 1, group -> {});
+
+        assertThat(cluster.runningNames()).containsExactly("host");
+        assertThat(cluster.reason("container")).contains("cdi on a-0");
+    }
+
+    @Test
+    void anIdleNodeWhoseDevicesAreNotReadyIsNotWhatAJobWaitsFor() {
+        cluster.conditions("a-0", "imex");
+        run("all", 16, group -> group.getResourcesBuilder().clearCpuMillicores());
+        run("waits", 1, group -> {});
+
+        assertThat(cluster.nodesOf("all")).hasSize(16).doesNotContain("a-0");
+        assertThat(cluster.reason("waits"))
+                .contains("the next would start with 1 device more on h-")
+                .contains("imex on a-0");
+    }
 }

@@ -106,6 +106,9 @@ public final class FeatureLevels {
     /** Regions can be registered, and run each other's jobs. */
     public static final int REGIONS = 8;
 
+    /** A task is not placed on a node with a condition under which it could not use its accelerators. */
+    public static final int DEVICE_CONDITIONS = 9;
+
     /** Highest level whose entries this build applies; of new clusters. */
     public static final int NEWEST = 9;
 

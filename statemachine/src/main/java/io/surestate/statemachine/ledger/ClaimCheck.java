@@ -1,5 +1,6 @@
 package io.surestate.statemachine.ledger;
 
+import io.surestate.api.DeviceCondition;
 import io.surestate.api.ExpansionMemory;
 import io.surestate.api.LabelSelector;
 import io.surestate.api.NodePools;
@@ -10,6 +11,7 @@ import io.surestate.api.v1.DeviceRequest;
 import io.surestate.api.v1.DeviceShare;
 import io.surestate.api.v1.Link;
 import io.surestate.api.v1.NicShare;
+import io.surestate.api.v1.NodeCondition;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.Placement;
 import io.surestate.api.v1.Resources;
@@ -26,6 +28,7 @@ import io.surestate.statemachine.state.Shares;
 import io.surestate.statemachine.state.Verdicts;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
@@ -39,6 +42,7 @@ final class ClaimCheck {
     private final boolean checksPools;
     private final boolean checksExpansionMemory;
     private final boolean checksCapabilities;
+    private final boolean checksDeviceConditions;
     private final long timeMillis;
 
     ClaimCheck(Conflicts conflicts, StateTransaction txn) {
@@ -49,10 +53,11 @@ final class ClaimCheck {
         this.checksPools = txn.hasLevel(FeatureLevels.NODE_POOLS);
         this.checksExpansionMemory = txn.hasLevel(FeatureLevels.EXPANSION_MEMORY);
         this.checksCapabilities = txn.hasLevel(FeatureLevels.DEVICE_CAPABILITIES);
+        this.checksDeviceConditions = txn.hasLevel(FeatureLevels.DEVICE_CONDITIONS);
         this.timeMillis = txn.timeMillis();
     }
 
-    /** Also checks the group's node selector, exclusive use and need for attestation. */
+    /** Also checks the group's node selector, exclusive use, need for attestation and for working devices. */
     boolean check(Placement placement, TaskGroup group, NodeEntry node) {
         boolean selected = LabelSelector.of(group.getNodeSelectorList())
                 .matches(placement.getNode(), node.node().getSpec());
@@ -72,6 +77,7 @@ final class ClaimCheck {
                         || NodePools.admits(group, node.node().getSpec().getPool())
                         || conflicts.rejectClaim(placement, "node", placement.getNode(), "one of the group's pools"))
                 && attested(placement, group, node)
+                && devicesReady(placement, group, node)
                 && check(placement, request, node, grantsAllDevices && group.getAllDevices());
     }
 
@@ -87,6 +93,18 @@ final class ClaimCheck {
                 "no valid verdict",
                 "one, as the job is trusted");
         return false;
+    }
+
+    private boolean devicesReady(Placement placement, TaskGroup group, NodeEntry node) {
+        Optional<NodeCondition> blocking =
+                checksDeviceConditions ? DeviceCondition.blocking(node.node().getStatus(), group) : Optional.empty();
+        blocking.ifPresent(condition -> conflicts.add(
+                ConflictKind.CONFLICT_KIND_NODE,
+                placement.getNode(),
+                "condition",
+                condition.getName(),
+                "none under which the task cannot use its devices"));
+        return blocking.isEmpty();
     }
 
     /** Adds conflicts; returns true if there are none. */

@@ -1,5 +1,6 @@
 package io.surestate.statemachine.state;
 
+import io.surestate.api.DeviceCondition;
 import io.surestate.api.Names;
 import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.Allocation;
@@ -11,6 +12,7 @@ import io.surestate.api.v1.NodeStatusOrBuilder;
 import io.surestate.api.v1.Quarantine;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import org.pcollections.TreePMap;
 
@@ -158,6 +160,11 @@ public final class NodeEntry {
         return node.getStatus().getConditionsCount() > 0
                 && node.getStatus().getConditionsList().stream()
                         .anyMatch(condition -> condition.getName().equals(Names.DISK_CONDITION));
+    }
+
+    /** Its conditions under which tasks cannot use their accelerators. Those of a node that is off are outdated. */
+    public List<DeviceCondition> deviceConditions() {
+        return ready() ? DeviceCondition.of(node.getStatus()) : List.of();
     }
 
     /** Whether its present registration has an attestation verdict. The leader withdraws one that expires. */

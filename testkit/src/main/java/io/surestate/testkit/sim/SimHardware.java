@@ -1,10 +1,12 @@
 package io.surestate.testkit.sim;
 
+import io.surestate.api.DeviceCondition;
 import io.surestate.api.v1.AgentMessage;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceHealth;
 import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.DeviceReport;
+import io.surestate.api.v1.NodeConditionList;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NumaNode;
 import java.util.List;
@@ -82,11 +84,23 @@ final class SimHardware {
         return ill.contains(ordinal) ? DeviceHealth.DEVICE_HEALTH_UNHEALTHY : DeviceHealth.DEVICE_HEALTH_HEALTHY;
     }
 
+    /** A fault of the last device takes the NVLink fabric down, so that no task can use the others either. */
+    private NodeConditionList conditions() {
+        NodeConditionList.Builder conditions = NodeConditionList.newBuilder();
+        if (ill.contains(devices - 1)) {
+            conditions
+                    .addConditionsBuilder()
+                    .setName(DeviceCondition.NVLINK_FABRIC.conditionName())
+                    .setReason("down");
+        }
+        return conditions.build();
+    }
+
     /** The message with what is true of the hardware now. */
     AgentMessage reported(AgentMessage message) {
         if (message.hasHello()) {
             AgentMessage.Builder hello = message.toBuilder();
-            hello.getHelloBuilder().setSpec(spec());
+            hello.getHelloBuilder().setSpec(spec()).setConditions(conditions());
             return hello.build();
         }
         if (message.hasReport()) {
@@ -97,7 +111,7 @@ final class SimHardware {
                             .build())
                     .toList();
             AgentMessage.Builder report = message.toBuilder();
-            report.getReportBuilder().addAllDevices(health);
+            report.getReportBuilder().addAllDevices(health).setConditions(conditions());
             return report.build();
         }
         return message;

@@ -1,0 +1,92 @@
+package io.surestate.scheduler.filter;
+
+import io.surestate.api.DeviceCondition;
+import io.surestate.api.v1.TaskGroup;
+import io.surestate.scheduler.pool.NodeRow;
+import io.surestate.scheduler.pool.TaskFilter;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A task with accelerators needs a node on which it can use them.
+ *
+ * @param conditions those that keep it off a node
+ * @param image whether it has one
+ */
+public record DeviceConditionFilter(List<DeviceCondition> conditions, boolean image) implements TaskFilter {
+    public static final String NAME = "deviceCondition";
+
+    private static final List<DeviceCondition> ALL = List.of(DeviceCondition.values());
+
+    static Optional<TaskFilter> of(TaskGroup group) {
+        if (group.getResources().getDevicesCount() == 0 && !group.getAllDevices()) {
+            return Optional.empty();
+        }
+        List<DeviceCondition> conditions =
+                ALL.stream().filter(condition -> condition.blocks(group)).toList();
+        return conditions.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        new DeviceConditionFilter(conditions, !group.getImage().isEmpty()));
+    }
+
+    @Override
+    public String name() {
+        return NAME;
+    }
+
+    @Override
+    public boolean allows(NodeRow node) {
+        return node.deviceConditions().isEmpty() || Collections.disjoint(conditions, node.deviceConditions());
+    }
+
+    /** Only the conditions that some node has. */
+    @Override
+    public List<Exclusion> explain(List<NodeRow> nodes) {
+        return conditions.stream()
+                .map(condition ->
+                        new Exclusion("without the condition " + condition.conditionName(), (int) nodes.stream()
+                                .filter(node -> node.deviceConditions().contains(condition))
+                                .count()))
+                .filter(exclusion -> exclusion.nodes() > 0)
+                .toList();
+    }
+
+    @Override
+    public String reason() {
+        return "the devices of the suitable nodes are not ready";
+    }
+
+    @Override
+    public boolean isStatic() {
+        return false;
+    }
+
+    /** Which image it is does not matter, so jobs with different ones stay alike to the queue. */
+    @Override
+    public void addTo(TaskGroup.Builder group) {
+        if (image) {
+            group.setImage("image");
+        }
+    }
+
+    /** It follows from the task's devices, and cannot be dropped. */
+    @Override
+    public void removeFrom(TaskGroup.Builder group) {}
+
+    /** By name, so that hash tables have the same order in every run. */
+    @Override
+    public int hashCode() {
+        return 2
+                        * conditions.stream()
+                                .mapToInt(condition -> condition.conditionName().hashCode())
+                                .sum()
+                + (image ? 1 : 0);
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof DeviceConditionFilter that && image == that.image && conditions.equals(that.conditions);
+    }
+}
