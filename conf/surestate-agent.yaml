@@ -31,6 +31,8 @@ checkpointDir: /shared/surestate/checkpoints
 drivers:
   # Enforce allocations with cgroups: AUTO, REQUIRED or OFF.
   controlGroups: AUTO
+  # Which tasks may use the RDMA adapters: AUTO, ALWAYS, REQUESTED or NEVER (docs/operate/gpu-nodes.md).
+  rdma: AUTO
   # Limit of processes and threads per task.
   processesMax: 16384
   # Pin tasks that have no cgroup to their cores.

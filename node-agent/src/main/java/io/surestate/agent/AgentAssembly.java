@@ -19,8 +19,10 @@ import io.surestate.agent.device.NvlinkWatch;
 import io.surestate.agent.device.PluginSource;
 import io.surestate.agent.device.VendorSources;
 import io.surestate.agent.device.XidLog;
+import io.surestate.agent.discovery.GpuMemoryNodes;
 import io.surestate.agent.discovery.SysfsDevices;
 import io.surestate.agent.driver.KnownTask;
+import io.surestate.agent.environment.RdmaAccess;
 import io.surestate.agent.fake.FakeNodes;
 import io.surestate.agent.fake.FakeTelemetry;
 import io.surestate.agent.fake.SimulatedDriver;
@@ -31,6 +33,7 @@ import io.surestate.agent.hooks.PoolHooks;
 import io.surestate.agent.host.AccountMapping;
 import io.surestate.agent.host.Accounts;
 import io.surestate.agent.host.Tools;
+import io.surestate.agent.launch.Containers;
 import io.surestate.agent.launch.DriverSettings;
 import io.surestate.agent.launch.Isolation;
 import io.surestate.agent.launch.JobCredentials;
@@ -150,11 +153,14 @@ final class AgentAssembly {
                 dataDir.nodeId(random),
                 tls.isPresent() ? dataDir.jobTokenKey() : ByteString.EMPTY);
         AttachJournal attached = new AttachJournal(dataDir.path().resolve("attachments"));
+        Tools tools = tools();
+        Optional<Containers> containers = ContainersAssembly.of(config, tools, dataDir, threads);
         DeviceWatch devices = new DeviceWatch(
                 MachineSpec.discover(
                         config, proc, hostname(proc), dataDir.path().resolve("own-memory"), attached),
                 sources,
-                dataDir.path().resolve("devices"));
+                dataDir.path().resolve("devices"),
+                ReadinessAssembly.of(config, programBounds(), containers));
         DevicePolling.start(devices, sources, threads);
         PowerService power = PowerAssembly.of(
                 config.power(),
@@ -183,7 +189,7 @@ final class AgentAssembly {
                         "nvlink", nvlinks.refresh(devices.snapshot().spec())),
                 NVLINK_POLL_MILLIS);
         DriverSettings settings =
-                driverSettings(dataDir, identity, () -> devices.snapshot().spec(), threads);
+                driverSettings(dataDir, identity, () -> devices.snapshot().spec(), tools, containers);
         watchTaskPrerequisites(settings, CheckpointMounts.of(dataDir.path()), devices, threads);
         UsageMeter usage = new UsageMeter(
                 proc,
@@ -332,14 +338,23 @@ final class AgentAssembly {
                 .map(sample -> sample.with(usage.live(clock.nowMillis())).with(images.get()));
     }
 
-    private DriverSettings driverSettings(
-            DataDir dataDir, AgentIdentity identity, Supplier<NodeSpec> node, AgentThreads threads) throws IOException {
+    private static Tools tools() {
         Tools found = Tools.find();
         if (!found.missing().isEmpty()) {
             throw new IllegalStateException(
                     "programs missing: " + String.join(", ", found.missing())
                             + " (expected: in the system's program directories; Debian: coreutils, util-linux, grep, perl-base)");
         }
+        return found;
+    }
+
+    private DriverSettings driverSettings(
+            DataDir dataDir,
+            AgentIdentity identity,
+            Supplier<NodeSpec> node,
+            Tools found,
+            Optional<Containers> containers)
+            throws IOException {
         AgentConfig.Drivers drivers = set(config.drivers());
         Accounts accounts = new Accounts(set(drivers.user()), set(drivers.users()));
         if (!found.privileged()
@@ -364,7 +379,7 @@ final class AgentAssembly {
                 accounts,
                 sandboxPolicy(drivers, found, identity),
                 isolation(drivers, identity.nodeId(), node),
-                ContainersAssembly.of(config, found, dataDir, threads),
+                containers,
                 Optional.of(set(drivers.mpsPipeDirectory()))
                         .filter(pipes -> !pipes.isEmpty())
                         .map(pipes -> new MpsDaemon(Path.of(pipes), proc, programBounds())),
@@ -400,7 +415,12 @@ final class AgentAssembly {
                 LOG.warn("Cgroups unavailable, resource limits are not enforced: {}", e.toString());
             }
         }
-        return new Isolation(groups, node, set(drivers.processesMax()));
+        return new Isolation(
+                groups,
+                node,
+                set(drivers.processesMax()),
+                RdmaAccess.of(set(drivers.rdma())),
+                new GpuMemoryNodes(proc));
     }
 
     private AgentProcess fakeNodes(DataDir dataDir, AgentThreads threads) throws IOException {

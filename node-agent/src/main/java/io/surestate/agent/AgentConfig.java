@@ -2,8 +2,10 @@ package io.surestate.agent;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.surestate.agent.discovery.CpuList;
+import io.surestate.agent.environment.RdmaPolicy;
 import io.surestate.agent.fake.FakeNodes;
 import io.surestate.agent.launch.RetentionPolicy;
+import io.surestate.api.DeviceCondition;
 import io.surestate.api.HostPort;
 import io.surestate.api.Names;
 import io.surestate.api.PortRange;
@@ -22,6 +24,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -186,6 +190,9 @@ public record AgentConfig(
      *     Default: none.
      * @param isolateJobs Give each authenticated job its own processes, shared memory and temporary directories. Such
      *     jobs fail if that is impossible, so an agent that is not root needs {@code false}. Default: {@code true}.
+     * @param rdma Which tasks may use the RDMA adapters. {@code AUTO}: all, but those of isolated jobs only with
+     *     {@code network: RDMA}. {@code ALWAYS}: all. {@code REQUESTED}: those with {@code network: RDMA}, on the NICs
+     *     whose bandwidth they hold. {@code NEVER}: none. Default: {@code AUTO}.
      */
     public record Drivers(
             @Nullable Boolean pinCores,
@@ -200,7 +207,8 @@ public record AgentConfig(
             @Nullable String mpsPipeDirectory,
             @Nullable Map<String, String> accounts,
             @Nullable Map<String, String> tenantAccounts,
-            @Nullable Boolean isolateJobs) {
+            @Nullable Boolean isolateJobs,
+            @Nullable RdmaPolicy rdma) {
         private static final long PROCESSES_MAX_DEFAULT = 16_384;
         private static final long PROCESSES_MAX_MAX = 4_194_304;
 
@@ -228,6 +236,7 @@ public record AgentConfig(
             tenantAccounts = accountMap("drivers.tenantAccounts", tenantAccounts);
             tenantAccounts.keySet().forEach(tenant -> refuse(Names.subdomainProblem("drivers.tenantAccounts", tenant)));
             isolateJobs = isolateJobs == null || isolateJobs;
+            rdma = rdma == null ? RdmaPolicy.AUTO : rdma;
             runtime = orEmpty(runtime);
             images = absolute("drivers.images", images);
             mounts = absolute("drivers.mounts", mounts);
@@ -245,7 +254,7 @@ public record AgentConfig(
         }
 
         static Drivers ordinary() {
-            return new Drivers(null, null, null, null, null, null, null, null, null, null, null, null, null);
+            return new Drivers(null, null, null, null, null, null, null, null, null, null, null, null, null, null);
         }
     }
 
@@ -257,11 +266,15 @@ public record AgentConfig(
      * @param programPath Colon-separated search path for vendor tools and {@code dmesg}. It is also their whole
      *     {@code PATH}, so it must cover what they run, such as Python for {@code rocm-smi}. Default: the system's bin
      *     and sbin directories, {@code /opt/rocm/bin} and {@code /usr/local/Ascend/driver/tools}.
+     * @param ignoreConditions Conditions that the agent does not raise, so that tasks get the devices all the same; any of
+     *     {@code nvidia-driver}, {@code nvidia-uvm}, {@code nvlink-fabric}, {@code imex}, {@code cdi} and
+     *     {@code ascend-driver}. Default: none.
      */
     public record Discovery(
             @Nullable List<String> plugins,
             @Nullable Duration programLimit,
-            @Nullable String programPath) {
+            @Nullable String programPath,
+            @Nullable List<String> ignoreConditions) {
         private static final Duration LIMIT_DEFAULT = Duration.ofSeconds(10);
         private static final Duration LIMIT_MIN = Duration.ofMillis(100);
         private static final Duration LIMIT_MAX = Duration.ofMinutes(1);
@@ -292,6 +305,17 @@ public record AgentConfig(
             programPath = orEmpty(programPath);
             if (programPath.isEmpty()) {
                 programPath = PATH_DEFAULT;
+            }
+            ignoreConditions = ignoreConditions == null ? List.of() : List.copyOf(ignoreConditions);
+            for (String name : ignoreConditions) {
+                if (DeviceCondition.named(name).isEmpty()) {
+                    throw new IllegalArgumentException(Names.message(
+                            "discovery.ignoreConditions",
+                            name,
+                            Stream.of(DeviceCondition.values())
+                                    .map(DeviceCondition::conditionName)
+                                    .collect(Collectors.joining(", ", "one of ", ""))));
+                }
             }
         }
     }
@@ -326,7 +350,7 @@ public record AgentConfig(
         if (sysfsRoot.isEmpty()) {
             sysfsRoot = "/sys";
         }
-        discovery = discovery == null ? new Discovery(null, null, null) : discovery;
+        discovery = discovery == null ? new Discovery(null, null, null, null) : discovery;
         retention = retention == null ? new Retention(null, null, null, null) : retention;
         hooks = hooks == null ? HooksConfig.NONE : hooks;
         if (!fakeNodes.isEmpty() && !hooks.equals(HooksConfig.NONE)) {

@@ -7,7 +7,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.surestate.agent.host.Tools;
 import io.surestate.agent.launch.Containers;
 import io.surestate.agent.oci.AllowedDirectories;
-import io.surestate.agent.oci.CdiDevices;
+import io.surestate.agent.oci.CdiSpecs;
+import io.surestate.agent.oci.ContainerDrivers;
 import io.surestate.agent.oci.ContainerOptions;
 import io.surestate.agent.oci.ImageCache;
 import io.surestate.agent.oci.ImageStore;
@@ -64,9 +65,12 @@ final class ContainersAssembly {
                 dataDir.path().resolve("containers"),
                 allowed(drivers.mounts()),
                 new ContainerOptions(
-                        init(set(containers.init())),
-                        seccomp(set(containers.seccomp())),
-                        new CdiDevices(allowed(containers.cdiDirectories()).roots()))));
+                        init(set(containers.init())), seccomp(set(containers.seccomp())), drivers(config))));
+    }
+
+    private static ContainerDrivers drivers(AgentConfig config) {
+        return new ContainerDrivers(
+                new CdiSpecs(allowed(set(config.containers()).cdiDirectories()).roots()), Path.of("/"));
     }
 
     static AllowedDirectories allowed(@Nullable List<String> directories) {

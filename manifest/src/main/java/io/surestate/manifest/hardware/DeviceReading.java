@@ -7,8 +7,28 @@ import io.surestate.api.v1.DeviceTelemetry;
  *
  * @param fault the fault that makes it unallocatable; empty = healthy
  * @param telemetry with the device's ordinal
+ * @param fabric its registration with an NVLink fabric
  */
-public record DeviceReading(String fault, DeviceTelemetry telemetry) {
+public record DeviceReading(String fault, DeviceTelemetry telemetry, Fabric fabric) {
+    /**
+     * What {@code nvidia-smi} prints of a GPU's registration.
+     *
+     * @param state such as {@code In Progress}; empty = the GPU has no fabric, or predates Hopper
+     * @param status the result of a completed registration
+     */
+    public record Fabric(String state, String status) {
+        public static final Fabric NONE = new Fabric("", "");
+
+        /** Whether CUDA can start. Otherwise it fails with error 802, or runs without NVLink. */
+        public boolean isReady() {
+            return state.isEmpty() || (state.equals("Completed") && (status.isEmpty() || status.equals("Success")));
+        }
+    }
+
+    public DeviceReading(String fault, DeviceTelemetry telemetry) {
+        this(fault, telemetry, Fabric.NONE);
+    }
+
     /** As the device is numbered in what was read. */
     public int ordinal() {
         return telemetry.getOrdinal();

@@ -9,7 +9,7 @@ public interface ControlGroup {
     /** The memory pressure that the kernel reports for a cgroup. */
     enum Shortage {
         NONE,
-        /** It reached its limit, possibly through page cache. */
+        /** It reached its limit with nothing left to reclaim. Only cgroup v2 tells that from reclaiming page cache. */
         MET,
         /** The OOM killer killed one of its processes. */
         KILLED

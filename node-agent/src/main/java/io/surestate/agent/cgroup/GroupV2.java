@@ -77,7 +77,7 @@ final class GroupV2 implements ControlGroup {
         if (GroupDirectory.count(directory, "memory.events", "oom_kill") > 0) {
             return Shortage.KILLED;
         }
-        return GroupDirectory.count(directory, "memory.events", "max") > 0 ? Shortage.MET : Shortage.NONE;
+        return GroupDirectory.count(directory, "memory.events", "oom") > 0 ? Shortage.MET : Shortage.NONE;
     }
 
     @Override

@@ -26,10 +26,7 @@ record MemoryV1(Path directory) {
     }
 
     Shortage shortage() {
-        if (hasOomKill(directory)) {
-            return Shortage.KILLED;
-        }
-        return isPositive("memory.failcnt") || isPositive("memory.memsw.failcnt") ? Shortage.MET : Shortage.NONE;
+        return hasOomKill(directory) ? Shortage.KILLED : Shortage.NONE;
     }
 
     /** A kill is counted only in the victim's own cgroup, which for a container is a child. */
@@ -38,14 +35,6 @@ record MemoryV1(Path directory) {
             return GroupDirectory.count(cgroup, "memory.oom_control", "oom_kill") > 0
                     || GroupDirectory.children(cgroup).stream().anyMatch(MemoryV1::hasOomKill);
         } catch (IOException | DirectoryIteratorException removed) {
-            return false;
-        }
-    }
-
-    private boolean isPositive(String counter) {
-        try {
-            return !GroupDirectory.get(directory, counter).equals("0");
-        } catch (IOException absent) {
             return false;
         }
     }

@@ -47,6 +47,11 @@ final class Conditions {
         }
     }
 
+    /** Clears a condition at once. */
+    void clear(String name) {
+        states.remove(name);
+    }
+
     /** The conditions to report, by name, up to the limit. */
     NodeConditionList reported() {
         NodeConditionList.Builder list = NodeConditionList.newBuilder();

@@ -1,6 +1,7 @@
 package io.surestate.agent.device;
 
 import io.surestate.agent.core.NodeSnapshot;
+import io.surestate.api.DeviceCondition;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceHealth;
 import io.surestate.api.v1.DeviceTelemetry;
@@ -34,6 +35,8 @@ public final class DeviceWatch {
     private final DeviceDirectory directory;
     private final Map<String, DeviceInventory> inventories = new LinkedHashMap<>();
     private final Set<String> everFound = new HashSet<>();
+    private final Set<String> polled = new HashSet<>();
+    private final Map<String, Readiness> readiness;
     private final Conditions conditions = new Conditions();
     private Ordinals ordinals;
     private Map<String, String> faults = Map.of();
@@ -45,8 +48,10 @@ public final class DeviceWatch {
      * @param machine what the node has without devices that need a source
      * @param sources in the order of their weight: where two say different things of the node, the first counts
      * @param directory of this watch's own
+     * @param readiness by the name of a source
      */
-    public DeviceWatch(NodeSpec machine, List<DeviceSource> sources, Path directory) {
+    public DeviceWatch(NodeSpec machine, List<DeviceSource> sources, Path directory, Map<String, Readiness> readiness) {
+        this.readiness = Map.copyOf(readiness);
         this.machine = machine;
         this.directory = new DeviceDirectory(directory);
         sources.forEach(source -> inventories.put(source.name(), remembered(source.name())));
@@ -55,7 +60,15 @@ public final class DeviceWatch {
             conditions.observed(ORDINALS, "the numbers of devices were lost with a damaged file and are given anew");
         }
         this.ordinals = kept.orElse(Ordinals.NONE);
+        // After a boot, the stored devices are registered before their tool has answered.
+        sources.forEach(source -> check(source.name(), new DeviceSource.Absent())
+                .forEach((condition, reason) -> conditions.observed(condition.conditionName(), reason)));
         this.snapshot = compose();
+    }
+
+    /** A watch that does not check whether tasks could use the devices. */
+    public DeviceWatch(NodeSpec machine, List<DeviceSource> sources, Path directory) {
+        this(machine, sources, directory, Map.of());
     }
 
     /** Used until the source's first poll; devices that it no longer lists then are dropped. */
@@ -66,7 +79,12 @@ public final class DeviceWatch {
     /** Polls one source and merges its result. */
     public void refresh(DeviceSource source) {
         DeviceSource.Finding finding = query(source);
+        Map<DeviceCondition, String> problems = check(source.name(), finding);
         synchronized (this) {
+            if (polled.add(source.name())) {
+                problems.keySet().forEach(condition -> conditions.clear(condition.conditionName()));
+            }
+            problems.forEach((condition, reason) -> conditions.observed(condition.conditionName(), reason));
             conditions.observed("discovery/" + source.name(), taken(source.name(), finding));
             snapshot = compose();
             telemetry = inventories.values().stream()
@@ -100,6 +118,16 @@ public final class DeviceWatch {
     public synchronized void setRating(UnaryOperator<NodeSpec> rated) {
         rating = rated;
         snapshot = compose();
+    }
+
+    /** Runs before the finding is published, so that a device is never offered without its conditions. */
+    private Map<DeviceCondition, String> check(String source, DeviceSource.Finding finding) {
+        NodeSpec devices = finding instanceof DeviceSource.Found found ? found.part() : known(source);
+        return readiness.getOrDefault(source, (any, none) -> Map.of()).check(devices, finding);
+    }
+
+    private synchronized NodeSpec known(String source) {
+        return inventory(source).part();
     }
 
     private static DeviceSource.Finding query(DeviceSource source) {

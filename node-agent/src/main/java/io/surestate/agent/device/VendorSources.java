@@ -2,10 +2,16 @@ package io.surestate.agent.device;
 
 import io.surestate.daemon.Program;
 import java.util.List;
+import java.util.Map;
 
 /** Assembles one source for each supported vendor. */
 public final class VendorSources {
     private VendorSources() {}
+
+    /** The checks of these sources, by their names. */
+    public static Map<String, Readiness> readiness(Readiness nvidia, Readiness ascend) {
+        return Map.of(SmiSource.Tool.NVIDIA.program(), nvidia, SmiSource.Tool.ASCEND.program(), ascend);
+    }
 
     /** NVIDIA, AMD and Ascend, in this order. */
     public static List<DeviceSource> all(Program.Bounds bounds, KernelView kernel) {

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -54,6 +55,16 @@ public record MemoryLayout(long totalBytes, Map<Integer, Long> byNumaNode) {
         stored.getNumaList()
                 .forEach(numa -> nodes.put(numa.getId(), Math.min(numa.getMemoryBytes(), of(numa.getId()))));
         return new MemoryLayout(Math.min(totalBytes, stored.getMemoryBytes()), nodes);
+    }
+
+    /** Without these NUMA nodes. The rest is added up, because their memory may have come online after the total was read. */
+    MemoryLayout without(Set<Integer> numaNodes) {
+        Map<Integer, Long> rest = new HashMap<>(byNumaNode);
+        if (!rest.keySet().removeAll(numaNodes)) {
+            return this;
+        }
+        long restBytes = rest.values().stream().mapToLong(Long::longValue).sum();
+        return new MemoryLayout(Math.min(totalBytes, restBytes), rest);
     }
 
     long of(int numaNode) {

@@ -19,10 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 /** Builds the node spec from the machine's cores, NUMA nodes and other hardware, within the configured limits. */
 public final class NodeDiscovery {
@@ -58,7 +56,8 @@ public final class NodeDiscovery {
     }
 
     /** As above, with the memory that is the machine's own. */
-    public NodeSpec discover(Machine machine, MemoryLayout own) {
+    public NodeSpec discover(Machine machine, MemoryLayout layout) {
+        MemoryLayout own = layout.without(new GpuMemoryNodes(proc).all());
         NavigableSet<Integer> cores = offeredCores();
         long memory = offeredMemory(own.totalBytes());
         NodeSpec.Builder spec = NodeSpec.newBuilder()
@@ -116,7 +115,7 @@ public final class NodeDiscovery {
         long memory = offer.memoryBytes().orElse(Math.max(0, allBytes - reserve));
         if (memory > allBytes) {
             throw new IllegalArgumentException(Names.message(
-                    "resources.memory", Long.toString(memory), "at most the machine's " + allBytes + " bytes"));
+                    "resources.memory", Long.toString(memory), "at most the machine's " + allBytes + " bytes of RAM"));
         }
         return memory;
     }
@@ -124,11 +123,10 @@ public final class NodeDiscovery {
     private List<NumaNode> numa(NavigableSet<Integer> cores, long offeredBytes, MemoryLayout own) {
         List<NumaNode> found = new ArrayList<>();
         double share = own.totalBytes() == 0 ? 0 : (double) offeredBytes / own.totalBytes();
-        Set<Integer> ofGpus = gpuMemoryNodes();
         for (Path directory : numaDirectories()) {
             int id = Integer.parseInt(directory.getFileName().toString().substring("node".length()));
             NavigableSet<Integer> here = CpuList.parse("cores of " + directory, text(directory.resolve("cpulist")));
-            boolean memoryOnly = here.isEmpty() && own.of(id) > 0 && !ofGpus.contains(id);
+            boolean memoryOnly = here.isEmpty() && own.of(id) > 0;
             here.retainAll(cores);
             if (memoryOnly || !here.isEmpty()) {
                 found.add(NumaNode.newBuilder()
@@ -165,15 +163,6 @@ public final class NodeDiscovery {
     private int socket(int core) {
         String id = text(sysfs.resolve("devices/system/cpu/cpu" + core + "/topology/physical_package_id"));
         return id.isBlank() ? 0 : Math.max(0, Integer.parseInt(id.strip()));
-    }
-
-    /** NVIDIA's driver shows the memory of coherent GPUs as NUMA nodes without CPUs. */
-    private Set<Integer> gpuMemoryNodes() {
-        return SysfsFiles.list(proc.resolve("driver/nvidia/gpus")).stream()
-                .flatMap(gpu -> SysfsFiles.text(gpu.resolve("numa_status")).lines())
-                .filter(line -> line.matches("Node:\\s*[0-9]{1,6}"))
-                .map(line -> Integer.valueOf(line.substring("Node:".length()).strip()))
-                .collect(Collectors.toSet());
     }
 
     private static String text(Path file) {

@@ -23,7 +23,7 @@ public final class SysfsFiles {
         return text.matches("[0-9a-f]{4}:[0-9a-f]{2}:[0-9a-f]{2}\\.[0-9a-f]");
     }
 
-    static String text(Path file) {
+    public static String text(Path file) {
         try {
             return Files.readString(file).strip();
         } catch (IOException unknown) {

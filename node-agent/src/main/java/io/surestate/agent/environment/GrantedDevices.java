@@ -5,11 +5,9 @@ import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceShare;
 import io.surestate.api.v1.DeviceSharing;
-import io.surestate.api.v1.NetworkMode;
-import io.surestate.api.v1.Nic;
-import io.surestate.api.v1.NicShare;
 import io.surestate.api.v1.NodeSpec;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +32,7 @@ public record GrantedDevices(
         NavigableSet<String> deniedFiles,
         Set<String> vendors,
         Confinement confinement) {
-    public static GrantedDevices of(Claim claim, NetworkMode network, NodeSpec node) {
+    public static GrantedDevices of(Claim claim, NodeSpec node) {
         Set<Integer> held =
                 claim.getDevicesList().stream().map(DeviceShare::getOrdinal).collect(Collectors.toSet());
         List<Device> devices = new ArrayList<>();
@@ -46,12 +44,6 @@ public record GrantedDevices(
             if (granted) {
                 devices.add(device);
             }
-        }
-        Set<String> nics = network == NetworkMode.NETWORK_MODE_RDMA
-                ? claim.getNicsList().stream().map(NicShare::getNic).collect(Collectors.toSet())
-                : Set.of();
-        for (Nic nic : node.getNicsList()) {
-            (nics.contains(nic.getName()) ? files : denied).addAll(nic.getFilesList());
         }
         denied.removeAll(files);
         return new GrantedDevices(
@@ -76,14 +68,25 @@ public record GrantedDevices(
         if (shared.isEmpty()) {
             return this;
         }
-        NavigableSet<String> allowed = new TreeSet<>(files);
-        shared.forEach(device -> allowed.addAll(device.getFilesList()));
-        NavigableSet<String> denied = new TreeSet<>(deniedFiles);
-        denied.removeAll(allowed);
         boolean all = task.getGroup().getDeviceSharing() == DeviceSharing.DEVICE_SHARING_ALL;
+        return new GrantedDevices(devices, all ? shared : devices, files, deniedFiles, vendors, confinement)
+                .withFiles(
+                        shared.stream()
+                                .flatMap(device -> device.getFilesList().stream())
+                                .toList(),
+                        List.of());
+    }
+
+    /** Grants more files, and denies the others unless they are granted. */
+    GrantedDevices withFiles(Collection<String> granted, Collection<String> others) {
+        NavigableSet<String> allowed = new TreeSet<>(files);
+        allowed.addAll(granted);
+        NavigableSet<String> denied = new TreeSet<>(deniedFiles);
+        denied.addAll(others);
+        denied.removeAll(allowed);
         return new GrantedDevices(
                 devices,
-                all ? shared : devices,
+                visible,
                 Collections.unmodifiableNavigableSet(allowed),
                 Collections.unmodifiableNavigableSet(denied),
                 vendors,

@@ -14,9 +14,9 @@ import java.util.stream.Stream;
 
 /** Names a task's devices in the variables that the vendors' runtimes read. Stateless. */
 public final class VisibleDevices {
-    private static final String NVIDIA = "NVIDIA";
+    public static final String NVIDIA = "NVIDIA";
     private static final String AMD = "AMD";
-    private static final String HUAWEI = "Huawei";
+    public static final String HUAWEI = "Huawei";
     private static final Pattern DAVINCI = Pattern.compile("/dev/davinci(\\d{1,9})");
     private static final Pattern RENDER_NODE = Pattern.compile("/dev/dri/renderD(\\d{1,9})");
 

@@ -5,7 +5,6 @@ import io.surestate.agent.host.Account;
 import io.surestate.api.JobNumbers;
 import io.surestate.api.v1.Claim;
 import io.surestate.api.v1.DesiredTask;
-import io.surestate.api.v1.NetworkMode;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.TaskRef;
 import java.util.List;
@@ -74,6 +73,6 @@ public record JobFacts(Supplier<NodeSpec> node, Function<DesiredTask, Optional<A
     private GrantedDevices devices(List<DesiredTask> tasks) {
         Claim.Builder all = Claim.newBuilder();
         tasks.forEach(task -> all.addAllDevices(task.getAllocation().getClaim().getDevicesList()));
-        return GrantedDevices.of(all.build(), NetworkMode.NETWORK_MODE_HOST, node.get());
+        return GrantedDevices.of(all.build(), node.get());
     }
 }

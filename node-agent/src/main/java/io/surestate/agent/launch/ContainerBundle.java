@@ -5,6 +5,7 @@ import io.surestate.agent.cgroup.DeviceNode;
 import io.surestate.agent.environment.GrantedDevices;
 import io.surestate.agent.host.Accounts;
 import io.surestate.agent.oci.AccountFiles;
+import io.surestate.agent.oci.ContainerCgroup;
 import io.surestate.agent.oci.ContainerOptions;
 import io.surestate.agent.oci.ContainerSpec;
 import io.surestate.agent.oci.RootFs;
@@ -35,7 +36,7 @@ record ContainerBundle(Path path, Path upper, Path overlayWork) {
      *
      * @param environment all that a container gets, made of its group and of what its image comes with
      * @param directories of the task's own, at the same paths within; the working directory first
-     * @param controlGroup relative to the kernel's hierarchies; empty = the runtime's choice
+     * @param cgroup empty = the runtime's choice
      * @param pins empty for anonymous jobs
      */
     record Start(
@@ -44,7 +45,7 @@ record ContainerBundle(Path path, Path upper, Path overlayWork) {
             BiFunction<TaskGroup, Map<String, String>, Map<String, String>> environment,
             List<Path> directories,
             GrantedDevices devices,
-            String controlGroup,
+            Optional<ContainerCgroup> cgroup,
             Optional<PinnedSources> pins,
             ContainerSecrets secrets) {}
 
@@ -86,8 +87,7 @@ record ContainerBundle(Path path, Path upper, Path overlayWork) {
                         all,
                         devices(start.devices()),
                         group.getNetwork() == NetworkMode.NETWORK_MODE_NONE,
-                        group.getNetwork() == NetworkMode.NETWORK_MODE_RDMA,
-                        start.controlGroup())
+                        start.cgroup())
                 .json();
         options.applyTo(spec, start.devices());
         start.secrets().writeConfiguration(group, name, path.resolve("config.json"), spec.toPrettyString());

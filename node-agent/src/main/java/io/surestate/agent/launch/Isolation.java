@@ -4,13 +4,18 @@ import io.surestate.agent.cgroup.CgroupLimits;
 import io.surestate.agent.cgroup.ControlGroup;
 import io.surestate.agent.cgroup.ControlGroups;
 import io.surestate.agent.cgroup.DeviceNode;
+import io.surestate.agent.discovery.GpuMemoryNodes;
 import io.surestate.agent.environment.Confinement;
 import io.surestate.agent.environment.GrantedDevices;
 import io.surestate.agent.environment.PooledVariables;
+import io.surestate.agent.environment.RdmaAccess;
+import io.surestate.agent.environment.RdmaPolicy;
+import io.surestate.agent.oci.ContainerCgroup;
 import io.surestate.api.ExpansionMemory;
 import io.surestate.api.v1.Claim;
 import io.surestate.api.v1.CoreShare;
 import io.surestate.api.v1.DesiredTask;
+import io.surestate.api.v1.Device;
 import io.surestate.api.v1.FabricPoolType;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NumaNode;
@@ -23,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,9 +39,20 @@ import org.slf4j.LoggerFactory;
  * @param node the latest discovered spec
  * @param processesMax per task, threads included
  */
-public record Isolation(Optional<ControlGroups> groups, Supplier<NodeSpec> node, long processesMax) {
+public record Isolation(
+        Optional<ControlGroups> groups,
+        Supplier<NodeSpec> node,
+        long processesMax,
+        RdmaAccess rdma,
+        GpuMemoryNodes gpuMemory) {
     private static final Logger LOG = LoggerFactory.getLogger(Isolation.class);
     private static final int WHOLE_CORE_MILLI = 1_000;
+    private static final String CONTAINER_CGROUP = "box";
+
+    /** With the default access to RDMA. */
+    public Isolation(Optional<ControlGroups> groups, Supplier<NodeSpec> node, long processesMax) {
+        this(groups, node, processesMax, RdmaAccess.of(RdmaPolicy.AUTO), new GpuMemoryNodes(Path.of("/proc")));
+    }
 
     /** No enforcement. */
     public static Isolation none(Supplier<NodeSpec> node) {
@@ -46,9 +63,23 @@ public record Isolation(Optional<ControlGroups> groups, Supplier<NodeSpec> node,
         return groups.map(all -> all.of(allocationId));
     }
 
-    /** The group that an OCI runtime makes in a task's, relative to the kernel's hierarchies; empty = the task has none. */
-    String inner(String allocationId) {
-        return groups.map(all -> all.cgroupPath(allocationId) + "/box").orElse("");
+    /** The cgroup that an OCI runtime makes in a task's; empty = the task has none. */
+    Optional<ContainerCgroup> containerCgroup(DesiredTask task) {
+        return groups.map(all -> new ContainerCgroup(
+                all.cgroupPath(task.getAllocation().getId()) + "/" + CONTAINER_CGROUP, bounds(task), all.isUnified()));
+    }
+
+    /**
+     * The {@code cgroup.procs} files by which a process joins a task that has a container. Under cgroup v2, a cgroup whose
+     * child has controllers takes no processes (Linux, cgroup-v2.rst, "No Internal Process Constraint").
+     */
+    List<Path> containerProcsFiles(String allocationId) {
+        return groups.stream()
+                .flatMap(all -> all.of(allocationId).procsFiles().stream()
+                        .map(file -> all.isUnified()
+                                ? file.resolveSibling(CONTAINER_CGROUP).resolve(file.getFileName())
+                                : file))
+                .toList();
     }
 
     /** Removes what was left of groups whose allocations are not known, and by killed agents of other nodes, unless something runs in them. */
@@ -76,8 +107,7 @@ public record Isolation(Optional<ControlGroups> groups, Supplier<NodeSpec> node,
     public GrantedDevices devices(DesiredTask task) {
         Confinement onHost = groups.isPresent() ? Confinement.CGROUP : Confinement.NONE;
         NodeSpec spec = node.get();
-        return GrantedDevices.of(
-                        task.getAllocation().getClaim(), task.getGroup().getNetwork(), spec)
+        return rdma.applyTo(GrantedDevices.of(task.getAllocation().getClaim(), spec), task, spec)
                 .sharedWithPeers(task, spec)
                 .confinedBy(task.getGroup().getImage().isEmpty() ? onHost : Confinement.CONTAINER);
     }
@@ -125,21 +155,35 @@ public record Isolation(Optional<ControlGroups> groups, Supplier<NodeSpec> node,
     /** Of a task that is aligned; empty = all. */
     private NavigableSet<Integer> memoryNodes(DesiredTask task, NavigableSet<Integer> cores) {
         NavigableSet<Integer> nodes = numaNodes(cores);
-        if (!nodes.isEmpty()) {
-            nodes.addAll(expansionNodes(task));
-            PooledVariables.numaNode(task).ifPresent(nodes::add);
+        List<Device> devices = ownAndPeers(task);
+        // Each MIG instance of a coherent GPU is a NUMA node of its own, which the driver does not name.
+        boolean unknown = devices.stream()
+                .anyMatch(device ->
+                        device.getParentPlusOne() > 0 && gpuMemory.of(device).isPresent());
+        if (nodes.isEmpty() || unknown) {
+            return new TreeSet<>();
         }
+        nodes.addAll(expansionNodes(task));
+        PooledVariables.numaNode(task).ifPresent(nodes::add);
+        // The driver allocates GPU memory from the kernel, which refuses a NUMA node outside the caller's cpuset.
+        devices.forEach(device -> gpuMemory.of(device).ifPresent(nodes::add));
         return nodes;
+    }
+
+    private List<Device> ownAndPeers(DesiredTask task) {
+        Set<Integer> ordinals = new TreeSet<>();
+        task.getAllocation().getClaim().getDevicesList().forEach(share -> ordinals.add(share.getOrdinal()));
+        task.getDevicePeersList().forEach(peer -> ordinals.addAll(peer.getOrdinalsList()));
+        return node.get().getDevicesList().stream()
+                .filter(device -> ordinals.contains(device.getOrdinal()))
+                .toList();
     }
 
     /** Those that its cores are in. */
     private NavigableSet<Integer> numaNodes(NavigableSet<Integer> cores) {
-        NavigableSet<Integer> places = new TreeSet<>();
-        for (NumaNode cgroupPath : node.get().getNumaList()) {
-            if (cgroupPath.getCoreIdsList().stream().anyMatch(cores::contains)) {
-                places.add(cgroupPath.getId());
-            }
-        }
-        return places;
+        return node.get().getNumaList().stream()
+                .filter(numa -> numa.getCoreIdsList().stream().anyMatch(cores::contains))
+                .map(NumaNode::getId)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 }

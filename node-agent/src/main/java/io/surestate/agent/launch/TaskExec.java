@@ -97,9 +97,7 @@ public final class TaskExec {
             return launcher("forward", leader.pid(), List.of(port));
         }
         List<String> arguments = new ArrayList<>(List.of(port));
-        settings.isolation()
-                .group(directory.id())
-                .ifPresent(group -> group.procsFiles().forEach(file -> arguments.add(file.toString())));
+        settings.isolation().containerProcsFiles(directory.id()).forEach(file -> arguments.add(file.toString()));
         return launcher("forward-container", containerProcess(leader), arguments);
     }
 

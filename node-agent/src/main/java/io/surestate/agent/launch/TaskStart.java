@@ -248,7 +248,7 @@ public final class TaskStart {
                                         image)),
                                 directories,
                                 settings.isolation().devices(task),
-                                settings.isolation().inner(directory.id()),
+                                settings.isolation().containerCgroup(task),
                                 pins,
                                 new ContainerSecrets(settings.secrets(), task, account)));
         return new LaunchPlan(

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * @param init a statically linked program that becomes PID 1, reaps orphans and forwards signals; empty = the task's is PID 1
  * @param seccomp as {@code linux.seccomp} of an OCI runtime configuration; empty = unconfined
  */
-public record ContainerOptions(Optional<Path> init, Optional<ObjectNode> seccomp, CdiDevices cdi) {
+public record ContainerOptions(Optional<Path> init, Optional<ObjectNode> seccomp, ContainerDrivers drivers) {
     /** The first init program that is installed. */
     public static Optional<Path> findInit() {
         return Stream.of("catatonit", "/usr/libexec/podman/catatonit", "tini-static", "docker-init")
@@ -38,6 +38,6 @@ public record ContainerOptions(Optional<Path> init, Optional<ObjectNode> seccomp
                     .add("nosuid");
         });
         seccomp.ifPresent(profile -> spec.withObject("/linux").set("seccomp", profile));
-        cdi.applyTo(spec, devices);
+        drivers.applyTo(spec, devices);
     }
 }

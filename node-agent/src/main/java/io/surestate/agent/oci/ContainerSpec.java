@@ -5,10 +5,10 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.surestate.agent.cgroup.DeviceNode;
 import io.surestate.api.v1.Mount;
-import java.math.BigInteger;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 
 /**
  * The OCI runtime configuration of a task. Pure. Source: OCI Runtime Specification 1.1, configuration for Linux.
@@ -20,8 +20,7 @@ import java.util.NavigableMap;
  * @param mounts beside the usual ones
  * @param devices files that it may open beside the usual ones
  * @param ownNetwork it sees no network but a loopback of its own
- * @param lockedMemory it may lock as much memory as it has, as RDMA does
- * @param controlGroup relative to the kernel's hierarchies; empty = the runtime's choice
+ * @param cgroup empty = the runtime's choice
  */
 public record ContainerSpec(
         List<String> command,
@@ -32,11 +31,8 @@ public record ContainerSpec(
         List<Mount> mounts,
         NavigableMap<String, DeviceNode> devices,
         boolean ownNetwork,
-        boolean lockedMemory,
-        String controlGroup) {
+        Optional<ContainerCgroup> cgroup) {
     private static final ObjectMapper JSON = new ObjectMapper();
-    /** The kernel's RLIM_INFINITY. */
-    private static final BigInteger UNLIMITED = BigInteger.TWO.pow(64).subtract(BigInteger.ONE);
 
     private static final List<String> CAPABILITIES = List.of(
             "CAP_CHOWN",
@@ -92,13 +88,6 @@ public record ContainerSpec(
                 strings(all, CAPABILITIES);
             }
         }
-        if (lockedMemory) {
-            process.putArray("rlimits")
-                    .addObject()
-                    .put("type", "RLIMIT_MEMLOCK")
-                    .put("hard", UNLIMITED)
-                    .put("soft", UNLIMITED);
-        }
     }
 
     private void mounts(ArrayNode all) {
@@ -109,6 +98,7 @@ public record ContainerSpec(
         mount(all, "/dev/shm", "tmpfs", "shm", "nosuid", "noexec", "nodev", "mode=1777");
         mount(all, "/dev/mqueue", "mqueue", "mqueue", "nosuid", "noexec", "nodev");
         mount(all, "/sys", "sysfs", "sysfs", "nosuid", "noexec", "nodev", "ro");
+        mount(all, "/sys/fs/cgroup", "cgroup", "cgroup", "nosuid", "noexec", "nodev", "relatime", "ro");
         for (Mount mount : mounts) {
             mount(
                     all,
@@ -131,15 +121,13 @@ public record ContainerSpec(
 
     private void linux(ObjectNode linux) {
         ArrayNode namespaces = linux.putArray("namespaces");
-        for (String kind : List.of("pid", "ipc", "mount")) {
+        for (String kind : List.of("pid", "ipc", "mount", "cgroup")) {
             namespaces.addObject().put("type", kind);
         }
         if (ownNetwork) {
             namespaces.addObject().put("type", "network");
         }
-        if (!controlGroup.isEmpty()) {
-            linux.put("cgroupsPath", "/" + controlGroup);
-        }
+        cgroup.ifPresent(own -> own.applyTo(linux));
         strings(linux.putArray("maskedPaths"), HIDDEN);
         strings(linux.putArray("readonlyPaths"), UNCHANGED);
         linux.withArray("/resources/devices").addObject().put("allow", false).put("access", "rwm");

@@ -105,6 +105,22 @@ class NodeDiscoveryTest {
     }
 
     @Test
+    void theMemoryOfGpusIsNotOfferedAsRam() throws IOException {
+        NodeSpec beforeTheDriver = discover("", OptionalLong.empty());
+        memoryNode(2, 184);
+        write("proc/driver/nvidia/gpus/0009:01:00.0/numa_status", "Node: 2\nStatus: online");
+        write("proc/driver/nvidia/gpus/0019:01:00.0/numa_status", "Node: -1\nStatus: disabled");
+        Path sysfs = root.resolve("sys");
+        NodeDiscovery discovery = new NodeDiscovery(sysfs, root.resolve("proc"), offer("", OptionalLong.empty()));
+
+        assertThat(discovery.discover(MACHINE, MemoryLayout.read(sysfs, (64 + 184) * GIB)))
+                .isEqualTo(beforeTheDriver);
+        assertThat(discovery.discover(MACHINE, MemoryLayout.read(sysfs, 64 * GIB)))
+                .as("the GPU came online after the total was read")
+                .isEqualTo(beforeTheDriver);
+    }
+
+    @Test
     void pooledMemoryIsNotTheMachinesOwn() throws IOException {
         Path sysfs = root.resolve("sys");
         NodeDiscovery discovery = new NodeDiscovery(sysfs, root.resolve("proc"), offer("", OptionalLong.empty()));

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.surestate.api.v1.Claim;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceShare;
-import io.surestate.api.v1.NetworkMode;
 import io.surestate.api.v1.NodeSpec;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -50,6 +49,6 @@ class VisibleDevicesTest {
         Claim claim = Claim.newBuilder()
                 .addDevices(DeviceShare.newBuilder().setOrdinal(8))
                 .build();
-        return GrantedDevices.of(claim, NetworkMode.NETWORK_MODE_HOST, node);
+        return GrantedDevices.of(claim, node);
     }
 }

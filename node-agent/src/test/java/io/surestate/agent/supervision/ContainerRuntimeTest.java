@@ -47,6 +47,8 @@ class ContainerRuntimeTest {
     private static final NodeSpec NODE = NodeSpec.newBuilder()
             .addDevices(Device.newBuilder().setOrdinal(0).setHardwareId("GPU-0").addFiles("/dev/vga_arbiter"))
             .addDevices(Device.newBuilder().setOrdinal(1).setHardwareId("GPU-1").addFiles("/dev/kmsg"))
+            .addDevices(Device.newBuilder().setOrdinal(2).setVendor("NVIDIA").setHardwareId("MIG-2"))
+            .addDevices(Device.newBuilder().setOrdinal(3).setVendor("Huawei").setHardwareId("NPU-3"))
             .build();
 
     @TempDir
@@ -195,6 +197,68 @@ class ContainerRuntimeTest {
                         .addDevices(DeviceShare.newBuilder().setOrdinal(1).setMilli(1_000)));
         assertThat(output("stdout").lines()).as(output("stderr")).containsExactly("driver", ",1,", "3");
         assertThat(root.resolve("hooked")).exists();
+    }
+
+    private static Consumer<DesiredTask.Builder> holding(int ordinal) {
+        return task -> task.getAllocationBuilder()
+                .getClaimBuilder()
+                .addDevices(DeviceShare.newBuilder().setOrdinal(ordinal).setMilli(1_000));
+    }
+
+    /** Creates a file of the node that the drivers are taken from. */
+    private Path onHost(String path) throws IOException {
+        Path file = root.resolve("host" + path);
+        Files.createDirectories(file.getParent());
+        return file;
+    }
+
+    @Test
+    void aGpuThatNoSpecListsGetsTheDriverAndGpuDirect() throws IOException {
+        Path library = Files.writeString(root.resolve("libcuda.so.1"), "driver\n");
+        Files.createSymbolicLink(onHost("/dev/gdrdrv"), Path.of("/dev/zero"));
+        Files.writeString(
+                Files.createDirectory(root.resolve("cdi")).resolve("management.yaml"), """
+                kind: management.nvidia.com/gpu
+                devices: [{name: all, containerEdits: {deviceNodes: [{path: /dev/mig-config, hostPath: /dev/zero}]}}]
+                containerEdits: {mounts: [{hostPath: %s, containerPath: /opt/libcuda.so.1, options: [ro]}]}
+                """.formatted(library));
+        Files.writeString(root.resolve("cdi/gds.yaml"), """
+                kind: nvidia.com/gds
+                devices: [{name: all, containerEdits: {deviceNodes: [{path: /dev/nvidia-fs0, hostPath: /dev/zero}]}}]
+                """);
+        run("cat /opt/libcuda.so.1; head -qc 2 /dev/gdrdrv /dev/nvidia-fs0 | wc -c; ls /dev/mig-*", holding(2));
+        assertThat(output("stdout").lines()).as(output("stderr")).containsExactly("driver", "4");
+    }
+
+    @Test
+    void anNpuGetsItsDriverFromWhereItIsInstalled() throws IOException {
+        Files.writeString(onHost("/etc/ascend_install.info"), "UserName=a\r\nDriver_Install_Path_Param=/opt/npu/\r\n");
+        Files.writeString(onHost("/opt/npu/driver/lib64/driver/libascend_hal.so"), "driver\n");
+        Files.writeString(onHost("/usr/local/dcmi/libdcmi.so"), "dcmi\n");
+        run(
+                "cat /opt/npu/driver/lib64/*/* /usr/local/dcmi/*; echo $LD_LIBRARY_PATH; touch /opt/npu/driver/x || echo ro",
+                holding(3)
+                        .andThen(task -> task.getGroupBuilder()
+                                .addEnvBuilder()
+                                .setName("LD_LIBRARY_PATH")
+                                .setValue("/own")));
+        assertThat(output("stdout").lines())
+                .as(output("stderr"))
+                .containsExactly(
+                        "driver", "dcmi", "/own:/opt/npu/driver/lib64/common:/opt/npu/driver/lib64/driver", "ro");
+    }
+
+    @Test
+    void aContainerSeesItsOwnLimits() {
+        run(
+                "cd /sys/fs/cgroup; cat memory.max memory/memory.limit_in_bytes pids.max pids/pids.max;"
+                        + " cut -d' ' -f1 cpu.max cpu/cpu.cfs_quota_us; cd pids; echo 99 >pids.max || echo ro",
+                task -> task.getAllocationBuilder()
+                        .getClaimBuilder()
+                        .setMemoryBytes(64 << 20)
+                        .addCoresBuilder()
+                        .setMilli(500));
+        assertThat(output("stdout").lines()).as(output("stderr")).containsExactly("67108864", "60", "50000", "ro");
     }
 
     @Test

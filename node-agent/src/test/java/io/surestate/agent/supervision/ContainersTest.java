@@ -142,6 +142,22 @@ class ContainersTest {
         assertThatThrownBy(() -> entry.enter("../a-1", start)).hasMessageContaining("is not on this node");
     }
 
+    @Test
+    void aPortOfAContainerCanBeForwarded() throws IOException, InterruptedException {
+        String server =
+                "exec perl -MIO::Socket::INET -e '$| = 1; $s = IO::Socket::INET->new(LocalAddr => q(127.0.0.1), Listen => 1);"
+                        + " print $s->sockport, qq(\\n); print {$s->accept} q(hello); sleep'";
+        driver.start(image(server, group -> {}));
+        await("its port", () -> output("stdout").endsWith("\n"));
+        ExecStart start = ExecStart.newBuilder()
+                .setPort(Integer.parseInt(output("stdout").strip()))
+                .build();
+        Process forwarder = new TaskExec(settings("two"), scans.table()).enter("a-1", start);
+        assertThat(forwarder.getErrorStream()).isEmpty();
+        assertThat(forwarder.getInputStream()).hasContent("hello");
+        assertThat(forwarder.waitFor()).isZero();
+    }
+
     @AfterEach
     void endsAllAndLeavesNothing() throws IOException {
         if (driver == null) {

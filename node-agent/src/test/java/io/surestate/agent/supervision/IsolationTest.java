@@ -180,6 +180,13 @@ class IsolationTest {
     }
 
     @Test
+    void reclaimedPageCacheIsNotTheReasonOfAKill() {
+        String script = "dd if=/dev/zero of=data bs=1M count=96 oflag=dsync 2>/dev/null; kill -9 $$";
+        assertThat(ended(holding(Tasks.shell(1, script), 0, 32 * MEBI, 1)).getReason())
+                .isEqualTo("killed by signal 9 (SIGKILL)");
+    }
+
+    @Test
     void aForkBombMeetsItsBoundAndIsKilledWhole() {
         driver.start(Tasks.command(1, List.of("perl", "-e", "$SIG{TERM} = 'IGNORE'; fork while 1")));
         await("many processes", () -> processes("a-1") == 40);

@@ -2,7 +2,8 @@ package io.surestate.agent.supervision;
 
 import io.surestate.agent.launch.Containers;
 import io.surestate.agent.oci.AllowedDirectories;
-import io.surestate.agent.oci.CdiDevices;
+import io.surestate.agent.oci.CdiSpecs;
+import io.surestate.agent.oci.ContainerDrivers;
 import io.surestate.agent.oci.ContainerOptions;
 import io.surestate.agent.oci.ImageCache;
 import io.surestate.agent.oci.ImageStore;
@@ -35,6 +36,6 @@ final class TestContainers {
                 new ContainerOptions(
                         ContainerOptions.findInit(),
                         Optional.of(SeccompProfile.standard()),
-                        new CdiDevices(List.of(data.resolve("cdi")))));
+                        new ContainerDrivers(new CdiSpecs(List.of(data.resolve("cdi"))), data.resolve("host"))));
     }
 }

@@ -1,0 +1,56 @@
+package io.surestate.agent.oci;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.surestate.api.v1.NodeSpec;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ContainerDriversTest {
+    @TempDir
+    Path root;
+
+    private ContainerDrivers drivers() {
+        return new ContainerDrivers(new CdiSpecs(List.of(root)), root);
+    }
+
+    private void spec(String file, String kind, Path library) throws IOException {
+        Files.writeString(root.resolve(file), """
+                kind: %s
+                devices: [{name: "0", containerEdits: {deviceNodes: [{path: /dev/nvidia0}]}}]
+                containerEdits: {mounts: [{hostPath: %s, containerPath: /usr/lib/libcuda.so.1}]}
+                """.formatted(kind, library));
+    }
+
+    @Test
+    void nvidiaNeedsASpecWhoseFilesExist() throws IOException {
+        Path library = Files.createFile(root.resolve("libcuda.so.570"));
+        spec("other.yaml", "vendor.example/gpu", library);
+        Files.writeString(root.resolve("broken.json"), "{");
+        Files.writeString(root.resolve("empty.yaml"), "");
+        assertThat(drivers().nvidiaProblem()).contains("no readable CDI spec", "nvidia-ctk cdi generate");
+
+        spec("nvidia.yaml", "k8s.device-plugin.nvidia.com/gpu", library);
+        assertThat(drivers().nvidiaProblem()).isEmpty();
+
+        Files.delete(library);
+        assertThat(drivers().nvidiaProblem()).contains("nvidia.yaml names " + library + ", which is missing");
+    }
+
+    @Test
+    void ascendNeedsItsLibrariesWhereTheKernelHasTheDriver() throws IOException {
+        NodeSpec.Builder node = NodeSpec.newBuilder();
+        node.addDevicesBuilder().setVendor("Huawei").addFiles("/dev/davinci0");
+        assertThat(drivers().ascendProblem(node.build())).isEmpty();
+
+        Files.createFile(Files.createDirectory(root.resolve("dev")).resolve("davinci_manager"));
+        assertThat(drivers().ascendProblem(node.build())).startsWith("/usr/local/Ascend/driver/lib64 is missing");
+
+        Files.createDirectories(root.resolve("usr/local/Ascend/driver/lib64"));
+        assertThat(drivers().ascendProblem(node.build())).isEmpty();
+    }
+}
