@@ -1,5 +1,6 @@
 package io.surestate.statemachine.job;
 
+import io.surestate.api.DeviceCondition;
 import io.surestate.api.Words;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
@@ -7,11 +8,13 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEventKind;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobStatus;
+import io.surestate.api.v1.NodeStatus;
 import io.surestate.api.v1.Task;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.decision.StoredText;
 import io.surestate.statemachine.state.JobEntry;
+import io.surestate.statemachine.state.NodeEntry;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -19,6 +22,18 @@ import java.util.TreeSet;
 /** Nominates, binds and releases the allocations and spares of a job. */
 public final class JobAllocations {
     private JobAllocations() {}
+
+    /** Whether the task of a nomination or a spare could use its devices on the node. */
+    public static boolean hasReadyDevices(StateTransaction txn, NodeEntry node, Allocation allocation) {
+        NodeStatus status = node.node().getStatus();
+        return status.getConditionsCount() == 0
+                || !txn.hasLevel(FeatureLevels.DEVICE_CONDITIONS)
+                || txn.state()
+                        .job(allocation.getTask().getJobUid())
+                        .flatMap(job -> job.group(allocation.getTask().getGroup()))
+                        .flatMap(group -> DeviceCondition.blocking(status, group))
+                        .isEmpty();
+    }
 
     /** Makes the job wait for its nominated allocations. */
     public static void nominate(StateTransaction txn, Job job, List<Allocation> allocations) {

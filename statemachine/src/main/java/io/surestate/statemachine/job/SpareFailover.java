@@ -12,7 +12,6 @@ import io.surestate.api.v1.TaskState;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.decision.StoredText;
-import io.surestate.statemachine.ledger.NodeEligibility;
 import io.surestate.statemachine.state.Amounts;
 import io.surestate.statemachine.state.ConsumableTable;
 import io.surestate.statemachine.state.DomainAmount;
@@ -152,7 +151,7 @@ final class SpareFailover {
     private static boolean usable(StateTransaction txn, JobEntry entry, Allocation allocation) {
         NodeEntry node = txn.state().node(allocation.getNode()).orElseThrow();
         return node.schedulable()
-                && NodeEligibility.hasReadyDevices(txn, node, allocation)
+                && JobAllocations.hasReadyDevices(txn, node, allocation)
                 && (!txn.hasLevel(FeatureLevels.ATTESTATION)
                         || Verdicts.permits(node, entry.job().getSpec(), txn.timeMillis()))
                 && allocation.getClaim().getDevicesList().stream()

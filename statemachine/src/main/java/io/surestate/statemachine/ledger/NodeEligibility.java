@@ -1,12 +1,7 @@
 package io.surestate.statemachine.ledger;
 
-import io.surestate.api.DeviceCondition;
 import io.surestate.api.Words;
-import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.ConflictKind;
-import io.surestate.api.v1.NodeStatus;
-import io.surestate.statemachine.decision.FeatureLevels;
-import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.decision.StoredText;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
@@ -36,18 +31,6 @@ public final class NodeEligibility {
     /** A fenced node is assumed to be gone permanently. */
     private static boolean mayComeBack(NodeEntry entry) {
         return entry.registered() && !entry.ready() && entry.node().getStatus().getFencedMillis() == 0;
-    }
-
-    /** Whether the task of a nomination or a spare could use its devices on the node. */
-    public static boolean hasReadyDevices(StateTransaction txn, NodeEntry node, Allocation allocation) {
-        NodeStatus status = node.node().getStatus();
-        return status.getConditionsCount() == 0
-                || !txn.hasLevel(FeatureLevels.DEVICE_CONDITIONS)
-                || txn.state()
-                        .job(allocation.getTask().getJobUid())
-                        .flatMap(job -> job.group(allocation.getTask().getGroup()))
-                        .flatMap(group -> DeviceCondition.blocking(status, group))
-                        .isEmpty();
     }
 
     /** Adds a conflict where it does not. */

@@ -113,7 +113,7 @@ final class Nominations {
             NodeEntry node = txn.state().node(nomination.getNode()).orElseThrow();
             if (isUnobtainable(node, nomination)
                     || isUnrated(txn.state(), node, nomination)
-                    || !NodeEligibility.hasReadyDevices(txn, node, nomination)
+                    || !JobAllocations.hasReadyDevices(txn, node, nomination)
                     || lacksVerdict(txn, node, nomination)) {
                 withdraw(txn, member, "node " + node.node().getName() + StoredText.NODE_UNUSABLE.in(txn));
                 return;
