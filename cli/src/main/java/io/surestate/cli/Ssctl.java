@@ -63,6 +63,7 @@ import io.surestate.cli.node.NodeUncordon;
 import io.surestate.cli.node.NodeUndrain;
 import io.surestate.cli.node.TopologyImport;
 import io.surestate.cli.node.TopologyShow;
+import io.surestate.cli.nodetest.NodeTestCommand;
 import io.surestate.cli.queue.JobExplain;
 import io.surestate.cli.queue.QueueSettingsCommand;
 import io.surestate.cli.queue.QueueShow;
@@ -313,6 +314,7 @@ public final class Ssctl {
         commands.put("list", () -> new NodeList(context, connection));
         commands.put("get", () -> new NodeGet(context, connection));
         commands.put("top", () -> new NodeTop(context, connection));
+        commands.put("test", () -> new NodeTestCommand(context, connection));
         commands.put("register", () -> new NodeRegister(context, connection));
         commands.put("remove", () -> new NodeRemove(context, connection));
         commands.put("label", () -> new NodeLabel(context, connection));

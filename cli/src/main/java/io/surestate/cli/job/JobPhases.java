@@ -5,17 +5,17 @@ import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.TaskState;
 
 /** Classifies job phases and task states. */
-final class JobPhases {
+public final class JobPhases {
     private JobPhases() {}
 
-    static boolean isFinished(Job job) {
+    public static boolean isFinished(Job job) {
         return switch (job.getStatus().getPhase()) {
             case JOB_PHASE_SUCCEEDED, JOB_PHASE_FAILED, JOB_PHASE_CANCELLED -> true;
             default -> false;
         };
     }
 
-    static boolean isSucceeded(Job job) {
+    public static boolean isSucceeded(Job job) {
         return job.getStatus().getPhase() == JobPhase.JOB_PHASE_SUCCEEDED;
     }
 

@@ -10,7 +10,7 @@ import io.surestate.client.SurestateException;
 import java.time.Duration;
 
 /** Reads a job for commands that stream from its tasks. */
-record JobReader(CliContext context, Session session) {
+public record JobReader(CliContext context, Session session) {
     private static final Duration RETRY = Duration.ofMillis(500);
 
     GetJobResponse get(String job) {
@@ -23,7 +23,7 @@ record JobReader(CliContext context, Session session) {
     }
 
     /** As {@link #get}, but outlasts a restart of the servers. */
-    GetJobResponse getPatiently(String job) {
+    public GetJobResponse getPatiently(String job) {
         long begun = context.time().millis();
         while (true) {
             try {

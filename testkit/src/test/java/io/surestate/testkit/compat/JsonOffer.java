@@ -54,6 +54,7 @@ final class JsonOffer {
             entry("node get", List.of("x")),
             entry("node list", List.of("", "-w")),
             entry("node register", List.of("-f NODES")),
+            entry("node test", List.of("x")),
             entry("node top", List.of("")),
             entry("plan commit", List.of("-f PLAN")),
             entry("plan hold", List.of("-f PLAN --ttl 1m")),

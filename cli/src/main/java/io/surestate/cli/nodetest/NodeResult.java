@@ -1,0 +1,70 @@
+package io.surestate.cli.nodetest;
+
+import io.surestate.api.Words;
+import io.surestate.api.v1.Job;
+import io.surestate.cli.output.Resource;
+import io.surestate.cli.output.Table;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The test of one node.
+ *
+ * @param job the name of its probe; empty = none was submitted
+ */
+record NodeResult(String node, String job, List<Comparison> comparisons) {
+    static NodeResult of(TestedNode node, Job job, ProbeOutput output) {
+        List<Comparison> all = new ArrayList<>(DeviceChecks.of(node, output));
+        all.addAll(RdmaChecks.of(node, output, job.getSpec().getNetwork().getIsolate()));
+        all.addAll(MemoryChecks.of(
+                node, output, job.getSpec().getGroups(0).getResources().getMemoryBytes()));
+        return new NodeResult(node.name(), job.getName(), all);
+    }
+
+    static NodeResult notRun(TestedNode node, String job, String remedy) {
+        return new NodeResult(node.name(), job, List.of(new Comparison("job", "", "nothing", List.of(remedy))));
+    }
+
+    boolean passed() {
+        return comparisons.stream().allMatch(Comparison::passed);
+    }
+
+    /** A table of all comparisons, then the remedies, then a summary. */
+    static String text(List<NodeResult> results) {
+        Table table = new Table("NODE", "CHECK", "NODE OFFERS", "TASK CAN USE", "RESULT");
+        StringBuilder remedies = new StringBuilder();
+        for (NodeResult result : results) {
+            for (Comparison line : result.comparisons) {
+                table.row(result.node, line.check(), line.offered(), line.usable(), line.passed() ? "ok" : "FAILED");
+                line.remedies()
+                        .forEach(remedy -> remedies.append(result.node + ", " + line.check() + ": " + remedy + "\n"));
+            }
+        }
+        long passed = results.stream().filter(NodeResult::passed).count();
+        return table + (remedies.isEmpty() ? "" : "\n" + remedies) + "\n" + passed + " of "
+                + Words.counted(results.size(), "node") + " passed\n";
+    }
+
+    Resource resource() {
+        return new Resource(node, (writer, json) -> {
+            json.writeStringField("node", node);
+            json.writeStringField("job", job);
+            json.writeBooleanField("passed", passed());
+            json.writeArrayFieldStart("checks");
+            for (Comparison line : comparisons) {
+                json.writeStartObject();
+                json.writeStringField("check", line.check());
+                json.writeStringField("offered", line.offered());
+                json.writeStringField("usable", line.usable());
+                json.writeBooleanField("passed", line.passed());
+                json.writeFieldName("remedies");
+                json.writeArray(
+                        line.remedies().toArray(String[]::new),
+                        0,
+                        line.remedies().size());
+                json.writeEndObject();
+            }
+            json.writeEndArray();
+        });
+    }
+}

@@ -1,0 +1,139 @@
+package io.surestate.cli.nodetest;
+
+import io.surestate.api.Names;
+import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.AllocationFilter;
+import io.surestate.api.v1.GetNodeRequest;
+import io.surestate.api.v1.GetNodeResponse;
+import io.surestate.api.v1.LedgerGrpc;
+import io.surestate.api.v1.ListAllocationsRequest;
+import io.surestate.api.v1.ListAllocationsResponse;
+import io.surestate.api.v1.NodesGrpc;
+import io.surestate.cli.CliContext;
+import io.surestate.cli.CliException;
+import io.surestate.cli.ExitCode;
+import io.surestate.cli.connect.ClusterCommand;
+import io.surestate.cli.connect.Connection;
+import io.surestate.cli.connect.Session;
+import io.surestate.cli.input.Durations;
+import io.surestate.cli.output.OutputOption;
+import io.surestate.cli.slurm.batch.ContainerValues;
+import io.surestate.cli.slurm.batch.Submitter;
+import io.surestate.manifest.hardware.HardwareException;
+import io.surestate.manifest.hardware.HostList;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Tests what tasks can use on nodes ({@code ssctl node test}). */
+@Command(
+        description = "Run a short job on each node, and compare what it can use with what the node offers.",
+        footer = {
+            "",
+            "It checks devices, the driver's library, RDMA ports, locked and shared memory, and NUMA nodes. The job",
+            "is an ordinary one of yours, and takes the devices that are free. Each difference is printed with its",
+            "remedy, and the exit code is then 1.",
+            "",
+            "Examples:",
+            "  ssctl node test gpu-1",
+            "  ssctl node test 'gpu-[01-16]' --image nvcr.io/nvidia/pytorch:25.01-py3"
+        })
+public final class NodeTestCommand extends ClusterCommand {
+    private static final int NODES_MAX = 1_000;
+    private static final Duration WAIT_MAX = Duration.ofDays(1);
+
+    @Parameters(
+            arity = "1..*",
+            paramLabel = "NODES",
+            description = "Node names, or lists such as gpu-[01-16],cpu-1; at most 1,000 nodes.")
+    private List<String> lists = List.of();
+
+    @Option(names = "--image", paramLabel = "IMAGE", description = "Test a task in this image, which needs /bin/sh.")
+    private Optional<String> image = Optional.empty();
+
+    @Option(
+            names = "--image-pull-secret",
+            paramLabel = "NAME",
+            description = "Secret with credentials for the image's registry; may be repeated.")
+    private List<String> pullSecrets = List.of();
+
+    @Option(
+            names = "--wait",
+            paramLabel = "DURATION",
+            description =
+                    "How long the jobs may take, with queueing and pulling; 1s to 1d. Default: 2m, or 15m with --image.")
+    private Optional<String> wait = Optional.empty();
+
+    @Mixin
+    private final OutputOption output = new OutputOption();
+
+    public NodeTestCommand(CliContext context, Connection connection) {
+        super(context, connection);
+    }
+
+    @Override
+    protected int execute(Session session) {
+        if (image.isEmpty() && !pullSecrets.isEmpty()) {
+            throw CliException.usage("--image-pull-secret: given (expected: only with --image)");
+        }
+        ProbeJob.Options options = new ProbeJob.Options(
+                image.map(text -> ContainerValues.image("--image", text, Submitter.of(context, "ssctl")))
+                        .orElse(""),
+                pullSecrets,
+                limit());
+        List<TestedNode> nodes = names().stream()
+                .map(name -> read(session, name, image.isPresent()))
+                .toList();
+        List<NodeResult> results = new ProbeRuns(context, session, options).run(nodes);
+        printer(output)
+                .many("nodes", results.stream().map(NodeResult::resource).toList(), () -> NodeResult.text(results));
+        return results.stream().allMatch(NodeResult::passed) ? ExitCode.DONE : ExitCode.REFUSED;
+    }
+
+    private Duration limit() {
+        Duration limit =
+                wait.map(text -> Durations.of("--wait", text)).orElse(Duration.ofMinutes(image.isPresent() ? 15 : 2));
+        if (limit.toSeconds() < 1 || limit.compareTo(WAIT_MAX) > 0) {
+            throw CliException.usage(Names.message("--wait", wait.orElse(""), "1s to 1d"));
+        }
+        return limit;
+    }
+
+    private Set<String> names() {
+        Set<String> names = new LinkedHashSet<>();
+        for (String list : lists) {
+            try {
+                names.addAll(HostList.expand(list));
+            } catch (HardwareException malformed) {
+                throw CliException.usage(Names.message("NODES", list, "names, or a list such as gpu-[01-16],cpu-1"));
+            }
+            if (names.size() > NODES_MAX) {
+                throw CliException.usage("NODES: " + names.size() + " nodes (expected: at most " + NODES_MAX + ")");
+            }
+        }
+        return names;
+    }
+
+    private static TestedNode read(Session session, String name, boolean image) {
+        GetNodeResponse node = session.call(
+                NodesGrpc.getGetNodeMethod(),
+                GetNodeRequest.newBuilder().setName(name).build());
+        List<Allocation> allocations = new ArrayList<>();
+        session.pages(
+                        LedgerGrpc.getListAllocationsMethod(),
+                        page -> ListAllocationsRequest.newBuilder()
+                                .setFilter(AllocationFilter.newBuilder().setNode(name))
+                                .setPage(page)
+                                .build(),
+                        ListAllocationsResponse::getPage)
+                .forEach(page -> allocations.addAll(page.getAllocationsList()));
+        return TestedNode.of(node.getNode(), node.getUsage(), allocations, image);
+    }
+}

@@ -1,0 +1,157 @@
+package io.surestate.cli.nodetest;
+
+import com.google.protobuf.ByteString;
+import io.surestate.api.v1.CancelJobRequest;
+import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.GetJobResponse;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobsGrpc;
+import io.surestate.api.v1.OutputSource;
+import io.surestate.api.v1.ReadOutputRequest;
+import io.surestate.api.v1.ReadOutputResponse;
+import io.surestate.api.v1.SubmitJobRequest;
+import io.surestate.cli.CliContext;
+import io.surestate.cli.connect.Session;
+import io.surestate.cli.job.GeneratedName;
+import io.surestate.cli.job.JobPhases;
+import io.surestate.cli.job.JobReader;
+import io.surestate.cli.job.PendingReason;
+import io.surestate.cli.output.Ages;
+import io.surestate.client.AnswerStream;
+import io.surestate.client.SurestateException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+/** Submits the probes of all nodes, waits for them and reads their output. Not thread-safe. */
+final class ProbeRuns {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
+    private static final int OUTPUT_BYTES_MAX = 256 << 10;
+
+    private final CliContext context;
+    private final Session session;
+    private final ProbeJob.Options options;
+
+    ProbeRuns(CliContext context, Session session, ProbeJob.Options options) {
+        this.context = context;
+        this.session = session;
+        this.options = options;
+    }
+
+    /** The results in the order of the nodes. All jobs run at the same time. */
+    List<NodeResult> run(List<TestedNode> nodes) {
+        // A job that is still pending its time limit before its deadline fails.
+        long deadline =
+                Ages.of(session.status()).nowMillis() + 3 * options.limit().toMillis();
+        List<Supplier<NodeResult>> submitted =
+                nodes.stream().map(node -> submit(node, deadline)).toList();
+        return submitted.stream().map(Supplier::get).toList();
+    }
+
+    private Supplier<NodeResult> submit(TestedNode node, long deadline) {
+        Optional<String> unavailable = node.unavailable();
+        if (unavailable.isPresent()) {
+            return () -> NodeResult.notRun(node, "", unavailable.get());
+        }
+        Job request = ProbeJob.of(GeneratedName.ofMany("node-test", context.random()), node, options, deadline);
+        try {
+            Job job = session.call(
+                            JobsGrpc.getSubmitJobMethod(),
+                            SubmitJobRequest.newBuilder()
+                                    .setHeader(session.header(""))
+                                    .setJob(request)
+                                    .build())
+                    .getJob();
+            long until = context.time().millis() + options.limit().toMillis();
+            return () -> await(node, job, until);
+        } catch (SurestateException refused) {
+            if (refused.code() != ErrorCode.ERROR_CODE_UNSATISFIABLE) {
+                throw refused;
+            }
+            return () -> NodeResult.notRun(
+                    node, "", "The job was refused: " + refused.detail().getMessage() + ".");
+        }
+    }
+
+    private NodeResult await(TestedNode node, Job job, long untilMillis) {
+        JobReader jobs = new JobReader(context, session);
+        PendingReason reason = new PendingReason(context);
+        GetJobResponse reply = jobs.getPatiently(job.getUid());
+        while (!JobPhases.isFinished(reply.getJob())) {
+            if (context.time().millis() >= untilMillis || Thread.currentThread().isInterrupted()) {
+                cancel(job);
+                return NodeResult.notRun(node, job.getName(), timedOut(reply));
+            }
+            reason.observe(reply);
+            context.pause().sleep(POLL_INTERVAL);
+            reply = jobs.getPatiently(job.getUid());
+        }
+        return JobPhases.isSucceeded(reply.getJob())
+                ? compare(node, reply.getJob())
+                : NodeResult.notRun(
+                        node,
+                        job.getName(),
+                        "The job failed: " + reply.getJob().getStatus().getReason() + ". See ssctl job events "
+                                + job.getName() + ".");
+    }
+
+    private String timedOut(GetJobResponse reply) {
+        String limit = Ages.length(options.limit().toMillis());
+        return (reply.getPendingReason().isEmpty()
+                        ? "The job did not end within " + limit
+                        : "The job waited for " + limit + ": " + reply.getPendingReason())
+                + ". It was cancelled; try again with a longer --wait.";
+    }
+
+    private void cancel(Job job) {
+        try {
+            session.call(
+                    JobsGrpc.getCancelJobMethod(),
+                    CancelJobRequest.newBuilder()
+                            .setHeader(session.header(""))
+                            .setJob(job.getUid())
+                            .setReason("ssctl node test stopped waiting")
+                            .build());
+        } catch (SurestateException refused) {
+            context.err()
+                    .println("ssctl: " + job.getName() + " was not cancelled: "
+                            + refused.detail().getMessage());
+        }
+    }
+
+    private NodeResult compare(TestedNode node, Job job) {
+        try {
+            ProbeOutput output = ProbeOutput.parse(output(job));
+            return output.isComplete()
+                    ? NodeResult.of(node, job, output)
+                    : NodeResult.notRun(
+                            node,
+                            job.getName(),
+                            "The job printed no result, as on a simulated node. See ssctl job logs " + job.getName()
+                                    + ".");
+        } catch (SurestateException | TimeoutException unreadable) {
+            String why = unreadable instanceof SurestateException refused
+                    ? refused.detail().getMessage()
+                    : "its agent does not answer";
+            return NodeResult.notRun(node, job.getName(), "The job's output cannot be read: " + why + ".");
+        }
+    }
+
+    private String output(Job job) throws TimeoutException {
+        ReadOutputRequest request = ReadOutputRequest.newBuilder()
+                .setTenant(session.tenant())
+                .setJob(job.getUid())
+                .setGroup(ProbeJob.GROUP)
+                .setSource(OutputSource.OUTPUT_SOURCE_STDOUT)
+                .build();
+        ByteString text = ByteString.EMPTY;
+        try (AnswerStream<ReadOutputResponse> parts = session.stream(JobsGrpc.getReadOutputMethod(), request)) {
+            while (text.size() < OUTPUT_BYTES_MAX && parts.hasNext(session.timeout())) {
+                text = text.concat(parts.next().getData());
+            }
+        }
+        return text.toStringUtf8();
+    }
+}
