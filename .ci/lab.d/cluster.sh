@@ -55,7 +55,7 @@ drivers: {controlGroups: REQUIRED, user: nobody, images: [$shared], mounts: [$sh
 hooks: {prolog: {program: /usr/local/sbin/lab-prolog}}
 YAML
   # The optimizing compiler and the bytecode verifier slow down the start under emulation.
-  echo 'SURESTATE_AGENT_OPTS="-XX:TieredStopAtLevel=1 -XX:-BytecodeVerificationRemote"' >"$shared/surestate-agent"
+  echo 'SURESTATE_AGENT_OPTS="-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote"' >"$shared/surestate-agent"
   on_node cp "$shared/surestate-agent.yaml" /etc/surestate/
   on_node cp "$shared/surestate-agent" /etc/default/
   restart_agent
