@@ -22,13 +22,14 @@ restart_server() {
   rm -rf "$state/surestate"
   cp -a "$build/surestate" "$state/"
   [[ -d $state/server ]] || bootstrap=(--bootstrap)
-  # The lease is long because the emulated agent takes a minute to start.
+  # The lease and the heartbeat are long because the emulated agent takes a minute to start, and seconds to answer.
   cat >"$state/surestated.yaml" <<YAML
 clusterId: lab
 serverId: server
 servers: [{id: server, peer: "127.0.0.1:7301", client: "$host_address:7300"}]
 dataDir: $state/server
 lease: 5m
+heartbeat: 10s
 YAML
   start_process server "$state/surestate/bin/surestated" --config "$state/surestated.yaml" "${bootstrap[@]}"
 }
