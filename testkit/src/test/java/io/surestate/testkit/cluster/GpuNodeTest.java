@@ -90,7 +90,7 @@ class GpuNodeTest {
             assertThat(noImage.exitCode()).isOne();
 
             UserShell.Result cordoned = shell.run("ssctl node cordon n1 && ssctl node test n1 -o json");
-            assertThat(cordoned.output()).contains("\"passed\": false", "ssctl node uncordon n1");
+            assertThat(cordoned.output()).contains("\"passed\" : false", "ssctl node uncordon n1");
             assertThat(cordoned.exitCode()).isOne();
         }
     }
