@@ -37,7 +37,7 @@ enum Release {
     }
 
     static List<Release> older() {
-        return List.of(values()).subList(0, newest().ordinal());
+        return List.of(values()).subList(0, values().length - 1);
     }
 
     boolean hasLevel(int level) {
