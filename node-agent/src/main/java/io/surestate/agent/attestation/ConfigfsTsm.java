@@ -37,6 +37,10 @@ public record ConfigfsTsm(Path entry) implements EvidenceSource {
             default ->
                 throw new IOException(Names.message("configfs-tsm provider", provider, "sev_guest or tdx_guest"));
         };
+        if (tee == Tee.TEE_SEV_SNP && Files.exists(entry.resolve("privlevel_floor"))) {
+            // The level starts at 0, which a guest below an SVSM may not ask for.
+            Files.write(entry.resolve("privlevel"), read("privlevel_floor").toByteArray(), StandardOpenOption.WRITE);
+        }
         Files.write(entry.resolve("inblob"), reportData, StandardOpenOption.WRITE);
         AttestationEvidence.Builder evidence =
                 AttestationEvidence.newBuilder().setTee(tee).setReport(read("outblob"));

@@ -140,6 +140,16 @@ class AttestingLinkTest {
     }
 
     @Test
+    void asksAtTheMostPrivilegedLevelThatTheKernelAllows() throws IOException {
+        Path entry = tsm("sev_guest");
+        Files.writeString(entry.resolve("privlevel_floor"), "2\n");
+        Files.writeString(entry.resolve("privlevel"), "");
+        challenge("n", key);
+        assertThat(answer().getError()).isEmpty();
+        assertThat(entry.resolve("privlevel")).hasContent("2");
+    }
+
+    @Test
     void onlyItsOwnKeysAreSignedIncludingOneThatWasReplaced() throws IOException {
         Path entry = tsm("tdx_guest");
         challenge("n", newKey());
