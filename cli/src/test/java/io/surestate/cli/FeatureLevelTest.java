@@ -10,8 +10,12 @@ import io.surestate.api.v1.RaiseFeatureLevelRequest;
 import io.surestate.api.v1.RaiseFeatureLevelResponse;
 import io.surestate.api.v1.Server;
 import io.surestate.api.v1.ServerRole;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class FeatureLevelTest {
     private final FakeCluster cluster = new FakeCluster();
@@ -53,6 +57,13 @@ class FeatureLevelTest {
     void aJobWithAPoolIsNotSentToServersThatWouldIgnoreIt() {
         assertThat(run("job", "run", "--pool", "gpu", "--", "true").err()).contains("pools", "feature level 8");
         assertThat(cluster.submitted).isEmpty();
+    }
+
+    @Test
+    void aPolicyWithLaunchRulesIsNotSentToServersThatWouldIgnoreThem(@TempDir Path directory) throws IOException {
+        Path file =
+                Files.writeString(directory.resolve("snp.yaml"), "attestation: {name: snp, requireAliasCheck: true}");
+        assertThat(run("apply", "-f", file.toString()).err()).contains("older servers ignore", "feature level 9");
     }
 
     @Test

@@ -3,12 +3,15 @@ package io.surestate.cli.resource;
 import io.surestate.api.v1.ApplyResourcesRequest;
 import io.surestate.api.v1.ConfigurationGrpc;
 import io.surestate.cli.CliContext;
+import io.surestate.cli.CliException;
 import io.surestate.cli.ExitCode;
 import io.surestate.cli.connect.ClusterCommand;
 import io.surestate.cli.connect.Connection;
 import io.surestate.cli.connect.Session;
 import io.surestate.cli.input.RequestIdOption;
 import io.surestate.cli.output.OutputOption;
+import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.resource.ResourceKinds;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -46,6 +49,7 @@ public final class ResourceApply extends ClusterCommand {
     protected int execute(Session session) {
         ApplyResourcesRequest.Builder request =
                 ApplyResourcesRequest.newBuilder().addAllResources(ResourceFiles.read(files, context.in()));
+        requireLevel(session, ResourceKinds.levelOf(request.getResourcesList()));
         request.setHeader(session.header(mutation.requestId()));
         ResourceResults.print(
                 printer(output), session.call(ConfigurationGrpc.getApplyResourcesMethod(), request.build()));
@@ -53,5 +57,14 @@ public final class ResourceApply extends ClusterCommand {
         MemberWarnings.of(session, request.getResourcesList())
                 .forEach(warning -> context.err().println("ssctl: warning: " + warning));
         return ExitCode.DONE;
+    }
+
+    /** An older server would drop the fields that it does not know, and report success. */
+    private static void requireLevel(Session session, int level) {
+        if (level > FeatureLevels.RESOURCE_KINDS && session.status().getMeta().getFeatureLevel() < level) {
+            throw CliException.refused(
+                    "ILLEGAL_STATE: an object has a field that older servers ignore (expected: a cluster at feature level "
+                            + level + "; see ssctl cluster level)");
+        }
     }
 }

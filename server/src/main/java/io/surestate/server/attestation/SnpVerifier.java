@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -18,11 +19,15 @@ final class SnpVerifier {
     private static final int GUEST_POLICY = 0x08;
     private static final int VMPL = 0x30;
     private static final int SIGNATURE_ALGORITHM = 0x34;
+    private static final int PLATFORM_INFO = 0x40;
     private static final int KEY_INFO = 0x48;
     private static final int REPORT_DATA = 0x50;
     private static final int MEASUREMENT = 0x90;
     private static final int REPORTED_TCB = 0x180;
     private static final int CHIP_ID = 0x1A0;
+    private static final int LAUNCH_TCB = 0x1F0;
+    private static final int LAUNCH_MITIGATIONS = 0x1F8;
+    private static final int CURRENT_MITIGATIONS = 0x200;
     private static final int SIGNATURE = 0x2A0;
     /** Of r and of s, each in a field of 72 bytes. */
     private static final int NUMBER_BYTES = 48;
@@ -30,7 +35,10 @@ final class SnpVerifier {
     private static final int NUMBER_FIELD_BYTES = 72;
     private static final long MIGRATION_AGENT = 1 << 18;
     private static final long DEBUG = 1 << 19;
+    private static final long ALIAS_CHECK_COMPLETE = 1 << 5;
+    private static final int MITIGATIONS_VERSION = 5;
     private static final int TABLE_ENTRY_BYTES = 24;
+    private static final int OCTET_STRING = 4;
     private static final String AMD = "1.3.6.1.4.1.3704.1.";
     private static final String FMC = AMD + "3.9";
     private static final String HARDWARE_ID = AMD + "4";
@@ -52,7 +60,7 @@ final class SnpVerifier {
         Chains chains = new Chains(roots, collateral, now);
         List<X509Certificate> candidates = collateral.certificates().stream()
                 .filter(key -> signingKey == 0 ? isOfChip(key, report) : key.getExtensionValue(CLOUD_PROVIDER) != null)
-                .filter(key -> certifiedTcb(key).equals(reportedTcb(report, key)))
+                .filter(key -> certifiedTcb(key).equals(tcb(report.at(REPORTED_TCB, 8), key)))
                 .sorted(Comparator.comparing((X509Certificate key) -> !chains.isCurrent(key)))
                 .toList();
         Refusal.unless(
@@ -77,16 +85,43 @@ final class SnpVerifier {
                 "VMPL",
                 Long.toString(report.u32(VMPL)),
                 "at most " + policy.getMaxVmpl());
-        SnpTcb tcb = certifiedTcb(key);
         return new Claims(
                 report.at(MEASUREMENT, 48).hex(),
                 report.at(REPORT_DATA, 64),
-                describe(tcb),
-                isAtLeast(tcb, policy.getMinTcb())
-                        ? Optional.empty()
-                        : Optional.of(new Refusal("TCB", describe(tcb), "at least " + describe(policy.getMinTcb()))),
+                describe(certifiedTcb(key)),
+                firmwareProblem(report, policy, key),
                 (guest & DEBUG) != 0,
                 chains.validUntil());
+    }
+
+    /** Firmware can be updated below a running guest, so its state at the launch is judged apart from its state now. */
+    private static Optional<Refusal> firmwareProblem(Bytes report, AttestationPolicy policy, X509Certificate key) {
+        if (policy.getRequireAliasCheck() && (report.u32(PLATFORM_INFO) & ALIAS_CHECK_COMPLETE) == 0) {
+            return Optional.of(new Refusal("alias check", "not complete", "firmware that has checked the memory"));
+        }
+        return below("TCB", certifiedTcb(key), policy.getMinTcb())
+                .or(() -> below("launch TCB", tcb(report.at(LAUNCH_TCB, 8), key), policy.getMinLaunchTcb()))
+                .or(() -> lacking("launch mitigations", report, LAUNCH_MITIGATIONS, policy.getLaunchMitigationsList()))
+                .or(() -> lacking(
+                        "current mitigations", report, CURRENT_MITIGATIONS, policy.getCurrentMitigationsList()));
+    }
+
+    private static Optional<Refusal> below(String name, SnpTcb tcb, SnpTcb min) {
+        return isAtLeast(tcb, min)
+                ? Optional.empty()
+                : Optional.of(new Refusal(name, describe(tcb), "at least " + describe(min)));
+    }
+
+    private static Optional<Refusal> lacking(String name, Bytes report, int offset, List<Integer> required) {
+        if (!required.isEmpty() && report.u32(0) < MITIGATIONS_VERSION) {
+            return Optional.of(new Refusal(
+                    "report version", Long.toString(report.u32(0)), MITIGATIONS_VERSION + ", which has " + name));
+        }
+        BitSet vector = BitSet.valueOf(report.at(offset, 8).array());
+        List<Integer> absent = required.stream().filter(bit -> !vector.get(bit)).toList();
+        return absent.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Refusal(name, "without the bits " + absent, "all of " + required));
     }
 
     /** The certificates that a host hands to its guests: entries of a GUID, an offset and a length, up to one of zeros. */
@@ -128,8 +163,16 @@ final class SnpVerifier {
     private static boolean isOfChip(X509Certificate key, Bytes report) {
         Bytes chip = report.at(CHIP_ID, 64);
         return Der.extension(key, HARDWARE_ID)
+                .map(SnpVerifier::hardwareId)
                 .filter(id -> chip.isZero() || chip.hex().startsWith(id.hex()))
                 .isPresent();
+    }
+
+    /** AMD writes the bare id or an octet string. Only the size tells them apart, since an id can begin with any bytes. */
+    private static Bytes hardwareId(Bytes value) {
+        int size = value.size() - 2;
+        boolean wrapped = (size == 64 || size == 8) && value.u8(0) == OCTET_STRING && value.u8(1) == size;
+        return wrapped ? value.from(2) : value;
     }
 
     private static SnpTcb certifiedTcb(X509Certificate key) {
@@ -145,8 +188,7 @@ final class SnpVerifier {
     }
 
     /** The layout changed with Turin, whose keys have an FMC version. */
-    private static SnpTcb reportedTcb(Bytes report, X509Certificate key) {
-        Bytes tcb = report.at(REPORTED_TCB, 8);
+    private static SnpTcb tcb(Bytes tcb, X509Certificate key) {
         SnpTcb.Builder versions = SnpTcb.newBuilder().setMicrocode(tcb.u8(7));
         return key.getExtensionValue(FMC) == null
                 ? versions.setBootloader(tcb.u8(0))

@@ -109,6 +109,9 @@ public final class FeatureLevels {
     /** A task is not placed on a node with a condition under which it could not use its accelerators. */
     public static final int DEVICE_CONDITIONS = 9;
 
+    /** SEV-SNP policies can require launch versions, the alias check and mitigations. */
+    public static final int SNP_LAUNCH_RULES = 9;
+
     /** Highest level whose entries this build applies; of new clusters. */
     public static final int NEWEST = 9;
 

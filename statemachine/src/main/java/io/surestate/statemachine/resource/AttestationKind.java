@@ -8,7 +8,9 @@ import io.surestate.api.v1.AttestationPolicy;
 import io.surestate.api.v1.AttestationVerdict;
 import io.surestate.api.v1.ConfigResource.KindCase;
 import io.surestate.api.v1.Node;
+import io.surestate.api.v1.SnpTcb;
 import io.surestate.api.v1.Tee;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
@@ -94,22 +96,48 @@ public final class AttestationKind extends ResourceKind<AttestationPolicy> {
         if (policy.getTcbStatusesCount() > 0) {
             throw new InvalidResourceException("tcbStatuses: set (expected: only for TDX and SGX)");
         }
-        policy.getMinTcb()
-                .getAllFields()
-                .forEach((field, value) ->
-                        require(Ranges.problem("minTcb." + field.getName(), (Integer) value, 0, SVN_MAX)));
+        checkVersions("minTcb", policy.getMinTcb());
+        checkVersions("minLaunchTcb", policy.getMinLaunchTcb());
         require(Ranges.problem("maxVmpl", policy.getMaxVmpl(), 0, VMPL_MAX));
+        checkBits("launchMitigations", policy.getLaunchMitigationsList());
+        checkBits("currentMitigations", policy.getCurrentMitigationsList());
+    }
+
+    private static void checkVersions(String name, SnpTcb tcb) {
+        tcb.getAllFields()
+                .forEach((field, value) ->
+                        require(Ranges.problem(name + "." + field.getName(), (Integer) value, 0, SVN_MAX)));
+    }
+
+    private static void checkBits(String name, List<Integer> bits) {
+        require(Ranges.problem(name + " (entries)", bits.size(), 0, Long.SIZE));
+        bits.forEach(bit -> require(Ranges.problem(name, bit, 0, Long.SIZE - 1)));
+    }
+
+    private static boolean hasLaunchRules(AttestationPolicy policy) {
+        return policy.hasMinLaunchTcb()
+                || policy.getRequireAliasCheck()
+                || policy.getLaunchMitigationsCount() + policy.getCurrentMitigationsCount() > 0;
     }
 
     private static void checkIntel(AttestationPolicy policy) {
         if (policy.hasMinTcb() || policy.getMaxVmpl() != 0 || policy.getAllowMissingCrl()) {
             throw new InvalidResourceException("minTcb, maxVmpl or allowMissingCrl: set (expected: only for SEV_SNP)");
         }
+        if (hasLaunchRules(policy)) {
+            throw new InvalidResourceException(
+                    "minLaunchTcb, requireAliasCheck or mitigations: set (expected: only for SEV_SNP)");
+        }
         require(Ranges.problem("tcbStatuses", policy.getTcbStatusesCount(), 0, TCB_STATUSES.size()));
         require(policy.getTcbStatusesList().stream()
                 .filter(status -> !TCB_STATUSES.contains(status))
                 .findFirst()
                 .map(status -> Names.message("tcbStatuses", status, String.join(", ", TCB_STATUSES))));
+    }
+
+    @Override
+    public int levelOf(AttestationPolicy policy) {
+        return hasLaunchRules(policy) ? FeatureLevels.SNP_LAUNCH_RULES : FeatureLevels.ATTESTATION;
     }
 
     @Override

@@ -51,6 +51,11 @@ public abstract class ResourceKind<T extends Message> {
      */
     public abstract T admit(T object);
 
+    /** The level from which every server knows all that the object sets. Below it, a server would ignore a field. */
+    public int levelOf(T object) {
+        return FeatureLevels.RESOURCE_KINDS;
+    }
+
     /** Whether only an authenticated admin may read and change the objects. Otherwise every role reads, and operators write. */
     public boolean isAdminOnly() {
         return false;

@@ -1,6 +1,9 @@
 package io.surestate.statemachine.resource;
 
+import com.google.protobuf.Message;
+import io.surestate.api.ConfigResources;
 import io.surestate.api.v1.ConfigResource;
+import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.List;
 import java.util.Optional;
 
@@ -35,5 +38,16 @@ public final class ResourceKinds {
 
     public static Optional<ResourceKind<?>> of(ConfigResource resource) {
         return ofTable(resource.getKindCase().getNumber());
+    }
+
+    /** The lowest feature level at which these objects can be applied. */
+    public static int levelOf(List<ConfigResource> resources) {
+        return resources.stream()
+                .flatMap(resource -> of(resource).map(kind -> levelOf(kind, resource)).stream())
+                .reduce(FeatureLevels.RESOURCE_KINDS, Math::max);
+    }
+
+    private static <T extends Message> int levelOf(ResourceKind<T> kind, ConfigResource resource) {
+        return kind.levelOf(kind.cast(ConfigResources.object(resource)));
     }
 }

@@ -11,6 +11,7 @@ import io.surestate.api.v1.AttestationChallenge;
 import io.surestate.api.v1.AttestationEvidence;
 import io.surestate.api.v1.AttestationPolicy;
 import io.surestate.api.v1.AttestationVerdict;
+import io.surestate.api.v1.SnpTcb;
 import io.surestate.api.v1.Tee;
 import io.surestate.server.attestation.Verifier;
 import java.io.IOException;
@@ -147,6 +148,18 @@ class RecordedEvidenceTest {
                             .reason(JULY_2025))
                     .contains("VCEK: absent");
         }
+    }
+
+    @Test
+    void aReportOfMilanHasItsLaunchVersionsButNoAliasCheck() throws IOException {
+        SnpTcb.Builder launch = SnpTcb.newBuilder().setBootloader(3).setSnp(8).setMicrocode(115);
+        assertThat(milan().with(policy -> policy.setMinLaunchTcb(launch)).reason(JULY_2025))
+                .isEmpty();
+        assertThat(milan().with(policy -> policy.setMinLaunchTcb(launch.setSnp(9)))
+                        .reason(JULY_2025))
+                .contains("launch TCB: bootloader 3, tee 0, snp 8, microcode 115");
+        assertThat(milan().with(policy -> policy.setRequireAliasCheck(true)).reason(JULY_2025))
+                .contains("alias check");
     }
 
     @Test

@@ -73,13 +73,18 @@ public final class TestAuthority {
 
     /** @param issued the start of certificates that last a year, and of collateral that lasts 30 days */
     public TestAuthority(Tee tee, Instant issued) {
+        this(tee, issued, filled(64, 7));
+    }
+
+    /** @param hardwareId the value of that extension in a VCEK; the chip's id is 64 bytes of 7 */
+    TestAuthority(Tee tee, Instant issued, byte[] hardwareId) {
         this.tee = tee;
         this.issued = issued.truncatedTo(ChronoUnit.SECONDS);
         platform = key(tee == Tee.TEE_SEV_SNP ? 384 : 256);
         rootPem = pem("CERTIFICATE", certificate(ROOT, root, ROOT, root, Map.of()));
         authorityPem = pem("CERTIFICATE", certificate(AUTHORITY, authority, ROOT, root, Map.of()));
         signerPem = pem("CERTIFICATE", certificate(TCB_SIGNER, tcbSigner, ROOT, root, Map.of()));
-        platformDer = certificate(PLATFORM, platform, AUTHORITY, authority, extensions());
+        platformDer = certificate(PLATFORM, platform, AUTHORITY, authority, extensions(hardwareId));
     }
 
     /** Of all its guests, unless they are edited. */
@@ -237,10 +242,10 @@ public final class TestAuthority {
         }
     }
 
-    private Map<String, byte[]> extensions() {
+    private Map<String, byte[]> extensions(byte[] hardwareId) {
         try {
             if (tee == Tee.TEE_SEV_SNP) {
-                return Map.of(AMD + "3.3", new ASN1Integer(SVN).getEncoded(), AMD + "4", filled(64, 7));
+                return Map.of(AMD + "3.3", new ASN1Integer(SVN).getEncoded(), AMD + "4", hardwareId);
             }
             ASN1Encodable[] tcb = IntStream.rangeClosed(1, 17)
                     .mapToObj(i -> pair(".2." + i, new ASN1Integer(SVN)))

@@ -12,17 +12,21 @@ import io.surestate.api.v1.SnpTcb;
 import io.surestate.api.v1.Tee;
 import io.surestate.server.attestation.Appraisal;
 import io.surestate.server.attestation.Verifier;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The verifier on synthetic evidence, where every field can be varied under a valid signature. */
 class VerifierTest {
@@ -195,6 +199,58 @@ class VerifierTest {
         assertThat(reason(SNP.evidence(FRESH), higher)).contains("TCB: bootloader 0, tee 0, snp 5");
         assertThat(reason(SNP.evidence(FRESH, report -> report.put(0x186, (byte) 6)), higher))
                 .contains("VCEK: absent");
+    }
+
+    @Test
+    void aGuestThatWasLaunchedUnderOlderFirmwareIsRefusedAfterALiveUpdate() {
+        AttestationEvidence.Builder updated = SNP.evidence(FRESH, report -> report.put(0x1F6, (byte) 4));
+        assertThat(reason(updated, SNP.policy())).isEmpty();
+        assertThat(reason(
+                        updated,
+                        SNP.policy().setMinLaunchTcb(SnpTcb.newBuilder().setSnp(4))))
+                .isEmpty();
+        assertThat(reason(
+                        updated,
+                        SNP.policy().setMinLaunchTcb(SnpTcb.newBuilder().setSnp(5))))
+                .contains("launch TCB: bootloader 0, tee 0, snp 4");
+    }
+
+    @Test
+    void aPolicyCanRequireTheAliasCheck() {
+        AttestationPolicy.Builder policy = SNP.policy().setRequireAliasCheck(true);
+        assertThat(reason(SNP.evidence(FRESH, report -> report.putLong(0x40, ~0x20L)), policy))
+                .contains("alias check: not complete");
+        assertThat(reason(SNP.evidence(FRESH, report -> report.putLong(0x40, 0x20)), policy))
+                .isEmpty();
+    }
+
+    @Test
+    void aPolicyCanRequireMitigationsAtLaunchAndNow() {
+        Consumer<ByteBuffer> vectors = report -> report.putLong(0x1F8, 1).putLong(0x200, 3 | 1L << 63);
+        AttestationEvidence.Builder evidence = SNP.evidence(FRESH, vectors.andThen(report -> report.putInt(0, 5)));
+        assertThat(reason(evidence, SNP.policy().addLaunchMitigations(0).addAllCurrentMitigations(List.of(1, 63))))
+                .isEmpty();
+        assertThat(reason(evidence, SNP.policy().addAllLaunchMitigations(List.of(0, 1))))
+                .contains("launch mitigations: without the bits [1]");
+        assertThat(reason(evidence, SNP.policy().addCurrentMitigations(32)))
+                .contains("current mitigations: without the bits [32]");
+        assertThat(reason(SNP.evidence(FRESH, vectors), SNP.policy().addLaunchMitigations(0)))
+                .contains("report version: 3");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', 07, 64, true",
+        "'', 07, 8, true",
+        "0440, 07, 64, true",
+        "0408, 07, 8, true",
+        "0440, 08, 64, false",
+        "0400, 07, 0, false"
+    })
+    void aHardwareIdIsRawOrAnOctetString(String header, String filler, int bytes, boolean matches) {
+        TestAuthority vendor =
+                new TestAuthority(Tee.TEE_SEV_SNP, ISSUED, HexFormat.of().parseHex(header + filler.repeat(bytes)));
+        assertThat(reason(vendor.evidence(FRESH), vendor.policy())).matches(matches ? "" : ".*VCEK: absent.*");
     }
 
     @Test

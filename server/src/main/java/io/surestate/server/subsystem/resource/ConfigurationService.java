@@ -31,8 +31,8 @@ import io.surestate.server.api.Replies;
 import io.surestate.server.api.VisibleResources;
 import io.surestate.server.api.request.Mutations;
 import io.surestate.server.error.Refused;
-import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.resource.ResourceKind;
+import io.surestate.statemachine.resource.ResourceKinds;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -90,12 +90,13 @@ final class ConfigurationService extends ConfigurationGrpc.ConfigurationImplBase
             RequestHeader header,
             Envelope.Builder command,
             List<ResourceRef> objects) {
+        int level = ResourceKinds.levelOf(command.getPutResources().getResourcesList());
         return mutations.submit(new Mutations.Mutation<>(
                 method,
                 request,
                 Authorizer.tenant(header.getTenant()),
                 command,
-                view -> Problems.belowLevel(view, FeatureLevels.RESOURCE_KINDS),
+                view -> Problems.belowLevel(view, level),
                 done -> {
                     ChangeResourcesResponse.Builder response =
                             ChangeResourcesResponse.newBuilder().setRevision(done.revision());

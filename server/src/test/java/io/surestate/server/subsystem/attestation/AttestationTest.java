@@ -22,6 +22,7 @@ import io.surestate.api.v1.Plan;
 import io.surestate.api.v1.PlanConflict;
 import io.surestate.api.v1.ResourceRef;
 import io.surestate.api.v1.ServerMessage;
+import io.surestate.api.v1.SnpTcb;
 import io.surestate.api.v1.Tee;
 import io.surestate.log.v1.AttestNode;
 import io.surestate.log.v1.CommitPlan;
@@ -513,6 +514,18 @@ class AttestationTest {
                         "collateral", sgx.clone().addCollateral("x".repeat(300_000)),
                         "minTcb, maxVmpl", sgx.clone().setAllowMissingCrl(true),
                         "minTcb: absent", sgx.clone().setTee(Tee.TEE_SEV_SNP).setMeasurements(0, "ab".repeat(48)))
+                .forEach((field, policy) -> assertThatThrownBy(() -> ResourceKinds.ATTESTATION.admit(policy.build()))
+                        .hasMessageStartingWith(field));
+        AttestationPolicy.Builder snp = sgx.clone()
+                .setTee(Tee.TEE_SEV_SNP)
+                .setMeasurements(0, "ab".repeat(48))
+                .setMinTcb(SnpTcb.getDefaultInstance());
+        Map.of(
+                        "minLaunchTcb, requireAliasCheck", sgx.clone().setRequireAliasCheck(true),
+                        "minLaunchTcb.snp",
+                                snp.clone().setMinLaunchTcb(SnpTcb.newBuilder().setSnp(256)),
+                        "launchMitigations: 64", snp.clone().addLaunchMitigations(64),
+                        "currentMitigations: -1", snp.clone().addCurrentMitigations(-1))
                 .forEach((field, policy) -> assertThatThrownBy(() -> ResourceKinds.ATTESTATION.admit(policy.build()))
                         .hasMessageStartingWith(field));
     }
