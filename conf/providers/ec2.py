@@ -16,7 +16,16 @@ import sys
 import boto3
 from botocore.exceptions import ClientError
 
-NO_CAPACITY = {"InsufficientInstanceCapacity", "InstanceLimitExceeded", "VcpuLimitExceeded"}
+NO_CAPACITY = {
+    "InstanceLimitExceeded",
+    "InsufficientFreeAddressesInSubnet",
+    "InsufficientInstanceCapacity",
+    "MaxSpotInstanceCountExceeded",
+    "ReservationCapacityExceeded",
+    "UnfulfillableCapacity",
+    "Unsupported",  # The zone does not offer the instance type.
+    "VcpuLimitExceeded",
+}
 NOT_TERMINATED = ["pending", "running", "shutting-down", "stopping", "stopped"]
 
 
