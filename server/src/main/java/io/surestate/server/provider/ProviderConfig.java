@@ -6,6 +6,7 @@ import io.surestate.api.Ranges;
 import io.surestate.daemon.Hook;
 import io.surestate.manifest.hardware.HostList;
 import io.surestate.server.redfish.RedfishClient;
+import io.surestate.server.redfish.RedfishTrust;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -35,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  * @param passwordFile File with that account's password. Default: none.
  * @param cipherSuite IPMI cipher suite, 1 to 17. Default: the choice of {@code ipmitool}.
  * @param ca Certificates to trust for Redfish. Default: those of the system.
+ * @param fingerprints Instead of {@code ca}: the SHA-256 of each certificate that a Redfish BMC may present, as 64
+ *     hexadecimal digits with or without colons. Its names and dates are not checked. Default: none.
  * @param simulated The directory {@code power} in the {@code dataDir} of an agent with {@code fakeNodes}. Default: none.
  * @param timeLimit Of one call; 1s to 1h. Default: {@code 1m}.
  */
@@ -51,6 +54,7 @@ public record ProviderConfig(
         @Nullable Path passwordFile,
         @Nullable Integer cipherSuite,
         @Nullable Path ca,
+        @Nullable List<String> fingerprints,
         @Nullable Path simulated,
         @Nullable Duration timeLimit) {
     private static final Duration TIME_LIMIT_DEFAULT = Duration.ofMinutes(1);
@@ -89,6 +93,7 @@ public record ProviderConfig(
         }
         check(at + ".ipmi", ipmi, IpmiSwitch::isAddress, "host or host:port");
         check(at + ".redfish", redfish, RedfishSwitch::isAddress, "such as https://NODE-bmc/redfish/v1/Systems/1");
+        require(new RedfishTrust(ca, fingerprints).problem(at, byNode(redfish).values()));
     }
 
     private static void check(
@@ -151,7 +156,11 @@ public record ProviderConfig(
         return new RedfishSwitch(
                 byNode(redfish),
                 service -> new RedfishClient(
-                        service, account, Optional.ofNullable(passwordFile), Optional.ofNullable(ca), BMC_TIME_LIMIT));
+                        service,
+                        account,
+                        Optional.ofNullable(passwordFile),
+                        new RedfishTrust(ca, fingerprints),
+                        BMC_TIME_LIMIT));
     }
 
     private static void require(Optional<String> problem) {

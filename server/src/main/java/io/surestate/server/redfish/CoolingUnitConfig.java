@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param user Account for basic authentication. Default: none.
  * @param passwordFile Absolute path of a file with that account's password. Default: none.
  * @param ca Absolute path of the certificates to trust. Default: those of the system.
+ * @param fingerprints Instead of {@code ca}: the SHA-256 of each certificate that the unit may present, as 64 hexadecimal
+ *     digits with or without colons. Its names and dates are not checked. Default: none.
  * @param minFlow Liters per minute of all secondary connectors, below which the flow counts as lost. Default: {@code 1}.
  */
 public record CoolingUnitConfig(
@@ -25,6 +28,7 @@ public record CoolingUnitConfig(
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String user,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Path passwordFile,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Path ca,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<String> fingerprints,
         int minFlow) {
     private static final Duration TIME_LIMIT = Duration.ofSeconds(5);
 
@@ -43,6 +47,9 @@ public record CoolingUnitConfig(
             throw new IllegalArgumentException(
                     "coolingUnits.passwordFile, ca: a relative path (expected: an absolute one)");
         }
+        new RedfishTrust(ca, fingerprints).problem("coolingUnits", List.of(url)).ifPresent(problem -> {
+            throw new IllegalArgumentException(problem);
+        });
         if (minFlow < 0) {
             throw new IllegalArgumentException("coolingUnits.minFlow: " + minFlow + " (expected: at least 1)");
         }
@@ -57,7 +64,7 @@ public record CoolingUnitConfig(
                         resource,
                         String.valueOf(user),
                         Optional.ofNullable(passwordFile),
-                        Optional.ofNullable(ca),
+                        new RedfishTrust(ca, fingerprints),
                         TIME_LIMIT),
                 resource.getRawPath(),
                 minFlow);

@@ -1,11 +1,9 @@
 package io.surestate.server.redfish;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.surestate.api.Names;
 import io.surestate.daemon.DurationText;
-import io.surestate.tls.Pem;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URI;
@@ -15,9 +13,6 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Map;
@@ -26,15 +21,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 
 /**
  * Reads and posts JSON with basic authentication. It follows no redirect and no link to another host, so the password
- * goes only where it was configured to. Thread-safe; calls block.
+ * goes only where it was configured to. It repeats what a busy service has declined. Thread-safe; calls block.
  */
 public final class RedfishClient {
     private static final int BODY_BYTES_MAX = 1 << 20;
+    private static final int ATTEMPTS_MAX = 3;
+    private static final int PAUSE_SECONDS_DEFAULT = 1;
+    private static final int PAUSE_SECONDS_MAX = 5;
     private static final JsonMapper JSON = new JsonMapper();
 
     private final URI service;
@@ -48,21 +44,19 @@ public final class RedfishClient {
      *
      * @param service any URL of the service
      * @param passwordFile read for each request; empty = no authentication
-     * @param ca the certificates to trust; empty = the system's
      * @param timeLimit of each request
      */
-    public RedfishClient(URI service, String user, Optional<Path> passwordFile, Optional<Path> ca, Duration timeLimit)
+    public RedfishClient(URI service, String user, Optional<Path> passwordFile, RedfishTrust trust, Duration timeLimit)
             throws IOException {
         this.service = service;
         this.user = user;
         this.passwordFile = passwordFile;
         this.timeLimit = timeLimit;
-        HttpClient.Builder client =
-                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(timeLimit);
-        if (ca.isPresent()) {
-            client.sslContext(trusting(ca.get()));
-        }
-        this.http = client.build();
+        this.http = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .connectTimeout(timeLimit)
+                .sslContext(trust.context())
+                .build();
     }
 
     private RedfishClient(URI service, RedfishClient like) {
@@ -78,26 +72,9 @@ public final class RedfishClient {
         return new RedfishClient(other, this);
     }
 
-    private static SSLContext trusting(Path ca) throws IOException {
-        try {
-            KeyStore roots = KeyStore.getInstance(KeyStore.getDefaultType());
-            roots.load(null, null);
-            for (X509Certificate root : Pem.certificates(ca)) {
-                roots.setCertificateEntry("root-" + roots.size(), root);
-            }
-            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init(roots);
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, trust.getTrustManagers(), null);
-            return context;
-        } catch (GeneralSecurityException | RuntimeException unusable) {
-            throw new IOException(ca + ": " + unusable.getMessage(), unusable);
-        }
-    }
-
     /** Reads the resource at an absolute path, such as an {@code @odata.id}. */
     public JsonNode get(String path) throws IOException {
-        return send(request(path).GET(), path);
+        return send(request(path).GET().build(), path);
     }
 
     /** Calls an action; the answer is a missing node if it is empty. */
@@ -105,7 +82,8 @@ public final class RedfishClient {
         return send(
                 request(path)
                         .header("Content-Type", "application/json")
-                        .POST(HttpRequest.BodyPublishers.ofByteArray(JSON.writeValueAsBytes(body))),
+                        .POST(HttpRequest.BodyPublishers.ofByteArray(JSON.writeValueAsBytes(body)))
+                        .build(),
                 path);
     }
 
@@ -115,7 +93,9 @@ public final class RedfishClient {
         }
         HttpRequest.Builder request;
         try {
-            request = HttpRequest.newBuilder(service.resolve(path)).header("Accept", "application/json");
+            request = HttpRequest.newBuilder(service.resolve(path))
+                    .header("Accept", "application/json")
+                    .header("OData-Version", "4.0");
         } catch (IllegalArgumentException malformed) {
             throw new IOException(Names.message("link", path, "an absolute path"), malformed);
         }
@@ -127,35 +107,70 @@ public final class RedfishClient {
         return request;
     }
 
-    private JsonNode send(HttpRequest.Builder request, String path) throws IOException {
-        ByteArrayOutputStream body = new ByteArrayOutputStream();
+    /** An action that failed for another reason than a busy service may have run, so only a read is repeated then. */
+    private JsonNode send(HttpRequest request, String path) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            ByteArrayOutputStream body = new ByteArrayOutputStream();
+            HttpResponse<Void> response = exchange(request, path, body);
+            if (response.statusCode() / 100 == 2) {
+                if (body.size() > BODY_BYTES_MAX) {
+                    throw new IOException(path + ": an answer of more than 1Mi");
+                }
+                return json(body).orElseThrow(() -> new IOException(path + ": an answer that is no JSON"));
+            }
+            RedfishError error = new RedfishError(
+                    response.statusCode(), json(body).orElse(JSON.missingNode()).path("error"));
+            boolean repeatable =
+                    error.isBusy() || (error.isServerError() && request.method().equals("GET"));
+            if (!repeatable || attempt == ATTEMPTS_MAX) {
+                throw new IOException(path + ": " + error.describe());
+            }
+            pause(response, path);
+        }
+    }
+
+    private HttpResponse<Void> exchange(HttpRequest request, String path, ByteArrayOutputStream body)
+            throws IOException {
         CompletableFuture<HttpResponse<Void>> pending = http.sendAsync(
-                request.build(),
+                request,
                 HttpResponse.BodyHandlers.ofByteArrayConsumer(part ->
                         part.filter(bytes -> body.size() <= BODY_BYTES_MAX).ifPresent(body::writeBytes)));
-        int status;
         try {
-            status = pending.get(timeLimit.toMillis(), TimeUnit.MILLISECONDS).statusCode();
+            return pending.get(timeLimit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException late) {
             throw new IOException(path + ": no answer within " + DurationText.of(timeLimit), late);
         } catch (ExecutionException failed) {
             throw new IOException(path + ": " + failed.getCause(), failed);
         } catch (InterruptedException stopping) {
-            Thread.currentThread().interrupt();
-            throw new IOException(path + ": interrupted", stopping);
+            throw interrupted(path, stopping);
         } finally {
             pending.cancel(true);
         }
-        if (status / 100 != 2) {
-            throw new IOException(path + ": HTTP status " + status);
-        }
-        if (body.size() > BODY_BYTES_MAX) {
-            throw new IOException(path + ": an answer of more than 1Mi");
-        }
+    }
+
+    private static void pause(HttpResponse<Void> response, String path) throws IOException {
+        int seconds = response.headers()
+                .firstValue("Retry-After")
+                .filter(text -> text.matches("[0-9]{1,9}"))
+                .map(Integer::parseInt)
+                .orElse(PAUSE_SECONDS_DEFAULT);
         try {
-            return JSON.readTree(body.toByteArray());
-        } catch (JsonProcessingException malformed) {
-            throw new IOException(path + ": an answer that is no JSON", malformed);
+            TimeUnit.SECONDS.sleep(Math.min(seconds, PAUSE_SECONDS_MAX));
+        } catch (InterruptedException stopping) {
+            throw interrupted(path, stopping);
+        }
+    }
+
+    private static IOException interrupted(String path, InterruptedException stopping) {
+        Thread.currentThread().interrupt();
+        return new IOException(path + ": interrupted", stopping);
+    }
+
+    private static Optional<JsonNode> json(ByteArrayOutputStream body) {
+        try {
+            return Optional.of(JSON.readTree(body.toByteArray()));
+        } catch (IOException malformed) {
+            return Optional.empty();
         }
     }
 }

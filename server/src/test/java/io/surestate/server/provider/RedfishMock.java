@@ -7,16 +7,24 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
 
 /** DMTF's mockup of a rack server on a loopback port, with a power state that the advertised reset action changes. */
 final class RedfishMock implements AutoCloseable {
@@ -27,11 +35,39 @@ final class RedfishMock implements AutoCloseable {
 
     final List<String> resets = new CopyOnWriteArrayList<>();
     volatile String power = "Off";
+
+    /** The next actions get these instead of being performed. */
+    final Queue<Failure> actionFailures = new ConcurrentLinkedQueue<>();
+
+    /** The next reads get these. */
+    final Queue<Failure> readFailures = new ConcurrentLinkedQueue<>();
+
+    /** Those of the requests that came in. */
+    final List<String> odataVersions = new CopyOnWriteArrayList<>();
+
     private final HttpServer server;
 
+    record Failure(int status, String messageId, String message) {}
+
     RedfishMock() throws IOException {
+        this(HttpServer.create());
+    }
+
+    /** With TLS. */
+    static RedfishMock presenting(KeyStore store, String password) throws IOException, GeneralSecurityException {
+        KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+        keys.init(store, password.toCharArray());
+        SSLContext tls = SSLContext.getInstance("TLS");
+        tls.init(keys.getKeyManagers(), null, null);
+        HttpsServer server = HttpsServer.create();
+        server.setHttpsConfigurator(new HttpsConfigurator(tls));
+        return new RedfishMock(server);
+    }
+
+    private RedfishMock(HttpServer server) throws IOException {
         assumeTrue(Files.isDirectory(MOCKUP), MOCKUP + " is missing");
-        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        this.server = server;
+        server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", this::serve);
         server.start();
     }
@@ -45,7 +81,11 @@ final class RedfishMock implements AutoCloseable {
             String path = exchange.getRequestURI().getPath().replaceFirst("/$", "");
             String account =
                     "Basic " + Base64.getEncoder().encodeToString("admin:secret".getBytes(StandardCharsets.UTF_8));
-            if (path.startsWith("/redfish/v1/")
+            odataVersions.add(String.valueOf(exchange.getRequestHeaders().getFirst("OData-Version")));
+            Failure failure = (exchange.getRequestMethod().equals("POST") ? actionFailures : readFailures).poll();
+            if (failure != null) {
+                fail(exchange, failure);
+            } else if (path.startsWith("/redfish/v1/")
                     && !account.equals(exchange.getRequestHeaders().getFirst("Authorization"))) {
                 exchange.sendResponseHeaders(401, -1);
             } else if (exchange.getRequestMethod().equals("POST")) {
@@ -60,6 +100,20 @@ final class RedfishMock implements AutoCloseable {
                 exchange.sendResponseHeaders(404, -1);
             }
         }
+    }
+
+    private static void fail(HttpExchange exchange, Failure failure) throws IOException {
+        ObjectNode body = JSON.createObjectNode();
+        body.putObject("error")
+                .put("message", "See ExtendedInfo for more information.")
+                .putArray("@Message.ExtendedInfo")
+                .addObject()
+                .put("MessageId", failure.messageId())
+                .put("Message", failure.message());
+        exchange.getRequestBody().readAllBytes();
+        exchange.getResponseHeaders().add("Retry-After", "0");
+        exchange.sendResponseHeaders(failure.status(), 0);
+        exchange.getResponseBody().write(JSON.writeValueAsBytes(body));
     }
 
     private static Path file(String path) {

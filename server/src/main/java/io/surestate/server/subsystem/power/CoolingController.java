@@ -6,6 +6,7 @@ import io.surestate.log.v1.CoolingChange;
 import io.surestate.log.v1.Envelope;
 import io.surestate.server.controller.Controller;
 import io.surestate.server.controller.ControllerContext;
+import io.surestate.server.redfish.CoolingReading;
 import io.surestate.statemachine.resource.ResourceKinds;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -13,7 +14,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
@@ -28,7 +28,7 @@ final class CoolingController implements Controller {
 
     /** Reads a unit by its name; blocks. */
     interface Reader {
-        Optional<String> fault(String unit) throws IOException;
+        CoolingReading read(String unit) throws IOException;
     }
 
     private final ControllerContext at;
@@ -77,7 +77,7 @@ final class CoolingController implements Controller {
                     read(unit, condition);
                 }
                 condition
-                        .change(budget.getStatus().getCooling(), now)
+                        .change(budget.getStatus(), now)
                         .ifPresent(change ->
                                 changes.add(change.setBudget(budget.getName()).build()));
             }
@@ -102,8 +102,8 @@ final class CoolingController implements Controller {
 
     private Runnable result(String unit, CoolingCondition condition) {
         try {
-            Optional<String> fault = reader.fault(unit);
-            return () -> condition.read(fault, at.clock().millis());
+            CoolingReading reading = reader.read(unit);
+            return () -> condition.read(reading, at.clock().millis());
         } catch (IOException | RuntimeException unreadable) {
             String reason = String.valueOf(unreadable.getMessage()).replaceAll("\\p{Cntrl}", " ");
             return () -> condition.failed(reason.substring(0, Math.min(reason.length(), REASON_CHARS_MAX)));

@@ -5,6 +5,7 @@ import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.PowerBudget;
 import io.surestate.server.controller.Controller;
 import io.surestate.server.metrics.Metric;
+import io.surestate.server.redfish.CoolingReading;
 import io.surestate.server.redfish.CoolingUnit;
 import io.surestate.server.redfish.CoolingUnitConfig;
 import io.surestate.server.subsystem.ServerContext;
@@ -38,12 +39,12 @@ public final class PowerSubsystem implements Subsystem {
                         server.threads().timers("surestate-power", 1)),
                 new CoolingController(
                         server.controllers(),
-                        this::fault,
+                        this::read,
                         server.threads()
                                 .timers("surestate-cooling", Math.max(1, Math.min(READERS_MAX, units.size())))));
     }
 
-    private Optional<String> fault(String name) throws IOException {
+    private CoolingReading read(String name) throws IOException {
         CoolingUnit unit = opened.get(name);
         if (unit == null) {
             unit = Optional.ofNullable(configured.get(name))
@@ -52,7 +53,7 @@ public final class PowerSubsystem implements Subsystem {
                     .open();
             opened.put(name, unit);
         }
-        return unit.fault();
+        return unit.read();
     }
 
     @Override

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A cooling unit on loopback, read by the controller of a server. */
 class CoolingTest {
@@ -49,6 +50,7 @@ class CoolingTest {
                     .replace('\'', '"')
                     .getBytes(StandardCharsets.UTF_8);
             exchange.getResponseHeaders().add("Connection", "close");
+            exchange.getResponseHeaders().add("Retry-After", "0");
             exchange.sendResponseHeaders(!known ? 401 : body.length == 0 ? 503 : 200, 0);
             exchange.getResponseBody().write(body);
             exchange.close();
@@ -59,6 +61,7 @@ class CoolingTest {
                         "http://127.0.0.1:" + http.getAddress().getPort() + "/cdu",
                         "reader",
                         Files.writeString(directory.resolve("password"), "secret\r\n"),
+                        null,
                         null,
                         10)
                 .open();
@@ -71,7 +74,7 @@ class CoolingTest {
                                 .setCoolingUnit("cdu")
                                 .build()))));
         controller =
-                new CoolingController(cluster.server.core().controllerContext(), name -> unit.fault(), Runnable::run);
+                new CoolingController(cluster.server.core().controllerContext(), name -> unit.read(), Runnable::run);
         controller.begin(1);
     }
 
@@ -120,6 +123,50 @@ class CoolingTest {
         assertThat(after(15).getReason()).isEqualTo("flow is 3 L/min");
     }
 
+    private void linkChassis(String chassis) {
+        resources.put(
+                "/cdu",
+                "{'Links': {'Chassis': [{'@odata.id': '/chassis'}]}, "
+                        + resources.get("/cdu").substring(1));
+        resources.put("/chassis", chassis);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{'LeakDetectors': {'@odata.id': '/detectors'}}",
+                "{'ThermalSubsystem': {'@odata.id': '/thermal'}}"
+            })
+    void aLeakAtADetectorOfTheChassisCounts(String chassis) {
+        linkChassis(chassis);
+        resources.put("/thermal", "{'LeakDetection': {'@odata.id': '/detection'}}");
+        resources.put("/detection", "{'LeakDetectors': {'@odata.id': '/detectors'}}");
+        resources.put("/detectors", "{'Members': [{'@odata.id': '/detectors/1'}]}");
+        resources.put("/detectors/1", "{'Name': 'floor', 'DetectorState': 'Critical'}");
+        resources.remove("/leaks");
+        assertThat(after(15).getReason()).isEqualTo("leak at \"floor\"");
+    }
+
+    @Test
+    void anUnreadableChassisIsNoReadingButHidesNoFault() {
+        linkChassis("");
+        assertThat(after(45).getCooling()).isEqualTo(CoolingState.COOLING_STATE_STALE);
+        report("OK", "3");
+        assertThat(after(15).getReason()).isEqualTo("flow is 3 L/min");
+    }
+
+    @Test
+    void theStatusSaysWhileThereIsNoLeakDetector() {
+        resources.put("/leaks", "{'LeakDetectorGroups': []}");
+        BudgetStatus without = after(15);
+        assertThat(without.getCooling()).isEqualTo(CoolingState.COOLING_STATE_UNSPECIFIED);
+        assertThat(without.getReason()).startsWith("no leak detector");
+        report("Absent", "42");
+        assertThat(after(15)).isEqualTo(without);
+        report("OK", "42");
+        assertThat(after(15).getReason()).isEmpty();
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -131,6 +178,6 @@ class CoolingTest {
             })
     void aBadAnswerIsNoReading(String answer, String error) {
         resources.put("/loops", answer);
-        assertThatThrownBy(unit::fault).isInstanceOf(IOException.class).hasMessageContaining(error);
+        assertThatThrownBy(unit::read).isInstanceOf(IOException.class).hasMessageContaining(error);
     }
 }
