@@ -48,6 +48,7 @@ public final class RegistryImages {
     private final Skopeo skopeo;
     private final ImageCache cache;
     private final ImageUnpacker unpacker;
+    private final ResolvedManifests resolved = new ResolvedManifests();
     private final Map<String, ReentrantLock> registries = new ConcurrentHashMap<>();
 
     /** A tenant's request for an image. */
@@ -79,7 +80,8 @@ public final class RegistryImages {
     /** The digest that a tag has now. */
     String resolve(Request request) throws IOException {
         return fromAnySource(
-                request.image(), source -> RegistryManifest.digestOf(skopeo.manifest(source, request.credentials())));
+                request.image(),
+                source -> resolved.keep(request.tenant(), source, skopeo.manifest(source, request.credentials())));
     }
 
     /**
@@ -132,16 +134,20 @@ public final class RegistryImages {
     }
 
     private Path fetch(ImageReference source, Request request, Pull progress) throws IOException {
-        RegistryManifest manifest = RegistryManifest.fetch(skopeo, source, request.credentials());
+        // Getting this document proves that the tenant may read the image.
+        Optional<byte[]> known = resolved.take(request.tenant(), source);
+        byte[] document = known.isPresent() ? known.get() : skopeo.manifest(source, request.credentials());
+        RegistryManifest.requireDigest(source, document);
+        Optional<Path> cached = cache.find(ImageCache.Origin.REGISTRY, source.digest());
+        if (cached.isPresent()) {
+            return cached.get();
+        }
+        RegistryManifest manifest = RegistryManifest.of(document, skopeo, source, request.credentials());
         if (manifest.bytes() > unpacker.bytesMax()) {
             throw new ImageException("layers: " + Quantity.formatBytes(manifest.bytes())
                     + " compressed (expected: at most containers.imageSize, "
                     + Quantity.formatBytes(unpacker.bytesMax())
                     + ")");
-        }
-        Optional<Path> cached = cache.find(ImageCache.Origin.REGISTRY, source.digest());
-        if (cached.isPresent()) {
-            return cached.get();
         }
         ReentrantLock lock = registries.computeIfAbsent(request.image().registry(), first -> new ReentrantLock(true));
         try {
@@ -155,7 +161,7 @@ public final class RegistryImages {
             return cached.isPresent()
                     ? cached.get()
                     : cache.add(ImageCache.Origin.REGISTRY, source.digest(), home -> {
-                        download(source, request.credentials(), manifest, home, progress);
+                        download(manifest.source(), request.credentials(), manifest, home, progress);
                         progress.unpacking();
                         unpacker.unpack(layout(home), home.resolve(ROOT), progress::unpacked);
                     });

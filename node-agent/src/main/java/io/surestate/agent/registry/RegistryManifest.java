@@ -16,18 +16,20 @@ import java.util.Map;
 /**
  * The layers that an image has on this machine's platform, according to its registry. Immutable.
  *
+ * @param source names the manifest of this platform, not an index
  * @param layers the compressed size of each by its digest
  */
-record RegistryManifest(Map<String, Long> layers) {
+record RegistryManifest(ImageReference source, Map<String, Long> layers) {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** Fetches the manifest, through its index if it has one. That also proves that the credentials may read the image. */
-    static RegistryManifest fetch(Skopeo skopeo, ImageReference source, PullCredentials credentials)
+    /** Reads the document that the source's digest names. If that is an index, it fetches the manifest of this platform. */
+    static RegistryManifest of(byte[] document, Skopeo skopeo, ImageReference source, PullCredentials credentials)
             throws IOException {
-        JsonNode manifest = document(skopeo, source, credentials);
+        ImageReference own = source;
+        JsonNode manifest = parse(source, document);
         if (manifest.has("manifests")) {
-            String digest = ImageLayout.ofThisMachine("index", manifest.path("manifests"));
-            manifest = document(skopeo, source.withDigest(checked(source, digest)), credentials);
+            own = source.withDigest(checked(source, ImageLayout.ofThisMachine("index", manifest.path("manifests"))));
+            manifest = parse(own, skopeo.manifest(own, credentials));
         }
         Map<String, Long> layers = new HashMap<>();
         for (JsonNode layer : manifest.path("layers")) {
@@ -39,7 +41,7 @@ record RegistryManifest(Map<String, Long> layers) {
             throw new ImageException(
                     source.registry() + ": a manifest without layers (expected: an OCI or Docker schema 2 image)");
         }
-        return new RegistryManifest(layers);
+        return new RegistryManifest(own, layers);
     }
 
     static String digestOf(byte[] content) {
@@ -50,13 +52,15 @@ record RegistryManifest(Map<String, Long> layers) {
         return layers.values().stream().mapToLong(Long::longValue).sum();
     }
 
-    private static JsonNode document(Skopeo skopeo, ImageReference source, PullCredentials credentials)
-            throws IOException {
-        byte[] content = skopeo.manifest(source, credentials);
+    static void requireDigest(ImageReference source, byte[] content) throws ImageException {
         if (!digestOf(content).equals(source.digest())) {
             throw new ImageException(source.registry() + ": sent a manifest with the digest " + digestOf(content)
                     + " (expected: " + source.digest() + ")");
         }
+    }
+
+    private static JsonNode parse(ImageReference source, byte[] content) throws IOException {
+        requireDigest(source, content);
         try {
             return JSON.readTree(content);
         } catch (JsonProcessingException malformed) {

@@ -212,6 +212,38 @@ class ImagePullsTest {
     }
 
     @Test
+    void readsAManifestOnceBeforeTheCopy() throws IOException {
+        String digest = push(layout().with(file("f", "counted")), "counted:1");
+        pulled(task(1, registry.host() + "/counted:1"));
+        assertThat(registry.manifestDownloads("counted")).isEqualTo(Map.of("1", 1L, digest, 1L));
+    }
+
+    @Test
+    void fetchesAnIndexOnceForEachTenant() throws IOException {
+        String index = layout().with(file("f", "indexed")).taggedWithIndex("image");
+        registry.push(directory.resolve("layout-1"), "indexed:1");
+        pulled(task(1, registry.host() + "/indexed:1"));
+        Map<String, Long> first = new HashMap<>(registry.manifestDownloads("indexed"));
+        assertThat(first).containsEntry("1", 1L).doesNotContainKey(index);
+        assertThat(first.values()).containsExactlyInAnyOrder(1L, 2L);
+
+        pulled(task(2, registry.host() + "/indexed@" + index).setTenant("other"));
+        first.put(index, 1L);
+        assertThat(registry.manifestDownloads("indexed")).isEqualTo(first);
+    }
+
+    @Test
+    void anotherTenantsLookupOfATagProvesNoAccess() throws IOException {
+        String digest = push(layout().with(file("f", "looked up")), "looked:1");
+        pulled(task(1, registry.host() + "/looked:1"));
+        // This lookup leaves a manifest that no pull needs, since the image is cached.
+        pulled(task(2, registry.host() + "/looked:1"));
+        refused(
+                withPassword(task(3, registry.host() + "/looked@" + digest).setTenant("other"), "guess"),
+                "access denied");
+    }
+
+    @Test
     void aJobKeepsItsDigestWhenTheTagMoves() throws IOException {
         String reference = registry.host() + "/moving:latest";
         String first = push(layout().with(file("version", "1")), "moving:latest");

@@ -85,6 +85,14 @@ final class LocalRegistry implements AutoCloseable {
                 .collect(Collectors.groupingBy(match -> match.group(1), Collectors.counting()));
     }
 
+    /** How often each manifest or index of a repository was sent, by the tag or digest that was asked for. */
+    Map<String, Long> manifestDownloads(String repository) throws IOException {
+        return Pattern.compile("\"GET /v2/" + repository + "/manifests/(\\S+) HTTP/\\S+ 200")
+                .matcher(log())
+                .results()
+                .collect(Collectors.groupingBy(match -> match.group(1), Collectors.counting()));
+    }
+
     private String log() throws IOException {
         return Files.readString(directory.resolve("log"));
     }
