@@ -262,7 +262,7 @@ public record AgentConfig(
      * How devices are discovered.
      *
      * @param plugins Absolute paths of at most 16 discovery plug-ins, with distinct file names. Default: none.
-     * @param programLimit Timeout for one run of a vendor tool or plug-in, 100ms to 1m. Default: {@code 10s}.
+     * @param programLimit Timeout for one run of a vendor tool or plug-in, 100ms to 1m. Default: {@code 30s}.
      * @param programPath Colon-separated search path for vendor tools and {@code dmesg}. It is also their whole
      *     {@code PATH}, so it must cover what they run, such as Python for {@code rocm-smi}. Default: the system's bin
      *     and sbin directories, {@code /opt/rocm/bin} and {@code /usr/local/Ascend/driver/tools}.
@@ -275,7 +275,7 @@ public record AgentConfig(
             @Nullable Duration programLimit,
             @Nullable String programPath,
             @Nullable List<String> ignoreConditions) {
-        private static final Duration LIMIT_DEFAULT = Duration.ofSeconds(10);
+        private static final Duration LIMIT_DEFAULT = Duration.ofSeconds(30);
         private static final Duration LIMIT_MIN = Duration.ofMillis(100);
         private static final Duration LIMIT_MAX = Duration.ofMinutes(1);
         private static final String PATH_DEFAULT =

@@ -30,6 +30,7 @@ class AgentConfigTest {
         assertThat(config.stopGrace()).isEqualTo(Duration.ofSeconds(5));
         assertThat(config.fakeNodes()).isEmpty();
         assertThat(config.sysfsRoot()).isEqualTo("/sys");
+        assertThat(config.discovery().programLimit()).isEqualTo(Duration.ofSeconds(30));
     }
 
     @Test
