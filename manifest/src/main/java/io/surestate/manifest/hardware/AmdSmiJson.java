@@ -36,6 +36,7 @@ public final class AmdSmiJson {
                     .setPciAddress(address)
                     .setMemoryBytes(bytes(gpu, "/vram/size"));
         }
+        AmdPartitions.distinguish(builder.spec().getDevicesBuilderList());
         return builder.build();
     }
 

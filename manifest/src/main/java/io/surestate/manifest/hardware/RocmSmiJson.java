@@ -41,6 +41,7 @@ public final class RocmSmiJson implements HardwareReader {
     public Hardware read(HardwareSource source) {
         NodeBuilder builder = new NodeBuilder(source);
         cards(source).values().forEach(card -> card(source, builder, card));
+        AmdPartitions.distinguish(builder.spec().getDevicesBuilderList());
         return builder.build();
     }
 

@@ -20,7 +20,7 @@ record DeviceIdentity(String source, List<Device> known) {
                         .getOrDefault(listed.getOrdinal(), identified(listed).getHardwareId());
     }
 
-    /** A device keeps its number when it first reports its id, or reports it with other padding. */
+    /** A device keeps its number when it first reports its id, or reports it with other padding, or with or without its address. */
     Ordinals carryOver(DeviceSource.Found found, Ordinals ordinals) {
         Ordinals carried = ordinals;
         Set<String> ids = found.part().getDevicesList().stream()
@@ -30,7 +30,8 @@ record DeviceIdentity(String source, List<Device> known) {
             Optional<String> before = atAddressOf(listed)
                     .map(Device::getHardwareId)
                     .filter(id -> !ids.contains(id))
-                    .filter(id -> isPlaceholder(id, listed) || unpadded(id).equals(unpadded(listed.getHardwareId())));
+                    .filter(id ->
+                            isPlaceholder(id, listed) || normalized(id).equals(normalized(listed.getHardwareId())));
             if (before.isPresent()) {
                 carried = carried.renamed(source + "/" + before.get(), key(listed, found));
             }
@@ -97,7 +98,7 @@ record DeviceIdentity(String source, List<Device> known) {
                 .findFirst();
     }
 
-    private static String unpadded(String id) {
-        return id.toLowerCase(Locale.ROOT).replaceFirst("^0x0*", "0x");
+    private static String normalized(String id) {
+        return id.toLowerCase(Locale.ROOT).replaceFirst("^0x0*(\\p{XDigit}*)(@.*)?$", "0x$1");
     }
 }

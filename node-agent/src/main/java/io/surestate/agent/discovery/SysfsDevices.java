@@ -25,7 +25,9 @@ public record SysfsDevices(Path proc, Path sysfs) implements KernelView {
 
     @Override
     public int numaOfPci(String address) {
-        return SysfsFiles.numaOfPci(sysfs, address);
+        int numaNode = SysfsFiles.numaOfPci(sysfs, address);
+        // The address of a compute partition names a function that does not exist.
+        return numaNode >= 0 ? numaNode : SysfsFiles.numaOfPci(sysfs, address.replaceFirst("\\.\\d$", ".0"));
     }
 
     @Override
@@ -60,6 +62,8 @@ public record SysfsDevices(Path proc, Path sysfs) implements KernelView {
                 return List.of("/dev/dri/" + name, AMD_COMMON);
             }
         }
-        return List.of();
+        return KfdTopology.renderNode(sysfs, address)
+                .map(name -> List.of("/dev/dri/" + name, AMD_COMMON))
+                .orElse(List.of());
     }
 }
