@@ -11,7 +11,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds GPU faults from NVIDIA's Xid errors in the kernel log. After Xid 154, the state reported by {@code nvidia-smi}
+ * Finds GPU faults from NVIDIA's Xid and SXid errors in the kernel log, and remembers them when their lines are
+ * overwritten. After Xid 154, the state reported by {@code nvidia-smi}
  * takes precedence. Not thread-safe.
  */
 public final class XidLog {
@@ -27,10 +28,14 @@ public final class XidLog {
     private static final String KERNEL = "^<[0-7]>(?:\\[[^]]*] ?)+";
 
     private static final Pattern XID = Pattern.compile(
-            KERNEL + "NVRM: Xid \\((?:PCI:)?(\\p{XDigit}+:\\p{XDigit}+:\\p{XDigit}+)\\): (\\d{1,4})\\b.*");
+            KERNEL + "NVRM: Xid \\((?:PCI:)?(\\p{XDigit}+:\\p{XDigit}+:\\p{XDigit}+)(?: [^)]*)?\\): (\\d{1,4})\\b.*");
+    private static final Pattern FATAL_SXID =
+            Pattern.compile(KERNEL + "nvidia-nvswitch\\d+: SXid \\([^)]*\\): (\\d{1,6}), Fatal\\b.*");
 
     private final Program dmesg;
-    private Map<String, String> known = Map.of();
+    private final Map<String, String> faults = new HashMap<>();
+    private String lastLine = "";
+    private int lastLength;
 
     /** @param dmesg of the system; without the right to read the log it fails, and nothing is known */
     public XidLog(Program dmesg) {
@@ -39,31 +44,47 @@ public final class XidLog {
 
     /** Why devices must not be allocated, by PCI address without the function; asks only where the node has such devices. */
     public Map<String, String> faults(NodeSpec node) {
-        boolean concerned = node.getDevicesList().stream()
-                .anyMatch(device -> device.getVendor().equals("NVIDIA"));
-        if (concerned && dmesg.run(List.of("-r")) instanceof Program.Output log) {
-            known = read(log.text());
+        List<String> gpus = node.getDevicesList().stream()
+                .filter(device -> device.getVendor().equals("NVIDIA"))
+                .map(device -> device.getPciAddress().replaceFirst("\\.\\d$", ""))
+                .toList();
+        if (!gpus.isEmpty() && dmesg.run(List.of("-r")) instanceof Program.Output output) {
+            String log = output.text().strip();
+            if (wasCleared(log)) {
+                faults.clear();
+            }
+            lastLine = log.substring(log.lastIndexOf('\n') + 1);
+            lastLength = log.length();
+            log.lines()
+                    .filter(line -> line.contains("NVRM: ") || line.contains("SXid"))
+                    .forEach(line -> read(line, gpus));
         }
-        return known;
+        return Map.copyOf(faults);
     }
 
-    private static Map<String, String> read(String log) {
-        Map<String, String> faults = new HashMap<>();
-        log.lines().filter(line -> line.contains("NVRM: ")).forEach(line -> {
-            Matcher xid = XID.matcher(line);
-            if (line.contains(LOADED)) {
-                faults.clear();
-            } else if (xid.matches()) {
-                String address = xid.group(1).toLowerCase(Locale.ROOT);
-                int number = Integer.parseInt(xid.group(2));
-                if (BROKEN.contains(number)) {
-                    faults.put(
-                            address, "xid " + number + " in the kernel's log; after a reset of the GPU: dmesg --clear");
-                } else if (number == RECOVERY_ACTION) {
-                    faults.remove(address);
-                }
+    /** A flood of messages also removes the last known line, but it leaves the buffer full. */
+    private boolean wasCleared(String log) {
+        return log.length() < lastLength / 2 && !log.contains(lastLine);
+    }
+
+    private void read(String line, List<String> gpus) {
+        Matcher xid = XID.matcher(line);
+        Matcher sxid = FATAL_SXID.matcher(line);
+        if (line.contains(LOADED)) {
+            faults.clear();
+        } else if (xid.matches()) {
+            String address = xid.group(1).toLowerCase(Locale.ROOT);
+            int number = Integer.parseInt(xid.group(2));
+            if (BROKEN.contains(number)) {
+                faults.put(address, "xid " + number + " in the kernel's log; after a reset of the GPU: dmesg --clear");
+            } else if (number == RECOVERY_ACTION) {
+                faults.computeIfPresent(address, (same, fault) -> fault.startsWith("sxid") ? fault : null);
             }
-        });
-        return Map.copyOf(faults);
+        } else if (sxid.matches()) {
+            // The line names a port of the switch, not the GPUs whose traffic passes it.
+            String fault = "sxid " + sxid.group(1)
+                    + " of an NVSwitch in the kernel's log; after a reset of all GPUs and switches: dmesg --clear";
+            gpus.forEach(address -> faults.put(address, fault));
+        }
     }
 }

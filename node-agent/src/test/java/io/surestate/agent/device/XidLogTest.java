@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -85,6 +86,36 @@ class XidLogTest {
                 .isEmpty();
         assertThat(faults(fault)).containsOnlyKeys(0);
         assertThat(faults()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {" GPU-I:05", " GPU-I:05 GPU-CI:00"})
+    void anErrorOfAMigInstanceCountsForItsGpu(String instance) {
+        assertThat(faults(xid(1, "119, pid=7, name=python").replace(":00)", ":00" + instance + ")")))
+                .containsOnlyKeys(1);
+    }
+
+    @Test
+    void aFatalErrorOfAnNvSwitchCountsForAllGpus() {
+        String sxid = "<3>[ 77.1] nvidia-nvswitch3: SXid (PCI:0000:c1:00.0): ";
+        assertThat(faults(sxid + "12028, Non-fatal, Link 32")).isEmpty();
+        assertThat(faults(sxid + "12020, Fatal, Link 46")).containsOnlyKeys(0, 1);
+        assertThat(watch.snapshot().faults().get(0)).startsWith("sxid 12020");
+        assertThat(faults()).isEmpty();
+    }
+
+    private static String[] chatter(int from, int to) {
+        return IntStream.range(from, to)
+                .mapToObj(second -> "<6>[ " + second + ".0] eth0: link up")
+                .toArray(String[]::new);
+    }
+
+    @Test
+    void aFaultOutlastsItsLineUntilTheLogIsCleared() {
+        assertThat(faults(xid(0, "79"), String.join("\n", chatter(9000, 9020)))).containsOnlyKeys(0);
+        assertThat(faults(chatter(9010, 9030))).as("overwritten in part").containsOnlyKeys(0);
+        assertThat(faults(chatter(9500, 9520))).as("overwritten in whole").containsOnlyKeys(0);
+        assertThat(faults(chatter(9600, 9602))).as("cleared").isEmpty();
     }
 
     @Test
