@@ -2,7 +2,6 @@ package io.surestate.manifest.hardware;
 
 import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.DeviceTelemetry;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -12,20 +11,25 @@ import java.util.regex.Pattern;
 
 /**
  * Parses {@code npu-smi info}: two lines per chip, the first with number, name, health, power and temperature, the
- * second with PCI address, use and memory. The table names no serial: the PCI address tells one chip from another.
+ * second with PCI address, use and memory. The table names no serial: the PCI address tells one chip from another,
+ * or the device number where the bus id is {@code NA}.
  */
 final class NpuSmiInfo implements HardwareReader {
     private static final Pattern FIRST = Pattern.compile("([0-9]{1,4})\\s+(\\S+)");
     private static final Pattern ADDRESS =
             Pattern.compile("[0-9a-fA-F]{4}:[0-9a-fA-F]{2}:[0-9a-fA-F]{2}\\.[0-9a-fA-F]");
     private static final Pattern PAIR = Pattern.compile("([0-9]{1,12})\\s*/\\s*([0-9]{1,12})");
+    private static final Pattern USE_HEADING = Pattern.compile("(AICore|NPU Util)\\(%\\)");
+    private static final String NO_ADDRESS = "NA";
     private static final int CELLS = 3;
     private static final int BYTES_SHIFT = 20;
 
     @Override
     public Hardware read(HardwareSource source) {
-        List<SourceLine> lines = SourceLine.of(source);
-        if (lines.stream().noneMatch(line -> line.text().contains("AICore(%)"))) {
+        List<SourceLine> lines = SourceLine.of(source).stream()
+                .takeWhile(line -> !line.text().contains("Process id"))
+                .toList();
+        if (lines.stream().noneMatch(line -> USE_HEADING.matcher(line.text()).find())) {
             throw source.problem("no table (expected: the output of npu-smi info)");
         }
         NodeBuilder builder = new NodeBuilder(source);
@@ -34,7 +38,9 @@ final class NpuSmiInfo implements HardwareReader {
             List<String> below = i + 1 < lines.size() ? cells(lines.get(i + 1)) : List.of();
             Optional<Matcher> named = named(above);
             if (named.isPresent() && !ADDRESS.matcher(above.get(1)).matches()) {
-                if (below.size() != CELLS || !ADDRESS.matcher(below.get(1)).matches()) {
+                if (below.size() != CELLS
+                        || !(ADDRESS.matcher(below.get(1)).matches()
+                                || below.get(1).equals(NO_ADDRESS))) {
                     throw source.at(
                             lines.get(i).number(), "NPU", named.get().group(1), "a line with its PCI address below");
                 }
@@ -45,15 +51,21 @@ final class NpuSmiInfo implements HardwareReader {
         return builder.build();
     }
 
+    /** Where number and name have a cell each, they are joined, without the "Ascend" that the name then has. */
     private static List<String> cells(SourceLine line) {
         String text = line.text().strip();
         if (!text.startsWith("|") || !text.endsWith("|") || text.length() < 2) {
             return List.of();
         }
-        return new ArrayList<>(
-                Arrays.stream(text.substring(1, text.length() - 1).split("\\|", -1))
-                        .map(String::strip)
-                        .toList());
+        List<String> cells = Arrays.stream(text.substring(1, text.length() - 1).split("\\|", -1))
+                .map(String::strip)
+                .toList();
+        return cells.size() == CELLS + 1
+                ? List.of(
+                        (cells.get(0) + " " + cells.get(1).replaceFirst("^Ascend", "")).strip(),
+                        cells.get(2),
+                        cells.get(3))
+                : cells;
     }
 
     private static Optional<Matcher> named(List<String> cells) {
@@ -78,14 +90,15 @@ final class NpuSmiInfo implements HardwareReader {
         }
         // The last pair is that of the memory on the chip's package; older chips have one pair only.
         MatchResult last = memory.get(memory.size() - 1);
-        String address = Amounts.pciAddress(below.get(1));
+        String address = below.get(1).equals(NO_ADDRESS) ? "" : Amounts.pciAddress(below.get(1));
+        String number = deviceNumber(named.group(1), below.get(0));
         builder.device()
                 .setKind(DeviceKind.DEVICE_KIND_NPU)
                 .setVendor("Huawei")
                 .setModel("Ascend " + named.group(2))
-                .setHardwareId(address)
+                .setHardwareId(address.isEmpty() ? "npu-" + number : address)
                 .setPciAddress(address)
-                .addAllFiles(files(named.group(1), below.get(0)))
+                .addAllFiles(files(number))
                 .setMemoryBytes(Amounts.bytes(source, line.number(), "memory", last.group(2), BYTES_SHIFT));
         String health = above.get(1);
         boolean healthy = health.equals("OK") || health.equals("Warning");
@@ -102,13 +115,14 @@ final class NpuSmiInfo implements HardwareReader {
                         .build()));
     }
 
-    /**
-     * Cards with several chips print the device number after the chip number ("Phy-ID" or "Device"); on others it is the card's. Source of the files:
-     * https://www.hiascend.com/document/detail/en/mindx-dl/300/dluserguide/toolboxug/toolboxug_0008.html
-     */
-    private static List<String> files(String card, String chipCell) {
+    /** Cards with several chips print the device number after the chip number ("Phy-ID" or "Device"); on others it is the card's. */
+    private static String deviceNumber(String card, String chipCell) {
         Matcher chip = FIRST.matcher(chipCell);
-        String number = chip.matches() && chip.group(2).matches("[0-9]{1,4}") ? chip.group(2) : card;
+        return chip.matches() && chip.group(2).matches("[0-9]{1,4}") ? chip.group(2) : card;
+    }
+
+    /** Source: https://www.hiascend.com/document/detail/en/mindx-dl/300/dluserguide/toolboxug/toolboxug_0008.html */
+    private static List<String> files(String number) {
         return List.of("/dev/davinci" + number, "/dev/davinci_manager", "/dev/devmm_svm", "/dev/hisi_hdc");
     }
 }

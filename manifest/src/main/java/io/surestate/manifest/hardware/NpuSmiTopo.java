@@ -14,19 +14,21 @@ import java.util.regex.Pattern;
  * core, and a note says so.
  */
 final class NpuSmiTopo implements HardwareReader {
-    private static final Pattern CELL = Pattern.compile("HCCS(?:_SW)?|SYS|SIO|PHB|PXB|PIX|NA");
+    private static final Pattern CELL = Pattern.compile("HCCS(?:_SW)?|SYS|SIO|UB|PHB|PXB|PIX|NA");
 
     @Override
     public Hardware read(HardwareSource source) {
         List<SourceLine> lines =
                 SourceLine.of(source).stream().filter(line -> !line.isComment()).toList();
-        TopoMatrix matrix = TopoMatrix.read(source, lines, "NPU", CELL);
+        // Cards with two chips have a column for each chip.
+        String prefix = lines.stream().anyMatch(line -> line.text().contains("Phy-ID0")) ? "Phy-ID" : "NPU";
+        TopoMatrix matrix = TopoMatrix.read(source, lines, prefix, CELL);
         NodeBuilder builder = new NodeBuilder(source);
         List<String> npus =
-                matrix.names().stream().filter(name -> name.startsWith("NPU")).toList();
+                matrix.names().stream().filter(name -> name.startsWith(prefix)).toList();
         Map<String, BitSet> cores = new HashMap<>();
         matrix.rows().forEach((npu, row) -> {
-            if (npu.startsWith("NPU") && !row.affinity(0).isEmpty()) {
+            if (npu.startsWith(prefix) && !row.affinity(0).isEmpty()) {
                 cores.put(npu, CpuSets.list(source, row.line(), npu + " CPU affinity", row.affinity(0)));
             }
         });

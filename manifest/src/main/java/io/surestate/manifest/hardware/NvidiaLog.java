@@ -15,9 +15,10 @@ import java.util.stream.Collectors;
  */
 record NvidiaLog(List<XmlElement> gpus, Map<String, String> faults) {
     private static final String END = "</nvidia_smi_log>";
+    private static final Set<String> PROCESS_LISTS = Set.of("<processes>", "<accounted_processes>");
 
     static NvidiaLog of(HardwareSource source) {
-        String text = source.text();
+        String text = withoutProcesses(source.text());
         int begin = Math.max(0, text.indexOf('<'));
         int close = text.lastIndexOf(END);
         int end = close < 0 ? text.length() : close + END.length();
@@ -39,6 +40,24 @@ record NvidiaLog(List<XmlElement> gpus, Map<String, String> faults) {
             throw source.at(log.line(), "attached_gpus", attached, listed + ", as many as there are");
         }
         return new NvidiaLog(List.copyOf(gpus), faults);
+    }
+
+    /** Users choose the names of their processes, which need not be valid XML. Every line keeps its number. */
+    private static String withoutProcesses(String text) {
+        StringBuilder kept = new StringBuilder();
+        String closing = "";
+        for (String line : text.split("\n", -1)) {
+            String tag = line.strip();
+            if (tag.equals(closing)) {
+                closing = "";
+            }
+            if (closing.isEmpty()) {
+                kept.append(line);
+                closing = PROCESS_LISTS.contains(tag) ? tag.replace("<", "</") : "";
+            }
+            kept.append('\n');
+        }
+        return kept.toString();
     }
 
     static String address(XmlElement gpu) {

@@ -146,6 +146,43 @@ class DeviceReadingTest {
                         .build());
     }
 
+    @ParameterizedTest
+    @CsvSource({"0000:0D:00.0, 0000:0d:00.0, 0000:0d:00.0", "NA, '', npu-3"})
+    void readsAnAscend950WithOrWithoutABusId(String bus, String address, String id) {
+        Hardware read = Read.all(HardwareFormat.NPU_SMI_INFO, """
+                | NPU ID | Name        | Health  | Power(W)    Temp(C)           Hugepages-Usage(page) |
+                |        |             | Bus-Id  | NPU Util(%) Memory-Usage(MB)  HBM-Usage(MB)         |
+                +========+=============+=========+=====================================================+
+                | 3      | Ascend950DT | OK      | 377.2       48                0     / 0             |
+                |        |             | BUS     | 12          0     / 0         4857  / 98304         |
+                +========+=============+=========+=====================================================+
+                | NPU ID               | Process id | Process name       | Process memory(MB)          |
+                | 3                    | 4711       | python             | 512                         |
+                """.replace("BUS", bus));
+
+        assertThat(read.nodes().get(0).getSpec().getDevicesList())
+                .extracting(
+                        Device::getModel,
+                        Device::getPciAddress,
+                        Device::getHardwareId,
+                        Device::getMemoryBytes,
+                        device -> device.getFiles(0))
+                .containsExactly(tuple("Ascend 950DT", address, id, 96L << 30, "/dev/davinci3"));
+        assertThat(read.readings().get(0).telemetry().getUseMilli()).isEqualTo(120);
+        assertThat(read.readings().get(0).telemetry().getPowerWatts()).isEqualTo(377);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a & b", "<stdin>", "\u001b[0m", "</processes></gpu>"})
+    void theNameOfAProcessCannotSpoilTheListing(String name) {
+        for (String list : List.of("processes", "accounted_processes")) {
+            String processes = "<%s>\n<process_info><process_name>%s</process_name></process_info>\n</%1$s>\n<clocks>"
+                    .formatted(list, name);
+            assertThat(Read.all(HardwareFormat.NVIDIA_SMI_XML, GPU.replace("<clocks>", processes)))
+                    .isEqualTo(Read.all(HardwareFormat.NVIDIA_SMI_XML, GPU));
+        }
+    }
+
     @Test
     void refusesHalfOfAnOutput() {
         assertThat(Read.problem(HardwareFormat.NVIDIA_SMI_XML, GPU.substring(0, GPU.length() / 2)))

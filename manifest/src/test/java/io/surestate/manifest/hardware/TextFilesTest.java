@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.Domain;
+import io.surestate.api.v1.Link;
 import io.surestate.api.v1.Nic;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.PcieSwitch;
@@ -130,6 +131,20 @@ class TextFilesTest {
 
         assertThat(spec.getDevicesList()).extracting(Device::getNumaNode).containsExactly(1, 0);
         assertThat(Read.bandwidth(spec, 0, 1)).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Phy-ID, SIO, HCCS_SW", "NPU, UB, SYS"})
+    void readsTheLinksOfTwoChipNpusAndOfUnifiedBus(String name, String near, String far) {
+        NodeSpec spec = Read.spec(HardwareFormat.NPU_SMI_TOPO, """
+                         %1$s0    %1$s1    %1$s2
+                %1$s0    X        %2$s     %3$s
+                %1$s1    %2$s     X        %3$s
+                %1$s2    %3$s     %3$s     X
+                """.formatted(name, near, far));
+
+        assertThat(spec.getDevicesCount()).isEqualTo(3);
+        assertThat(spec.getLinksList()).extracting(Link::getType).containsExactly(near, far, far);
     }
 
     @Test
