@@ -77,7 +77,8 @@ public final class ProcessWatchdog implements TaskWatchdog {
         Path boot = settings.directory().resolve("boot");
         boolean same = text(boot).filter(settings.bootId()::equals).isPresent();
         if (!same) {
-            for (String name : List.of("state", "deadline", "beat", "pid")) {
+            // The file "pid" stays: a watchdog that systemd has already started would exit without it.
+            for (String name : List.of("state", "deadline", "beat")) {
                 Files.deleteIfExists(settings.directory().resolve(name));
             }
             Files.writeString(boot, settings.bootId() + "\n");

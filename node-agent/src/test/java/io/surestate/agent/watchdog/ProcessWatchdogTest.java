@@ -6,6 +6,7 @@ import io.surestate.agent.cgroup.CgroupLimits;
 import io.surestate.agent.cgroup.ControlGroup;
 import io.surestate.agent.cgroup.ControlGroups;
 import io.surestate.agent.cgroup.KernelGroups;
+import io.surestate.agent.host.Scripts;
 import io.surestate.agent.net.ProcUptime;
 import io.surestate.agent.proc.ProcessId;
 import io.surestate.agent.proc.ProcessTable;
@@ -57,6 +58,26 @@ class ProcessWatchdogTest {
         assertThat(directory.resolve("fenced")).exists();
         RealProcesses.await("an empty group", () -> processes(group) == 0);
         assertThat(group.remove()).isTrue();
+    }
+
+    /** At a boot systemd starts the watchdog first, and restarts the agent whenever the watchdog exits. */
+    @Test
+    void theFirstAgentOfABootKeepsTheWatchdogThatSystemdStarted() throws IOException {
+        Path keeper = root.resolve("keeper");
+        Path script = Scripts.install(ProcessWatchdog.class, "keeper.pl", keeper);
+        Process unit = new ProcessBuilder("perl", script.toString(), keeper.toString(), "stay").start();
+        try {
+            RealProcesses.await("its first beat", () -> Files.exists(keeper.resolve("beat")));
+
+            ProcessWatchdog watchdog = new ProcessWatchdog(
+                    new ProcessWatchdog.Settings(keeper, root.resolve("tasks"), "node", "boot", NOBODY, false),
+                    new ProcessTable(Path.of("/proc")));
+
+            RealProcesses.await("a beat or its end", () -> watchdog.alive(upMillis()) || !unit.isAlive());
+            assertThat(unit.isAlive()).isTrue();
+        } finally {
+            unit.destroyForcibly();
+        }
     }
 
     @Test
