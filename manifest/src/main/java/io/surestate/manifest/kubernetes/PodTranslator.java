@@ -24,6 +24,8 @@ record PodTranslator(
             "huawei.com/Ascend310",
             DeviceKind.DEVICE_KIND_NPU);
     private static final String MIG = "nvidia.com/mig-";
+    /** The prefix under which device plug-ins offer RDMA adapters, as in {@code rdma/hca_shared_devices_a}. */
+    private static final String RDMA = "rdma/";
 
     TaskGroup translate(YamlField pod, String jobName) {
         List<YamlField> containers = pod.get("containers").items();
@@ -117,9 +119,14 @@ record PodTranslator(
 
     private void device(String name, YamlField amount, Resources.Builder resources) {
         DeviceKind kind = name.startsWith(MIG) ? DeviceKind.DEVICE_KIND_GPU : DEVICES.get(name);
-        if (kind == null) {
+        if (name.startsWith(RDMA)) {
+            // A task can open all RDMA adapters of its node, so the amount is only checked.
+            var unused = amount.number(0, 0);
+        } else if (kind == null) {
             report.refuse(
-                    amount, "cpu, memory, " + MIG + "PROFILE, " + String.join(", ", new TreeSet<>(DEVICES.keySet())));
+                    amount,
+                    "cpu, memory, " + RDMA + "NAME, " + MIG + "PROFILE, "
+                            + String.join(", ", new TreeSet<>(DEVICES.keySet())));
         } else if (amount.number(0, 0) > 0) {
             resources
                     .addDevicesBuilder()

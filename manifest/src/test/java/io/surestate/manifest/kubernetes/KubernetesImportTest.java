@@ -72,6 +72,15 @@ class KubernetesImportTest {
     }
 
     @Test
+    void acceptsRdmaResourcesSinceEveryTaskGetsTheAdapters() {
+        assertThat(read("", "", "resources: {limits: {nvidia.com/gpu: 8, rdma/hca_shared_devices_a: 1, rdma/ib: '8'}}"))
+                .isEqualTo(read("", "", "resources: {limits: {nvidia.com/gpu: 8}}"));
+        assertThat(warnings).noneMatch(warning -> warning.contains("rdma"));
+        assertThatThrownBy(() -> read("", "", "resources: {limits: {rdma/ib: many}}"))
+                .hasMessageContaining("rdma/ib");
+    }
+
+    @Test
     void warnsOfADistributedJobThatIsNoGang() {
         read("completions: 2, parallelism: 2", "", "env: [{name: WORLD_SIZE, value: '2'}]");
         assertThat(warnings).anyMatch(warning -> warning.contains("subdomain makes them a gang"));
