@@ -1,10 +1,13 @@
 package io.surestate.daemon;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -14,11 +17,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends readiness, status and watchdog notifications to systemd; does nothing outside systemd. Thread-safe and
+ * Sends readiness, status and watchdog notifications to systemd, if it started this process. Thread-safe and
  * non-blocking.
  *
  * <p>Follows sd_notify(3) and {@code WatchdogSec=} of systemd.service(5). Each notification runs {@code
  * systemd-notify}, because the JDK has no Unix datagram sockets; the unit needs {@code NotifyAccess=all}.
+ *
+ * <p>Kubernetes has no such socket. There, each ping touches the file that {@code SURESTATE_HEARTBEAT_FILE} names, for a
+ * liveness probe to look at.
  */
 public final class ServiceManager implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceManager.class);
@@ -28,10 +34,12 @@ public final class ServiceManager implements AutoCloseable {
 
     private static final long LAST_WORD_MILLIS_MAX = 2_000;
     private static final Duration WORD_LIMIT = Duration.ofSeconds(10);
+    private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(2);
 
     private final Program program;
     private final List<String> arguments;
     private final boolean listening;
+    private final Optional<Path> heartbeatFile;
     private final long beatNanos;
     private final LongSupplier nanos;
     private final ExecutorService messenger;
@@ -53,7 +61,12 @@ public final class ServiceManager implements AutoCloseable {
         this.nanos = nanos;
         listening = !socket.isEmpty();
         long patienceNanos = listening ? number(environment.getOrDefault("WATCHDOG_USEC", "")) * NANOS_PER_MICRO : 0;
-        beatNanos = patienceNanos / BEATS_PER_PATIENCE;
+        heartbeatFile = Optional.ofNullable(environment.get("SURESTATE_HEARTBEAT_FILE"))
+                .filter(name -> !name.isEmpty())
+                .map(Path::of);
+        beatNanos = patienceNanos == 0 && heartbeatFile.isPresent()
+                ? HEARTBEAT_INTERVAL.toNanos()
+                : patienceNanos / BEATS_PER_PATIENCE;
         beatenNanos = nanos.getAsLong() - beatNanos;
         messenger = Executors.newSingleThreadExecutor(work -> {
             Thread thread = new Thread(work, "surestate-notify");
@@ -90,6 +103,16 @@ public final class ServiceManager implements AutoCloseable {
     public void beat() {
         if (beatNanos > 0 && isTimeToBeat()) {
             tell(List.of("WATCHDOG=1"));
+            heartbeatFile.ifPresent(file -> inBackground(() -> touch(file)));
+        }
+    }
+
+    /** Truncation sets the time of a file, and needs no space on a full file system. */
+    private static void touch(Path file) {
+        try {
+            Files.write(file, new byte[0]);
+        } catch (IOException e) {
+            LOG.warn("Heartbeat file not written: {}", e.toString());
         }
     }
 
@@ -108,13 +131,16 @@ public final class ServiceManager implements AutoCloseable {
     }
 
     private void tell(List<String> words) {
-        if (!listening) {
-            return;
+        if (listening) {
+            inBackground(() -> send(words));
         }
+    }
+
+    private void inBackground(Runnable notification) {
         try {
-            messenger.execute(() -> send(words));
+            messenger.execute(notification);
         } catch (RejectedExecutionException closed) {
-            LOG.debug("Notification to systemd dropped: {}", words);
+            LOG.debug("Notification dropped during shutdown");
         }
     }
 

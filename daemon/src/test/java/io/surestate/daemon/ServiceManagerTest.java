@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -67,6 +68,25 @@ class ServiceManagerTest {
         try (ServiceManager manager = manager(Map.of("NOTIFY_SOCKET", "/s", "WATCHDOG_USEC", "soon"))) {
             manager.beat();
         }
+        assertThat(said).isEmptyFile();
+    }
+
+    @Test
+    void onlyABeatTouchesTheHeartbeatFile() throws IOException {
+        Path file = Files.createFile(directory.resolve("heartbeat"));
+        FileTime longAgo = FileTime.fromMillis(0);
+        Files.setLastModifiedTime(file, longAgo);
+        Map<String, String> probed = Map.of("SURESTATE_HEARTBEAT_FILE", file.toString());
+
+        try (ServiceManager manager = manager(probed)) {
+            manager.ready("x");
+        }
+        assertThat(Files.getLastModifiedTime(file)).isEqualTo(longAgo);
+
+        try (ServiceManager manager = manager(probed)) {
+            manager.beat();
+        }
+        assertThat(Files.getLastModifiedTime(file)).isGreaterThan(longAgo);
         assertThat(said).isEmptyFile();
     }
 
