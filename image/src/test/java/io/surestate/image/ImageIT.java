@@ -19,6 +19,10 @@ import org.junit.jupiter.api.io.TempDir;
 class ImageIT {
     private static final String SCRIPT = """
             echo uid=$(id -u)
+            ipmitool -V
+            modprobe --version
+            mount --version
+            echo "/root has mode $(stat -c %a /root)"
             cd /tmp
             ssctl cluster init --dir c --cluster-id image --host n1=127.0.0.1
             cd c/hosts/n1
@@ -64,7 +68,7 @@ class ImageIT {
 
         // JUnit would warn of each absolute link.
         run("rm", "-rf", bundle.toString());
-        assertThat(output).contains("uid=65532", "task on n1", "Usage: surestate-operator");
+        assertThat(output).contains("uid=65532", "/root has mode 700", "task on n1", "Usage: surestate-operator");
     }
 
     private static String run(String... command) throws IOException {
