@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -46,6 +47,15 @@ class ChartValuesIT {
     @ValueSource(strings = {"surestate", "registry.example.com:5000/team/sure_state", "[::1]:5000/surestate"})
     void addsTheTagToARepository(String image) {
         assertThat(render("image: '" + image + "'")).contains(image + ":" + Site.CURRENT);
+    }
+
+    @Test
+    void allowsCriticalPodsOnGkeWhichRefusesThemWithoutAQuota() {
+        List<String> onGke = List.of(
+                HELM.toString(), "template", "chart", "--set", "image=s", "--kube-version", "v1.33.5-gke.1080000");
+
+        assertThat(Commands.run("", onGke)).contains("kind: ResourceQuota", "system-node-critical");
+        assertThat(render("image: s")).doesNotContain("kind: ResourceQuota");
     }
 
     private static String render(String values) {

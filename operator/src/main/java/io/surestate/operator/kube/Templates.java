@@ -9,12 +9,13 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The YAML files of this package. A value {@code ${name}} is replaced as a whole, after parsing, so that a user's text
+ * The YAML files and scripts of this package. A value {@code ${name}} is replaced as a whole, after parsing, so that a user's text
  * never becomes YAML. A field whose replacement is a missing node is left out. Thread-safe.
  */
 public final class Templates {
@@ -24,6 +25,7 @@ public final class Templates {
             .build();
 
     private static final Map<String, JsonNode> PARSED = new ConcurrentHashMap<>();
+    private static final Map<String, String> SCRIPTS = new ConcurrentHashMap<>();
 
     private Templates() {}
 
@@ -39,6 +41,11 @@ public final class Templates {
     public static String asVariable(JsonNode config, String variable) {
         String reference = "$(" + variable + ")";
         return config.toString().replace("$", "$$").replace("$" + reference, reference);
+    }
+
+    /** The file {@code NAME.sh} as a word of a container's command, in which Kubernetes must expand nothing. */
+    public static String script(String name) {
+        return SCRIPTS.computeIfAbsent(name, absent -> text(name + ".sh").replace("$", "$$"));
     }
 
     private static JsonNode filled(JsonNode node, Map<String, ?> values) {
@@ -63,6 +70,14 @@ public final class Templates {
         }
         Object value = Objects.requireNonNull(values.get(text.substring(2, text.length() - 1)), text);
         return value instanceof JsonNode json ? json.deepCopy() : YAML.valueToTree(value);
+    }
+
+    private static String text(String fileName) {
+        try (InputStream file = Templates.class.getResourceAsStream(fileName)) {
+            return new String(file.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
     }
 
     private static JsonNode read(String name) {

@@ -65,6 +65,7 @@ public record AgentObjects(ClusterNames names, ClusterSpec spec, String clusterI
                         "image", spec.image(version),
                         "imagePullSecrets", spec.at("/imagePullSecrets"),
                         "config", Templates.asVariable(Overlay.merge(config, spec.at("/agent/config")), "NODE_IP"),
+                        "script", Templates.script("agent-start"),
                         "secret", names.agent(name)));
         Overlay.merge(pod, spec.at("/agent/podTemplate"));
         Map<String, String> versionLabels = new HashMap<>(labels);

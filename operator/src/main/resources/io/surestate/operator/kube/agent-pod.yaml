@@ -4,6 +4,8 @@ spec:
   automountServiceAccountToken: false
   enableServiceLinks: false
   imagePullSecrets: ${imagePullSecrets}
+  # The kubelet evicts or refuses any other pod under disk or memory pressure, and without its agent a node loses its tasks.
+  priorityClassName: system-node-critical
   hostPID: true
   hostIPC: true
   hostNetwork: true
@@ -25,21 +27,25 @@ spec:
       command:
         - sh
         - -ec
-        - |
-          config=/var/lib/surestate-agent/surestate-agent.yaml
-          printf %s "$SURESTATE_CONFIG" >$config
-          # The runtime kills all that is in the pod's cgroup when the pod ends, but launchers and the watchdog must outlive it.
-          for procs in /sys/fs/cgroup/cgroup.procs /sys/fs/cgroup/*/cgroup.procs; do
-            if [ -e "$procs" ]; then echo 0 >"$procs"; fi
-            if [ -e /sys/fs/cgroup/cgroup.procs ]; then break; fi
-          done
-          export SURESTATE_AGENT_OPTS="-Dsun.net.inetaddr.ttl=1 -Dsun.net.inetaddr.negative.ttl=1 -Dnetworkaddress.cache.ttl=1 $SURESTATE_AGENT_OPTS"
-          exec surestate-agent --config $config
+        - ${script}
       env:
         - name: NODE_IP
           valueFrom: {fieldRef: {fieldPath: status.hostIP}}
         - name: SURESTATE_CONFIG
           value: ${config}
+        - name: SURESTATE_HEARTBEAT_FILE
+          value: /run/surestate-heartbeat
+      # The agent's main loop touches the file, whether or not a server answers. It is absent while the agent starts, and with agents before 0.4.0.
+      livenessProbe:
+        exec:
+          command:
+            - sh
+            - -c
+            - test ! -e "$SURESTATE_HEARTBEAT_FILE" || find "$SURESTATE_HEARTBEAT_FILE" -newermt '15 seconds ago' | grep -q .
+        periodSeconds: 10
+        timeoutSeconds: 10
+        failureThreshold: 3
+        terminationGracePeriodSeconds: 2
       securityContext:
         privileged: true
         runAsUser: 0
@@ -50,6 +56,14 @@ spec:
         - {name: run, mountPath: /run}
         - {name: cgroups, mountPath: /sys/fs/cgroup}
         - {name: keys, mountPath: /etc/surestate, readOnly: true}
+        - {name: node-cdi, mountPath: /run/cdi, readOnly: true}
+        - {name: node-modules, mountPath: /lib/modules, readOnly: true}
+        # The script links to what it needs of these. A mount of /etc/cdi or /usr/local/nvidia itself fails where the node lacks it and is read-only.
+        - {name: node-etc, mountPath: /root/host/etc, readOnly: true}
+        - {name: node-usr-local, mountPath: /root/host/usr/local, readOnly: true}
+        - {name: node-dev, mountPath: /root/host/dev}
+        # The GPU Operator mounts its driver below this directory, maybe after the agent has started, and again at each upgrade.
+        - {name: node-nvidia, mountPath: /root/host/run/nvidia, mountPropagation: HostToContainer}
   volumes:
     - name: data
       hostPath: {path: /var/lib/surestate-agent, type: DirectoryOrCreate}
@@ -61,3 +75,15 @@ spec:
       secret:
         secretName: ${secret}
         defaultMode: 256 # 0400
+    - name: node-cdi
+      hostPath: {path: /var/run/cdi, type: DirectoryOrCreate}
+    - name: node-modules
+      hostPath: {path: /lib/modules}
+    - name: node-etc
+      hostPath: {path: /etc}
+    - name: node-usr-local
+      hostPath: {path: /usr/local}
+    - name: node-dev
+      hostPath: {path: /dev}
+    - name: node-nvidia
+      hostPath: {path: /run/nvidia, type: DirectoryOrCreate}

@@ -8,6 +8,8 @@ spec:
   automountServiceAccountToken: false
   enableServiceLinks: false
   imagePullSecrets: ${imagePullSecrets}
+  # If the kubelet evicted it under pressure, kubectl drain would not wait for the node's tasks.
+  priorityClassName: system-node-critical
   terminationGracePeriodSeconds: 1
   tolerations:
     - operator: Exists
