@@ -1,3 +1,4 @@
+# shellcheck shell=sh disable=SC2154,SC3013
 # Sourced by programs that run from the source directory: builds them first if they were not built, or if a source is newer than the build.
 # They set
 #   top        the source directory

@@ -1,3 +1,4 @@
+#!/bin/sh
 # Counts up to TARGET, publishes the count every EVERY counts, and begins where the newest committed checkpoint left off.
 n=0
 if [ -n "$SURESTATE_CHECKPOINT" ]; then

@@ -106,7 +106,9 @@ sub mark {
     }
     for (1 .. MARK_WAITS) {
         select undef, undef, undef, KILL_SECONDS;
-        return undef $marker if waitpid $marker, WNOHANG;
+        next if !waitpid $marker, WNOHANG;
+        undef $marker;
+        return;
     }
 }
 

@@ -1,3 +1,4 @@
+#!/bin/sh
 # Runs a pod's command in a mount namespace of its own, on an overlay of this machine's files.
 #   run-pod.sh SCRATCH USER:GROUP ro|rw [SOURCE TARGET ro|rw]... -- COMMAND...
 set -e
