@@ -3,6 +3,7 @@ package io.surestate.agent.oci;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.surestate.agent.discovery.SysfsFiles;
+import io.surestate.agent.environment.DeviceFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The files of Ascend's driver that a container needs. Sources: the Quickstart of vllm-ascend; the mount list of Ascend
@@ -35,15 +37,26 @@ record AscendDriver(Path root) {
         return directory() + "/lib64";
     }
 
-    /** The driver, the management library and tool, and the addresses of the NPUs' own network ports. */
+    /** The driver, the management library and tool, and the configuration of the NPUs' own network. */
     List<String> paths() {
         return List.of(
                 directory(),
                 INSTALL_INFO,
                 "/etc/hccn.conf",
+                "/etc/hccl_rootinfo.json",
                 "/usr/local/dcmi",
                 "/usr/local/bin/npu-smi",
                 "/usr/local/sbin/npu-smi");
+    }
+
+    /** The device files of the UnifiedBus, by which NPUs from the 950 on reach each other. */
+    List<String> busDevices() {
+        return Stream.of("/dev/ummu", "/dev/uburma")
+                .flatMap(path -> Files.isDirectory(ContainerEdits.below(root, path))
+                        ? DeviceFiles.list(ContainerEdits.below(root, path), "*").stream()
+                                .map(file -> path + "/" + file.getFileName())
+                        : Stream.of(path))
+                .toList();
     }
 
     /** Appends the directories of the driver's libraries to the container's search path. */

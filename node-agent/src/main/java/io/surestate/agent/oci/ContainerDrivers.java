@@ -38,7 +38,7 @@ public record ContainerDrivers(CdiSpecs cdi, Path root) {
         }
         AscendDriver ascend = new AscendDriver(root);
         if (has(granted, VisibleDevices.HUAWEI) && !hasMounts(selected) && ascend.hasLibraries()) {
-            edits.add(ContainerEdits.ofHost(root, notMounted(ascend.paths(), spec), List.of()));
+            edits.add(ContainerEdits.ofHost(root, notMounted(ascend.paths(), spec), ascend.busDevices()));
             ascend.addLibraryPath(spec);
         }
         ContainerEdits.apply(edits, spec, granted.deniedFiles());

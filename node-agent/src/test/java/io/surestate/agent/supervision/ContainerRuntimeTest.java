@@ -235,8 +235,9 @@ class ContainerRuntimeTest {
         Files.writeString(onHost("/etc/ascend_install.info"), "UserName=a\r\nDriver_Install_Path_Param=/opt/npu/\r\n");
         Files.writeString(onHost("/opt/npu/driver/lib64/driver/libascend_hal.so"), "driver\n");
         Files.writeString(onHost("/usr/local/dcmi/libdcmi.so"), "dcmi\n");
+        Files.createSymbolicLink(onHost("/dev/uburma/udma2"), Path.of("/dev/null"));
         run(
-                "cat /opt/npu/driver/lib64/*/* /usr/local/dcmi/*; echo $LD_LIBRARY_PATH; touch /opt/npu/driver/x || echo ro",
+                "cat /opt/npu/driver/lib64/*/* /usr/local/dcmi/*; cat /dev/uburma/udma2 && echo $LD_LIBRARY_PATH; touch /opt/npu/driver/x || echo ro",
                 holding(3)
                         .andThen(task -> task.getGroupBuilder()
                                 .addEnvBuilder()
