@@ -133,6 +133,10 @@ class ReleasedDataTest {
 
     private void assertJobGetsItsSecretAndUpload(Api api) {
         String job = ReleasedData.UPLOAD_JOB;
+        if (api.job("runs").getJob().getStatus().getPhase() != JobPhase.JOB_PHASE_FAILED) {
+            // Its next attempt would take the node's only core.
+            ssctl("job", "cancel", "runs");
+        }
         ssctl("job", "release", job);
         await().atMost(SOON).until(() -> api.job(job).getJob().getStatus().getPhase() == JobPhase.JOB_PHASE_SUCCEEDED);
         assertThat(ssctl("job", "logs", job)).isEqualTo("a secret and an upload\n");
