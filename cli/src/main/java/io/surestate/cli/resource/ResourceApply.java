@@ -1,6 +1,8 @@
 package io.surestate.cli.resource;
 
+import io.surestate.api.AttestationPolicies;
 import io.surestate.api.v1.ApplyResourcesRequest;
+import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.ConfigurationGrpc;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.CliException;
@@ -11,7 +13,6 @@ import io.surestate.cli.connect.Session;
 import io.surestate.cli.input.RequestIdOption;
 import io.surestate.cli.output.OutputOption;
 import io.surestate.statemachine.decision.FeatureLevels;
-import io.surestate.statemachine.resource.ResourceKinds;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -49,7 +50,7 @@ public final class ResourceApply extends ClusterCommand {
     protected int execute(Session session) {
         ApplyResourcesRequest.Builder request =
                 ApplyResourcesRequest.newBuilder().addAllResources(ResourceFiles.read(files, context.in()));
-        requireLevel(session, ResourceKinds.levelOf(request.getResourcesList()));
+        requireLevel(session, request.getResourcesList());
         request.setHeader(session.header(mutation.requestId()));
         ResourceResults.print(
                 printer(output), session.call(ConfigurationGrpc.getApplyResourcesMethod(), request.build()));
@@ -60,11 +61,13 @@ public final class ResourceApply extends ClusterCommand {
     }
 
     /** An older server would drop the fields that it does not know, and report success. */
-    private static void requireLevel(Session session, int level) {
-        if (level > FeatureLevels.RESOURCE_KINDS && session.status().getMeta().getFeatureLevel() < level) {
+    private static void requireLevel(Session session, List<ConfigResource> resources) {
+        int level = FeatureLevels.SNP_LAUNCH_RULES;
+        if (resources.stream().map(ConfigResource::getAttestation).anyMatch(AttestationPolicies::hasLaunchRules)
+                && session.status().getMeta().getFeatureLevel() < level) {
             throw CliException.refused(
-                    "ILLEGAL_STATE: an object has a field that older servers ignore (expected: a cluster at feature level "
-                            + level + "; see ssctl cluster level)");
+                    "ILLEGAL_STATE: attestation: minLaunchTcb, requireAliasCheck or mitigations, which older servers ignore (expected: a cluster at feature level "
+                            + level + ")");
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.surestate.statemachine.resource;
 
 import com.google.protobuf.UnknownFieldSet;
+import io.surestate.api.AttestationPolicies;
 import io.surestate.api.Names;
 import io.surestate.api.Ranges;
 import io.surestate.api.limits.AttestationLimits;
@@ -114,17 +115,11 @@ public final class AttestationKind extends ResourceKind<AttestationPolicy> {
         bits.forEach(bit -> require(Ranges.problem(name, bit, 0, Long.SIZE - 1)));
     }
 
-    private static boolean hasLaunchRules(AttestationPolicy policy) {
-        return policy.hasMinLaunchTcb()
-                || policy.getRequireAliasCheck()
-                || policy.getLaunchMitigationsCount() + policy.getCurrentMitigationsCount() > 0;
-    }
-
     private static void checkIntel(AttestationPolicy policy) {
         if (policy.hasMinTcb() || policy.getMaxVmpl() != 0 || policy.getAllowMissingCrl()) {
             throw new InvalidResourceException("minTcb, maxVmpl or allowMissingCrl: set (expected: only for SEV_SNP)");
         }
-        if (hasLaunchRules(policy)) {
+        if (AttestationPolicies.hasLaunchRules(policy)) {
             throw new InvalidResourceException(
                     "minLaunchTcb, requireAliasCheck or mitigations: set (expected: only for SEV_SNP)");
         }
@@ -137,7 +132,7 @@ public final class AttestationKind extends ResourceKind<AttestationPolicy> {
 
     @Override
     public int levelOf(AttestationPolicy policy) {
-        return hasLaunchRules(policy) ? FeatureLevels.SNP_LAUNCH_RULES : FeatureLevels.ATTESTATION;
+        return AttestationPolicies.hasLaunchRules(policy) ? FeatureLevels.SNP_LAUNCH_RULES : FeatureLevels.ATTESTATION;
     }
 
     @Override
