@@ -1,7 +1,10 @@
 package io.surestate.operator.spec;
 
+import io.surestate.api.AttestationPolicies;
+import io.surestate.api.v1.ConfigResource;
 import io.surestate.operator.crd.Problem;
 import java.util.List;
+import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 
 /**
@@ -15,6 +18,7 @@ public record Release(String version, int featureLevel) {
             List.of(new Release("0.2.0", 7), new Release("0.3.0", 8), new Release("0.4.0", 9));
 
     private static final int SECRETS_LEVEL = 8;
+    private static final int SNP_LAUNCH_RULES_LEVEL = 9;
 
     /** The release of this version; a {@link Problem} if there is none. */
     public static Release of(String version) {
@@ -34,6 +38,17 @@ public record Release(String version, int featureLevel) {
                     "DowngradeRefused",
                     "spec.version: " + version + " cannot open data of feature level " + clusterLevel
                             + ", and a level cannot be lowered. Set spec.version to " + supporting(clusterLevel) + ".");
+        }
+    }
+
+    /** A {@link Problem} if a server of a cluster at this level could drop a field of the object, and report success. */
+    public static void requireKnownFields(ConfigResource object, IntSupplier clusterLevel) {
+        if (AttestationPolicies.hasLaunchRules(object.getAttestation())
+                && clusterLevel.getAsInt() < SNP_LAUNCH_RULES_LEVEL) {
+            throw new Problem(
+                    "Refused",
+                    "minLaunchTcb, requireAliasCheck and mitigations need feature level " + SNP_LAUNCH_RULES_LEVEL
+                            + ". Upgrade the cluster to " + supporting(SNP_LAUNCH_RULES_LEVEL) + ".");
         }
     }
 
