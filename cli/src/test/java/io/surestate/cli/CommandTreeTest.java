@@ -12,7 +12,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 class CommandTreeTest {
@@ -127,5 +132,64 @@ class CommandTreeTest {
         assertThat(CommandRun.of(Map.of(), "", "completion", "fish").out())
                 .contains("complete -c ssctl -n 'not __fish_seen_subcommand_from job ")
                 .contains("-n '__fish_seen_subcommand_from job; and __fish_seen_subcommand_from list' -l phase -r");
+    }
+
+    @Test
+    void theFirstScreenNamesEachCommandOnce() {
+        String help = CommandRun.of(Map.of(), "", "--help").out();
+        List<String> named = Pattern.compile("(?m)^  ([a-z]+)  |^[A-Z][a-z ]+: ([a-z, ]+)$")
+                .matcher(help.substring(0, help.indexOf("Options of every command")))
+                .results()
+                .flatMap(line ->
+                        Stream.of(line.group(line.group(1) == null ? 2 : 1).split(", ")))
+                .toList();
+
+        assertThat(named).containsExactlyInAnyOrderElementsOf(((ParentCommand) tree().getCommand()).names());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "get jobs, job list",
+        "get Jobs --all -o json, job list --all -o json",
+        "--tenant get get -o name job, --tenant get job list -o name",
+        "get job -o yaml count-up, job get count-up -o yaml",
+        "get job/count-up, job get count-up",
+        "get jobs --help, job list --help",
+        "get nodes, node list",
+        "get servers, server list",
+        "get allocations, alloc list",
+        "get holds, hold list",
+        "get requests --help, request get --help",
+        "delete job count-up --reason late, job cancel count-up --reason late",
+        "delete node --help, node remove --help",
+        "delete secret --help, secret delete --help",
+        "delete units --help, units remove --help",
+        "get consumables --help, consumables list --help",
+        "get rules --help, rules list --help"
+    })
+    void getAndDeleteWorkForEveryNoun(String typed, String own) {
+        try (FakeCluster cluster = new FakeCluster()) {
+            CommandRun run = CommandRun.of(cluster, typed.split(" "));
+
+            assertThat(run.code()).as(run.err()).isZero();
+            assertThat(run).isEqualTo(CommandRun.of(cluster, own.split(" ")));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "get tenant jobs",
+                "delete -f jobs",
+                "job get nodes",
+                "job run -- get jobs",
+                "delete rules x",
+                "get"
+            })
+    void otherCommandLinesAreNotRewritten(String typed) {
+        List<String> words = List.of(typed.split(" "));
+
+        assertThat(Nouns.rewrite(words, (command, option) -> option.equals("-f")))
+                .isEqualTo(words);
     }
 }

@@ -23,8 +23,17 @@ import picocli.CommandLine.Parameters;
 
 /** Deletes objects ({@code ssctl delete}). */
 @Command(
-        description = "Delete objects, such as tenants and reservations: all of them, or none. A token is revoked.",
-        footer = {"", "Examples:", "  ssctl delete reservation firmware", "  ssctl delete -f config/old.yaml"})
+        description = "Delete objects, such as tenants and reservations: all of them, or none.",
+        footer = {
+            "",
+            "A token is revoked, a job cancelled, and an allocation or a hold released. Name only one job, node,",
+            "secret, hold, server, unit or consumable at a time.",
+            "",
+            "Examples:",
+            "  ssctl delete reservation firmware",
+            "  ssctl delete job train",
+            "  ssctl delete -f config/old.yaml"
+        })
 public final class ResourceDelete extends ClusterCommand {
     @Parameters(
             paramLabel = "KIND NAME",

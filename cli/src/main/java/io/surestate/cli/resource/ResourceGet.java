@@ -23,10 +23,16 @@ import picocli.CommandLine.Parameters;
 
 /** Shows objects ({@code ssctl get}). */
 @Command(
-        description = "Show objects, such as tenants and reservations. ssctl apply reads what -o yaml prints.",
+        description = "Show jobs, nodes, tenants or any other objects.",
         footer = {
             "",
+            "For resource kinds such as tenants, ssctl apply reads what -o yaml prints. Jobs, nodes, secrets,",
+            "allocations, holds, servers, units, consumables and rules take the options of their own list",
+            "command; see for example ssctl get jobs --help.",
+            "",
             "Examples:",
+            "  ssctl get jobs --all",
+            "  ssctl get node gpu-1",
             "  ssctl get tenants",
             "  ssctl get tenant vision -o yaml",
             "  ssctl get -o yaml > cluster.yaml"
@@ -37,7 +43,8 @@ public final class ResourceGet extends ClusterCommand {
     @Parameters(
             paramLabel = "KIND NAME",
             arity = "0..*",
-            description = "A kind, with or without names, or each object as KIND/NAME. Default: all that you may read.")
+            description =
+                    "A kind, with or without names, or each object as KIND/NAME. Default: all objects of resource kinds that you may read.")
     private List<String> words = new ArrayList<>();
 
     @Mixin
