@@ -8,7 +8,7 @@ import io.surestate.cli.slurm.batch.SbatchJob;
 import io.surestate.cli.slurm.batch.SbatchOptions;
 import io.surestate.cli.slurm.batch.Script;
 import io.surestate.cli.slurm.batch.SlurmOptions;
-import io.surestate.cli.slurm.batch.Submitter;
+import io.surestate.cli.input.Submitter;
 import io.surestate.manifest.dialect.ManifestException;
 import io.surestate.manifest.kubernetes.ImportOptions;
 import io.surestate.manifest.kubernetes.KubernetesImport;

@@ -1,5 +1,6 @@
 package io.surestate.cli.job;
 
+import io.surestate.cli.job.follow.SizeReports;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.surestate.api.v1.GetJobRequest;
 import io.surestate.api.v1.GetJobResponse;

@@ -1,4 +1,4 @@
-/** Commands about jobs. */
+/** Lists and shows jobs. The subpackages submit, follow and change them. */
 @NullMarked
 package io.surestate.cli.job;
 

@@ -1,6 +1,6 @@
 package io.surestate.cli.slurm;
 
-import io.surestate.cli.slurm.batch.Values;
+import io.surestate.cli.input.Values;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

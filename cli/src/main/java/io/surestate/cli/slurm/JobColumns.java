@@ -9,7 +9,7 @@ import io.surestate.cli.slurm.batch.ClusterQueries;
 import io.surestate.cli.slurm.batch.FileNames;
 import io.surestate.cli.slurm.batch.SbatchJob;
 import io.surestate.cli.slurm.batch.SlurmOptions;
-import io.surestate.cli.slurm.batch.Values;
+import io.surestate.cli.input.Values;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

@@ -9,7 +9,7 @@ import io.surestate.api.v1.JobPhase;
 import io.surestate.cli.CliException;
 import io.surestate.cli.slurm.batch.ClusterQueries;
 import io.surestate.cli.slurm.batch.SlurmOptions;
-import io.surestate.cli.slurm.batch.Values;
+import io.surestate.cli.input.Values;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -6,7 +6,7 @@ import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.NodeStatus;
 import io.surestate.cli.node.NodeLists;
-import io.surestate.cli.slurm.batch.Values;
+import io.surestate.cli.input.Values;
 import io.surestate.manifest.dialect.EnumNames;
 import java.util.List;
 import java.util.Locale;

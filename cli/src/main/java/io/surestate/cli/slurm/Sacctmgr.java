@@ -6,7 +6,7 @@ import io.surestate.cli.connect.Connection;
 import io.surestate.cli.connect.Session;
 import io.surestate.cli.slurm.batch.OptionSyntax;
 import io.surestate.cli.slurm.batch.SlurmOptions;
-import io.surestate.cli.slurm.batch.Values;
+import io.surestate.cli.input.Values;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;

@@ -10,7 +10,7 @@ import io.surestate.cli.slurm.batch.Components;
 import io.surestate.cli.slurm.batch.SbatchOptions;
 import io.surestate.cli.slurm.batch.Script;
 import io.surestate.cli.slurm.batch.SlurmOptions;
-import io.surestate.cli.slurm.batch.Submitter;
+import io.surestate.cli.input.Submitter;
 import io.surestate.cli.slurm.step.ExitGuard;
 import java.util.List;
 import picocli.CommandLine.Command;

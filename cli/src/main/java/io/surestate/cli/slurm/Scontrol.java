@@ -11,7 +11,7 @@ import io.surestate.cli.node.NodeLists;
 import io.surestate.cli.slurm.batch.ClusterQueries;
 import io.surestate.cli.slurm.batch.OptionSyntax;
 import io.surestate.cli.slurm.batch.SlurmOptions;
-import io.surestate.cli.slurm.batch.Values;
+import io.surestate.cli.input.Values;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -2,7 +2,7 @@ package io.surestate.cli.slurm;
 
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobStatus;
-import io.surestate.cli.slurm.batch.Values;
+import io.surestate.cli.input.Values;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,6 +1,6 @@
 package io.surestate.cli.slurm;
 
-import io.surestate.cli.slurm.batch.Values;
+import io.surestate.cli.input.Values;
 import io.surestate.manifest.Quantity;
 import java.time.Duration;
 import java.time.Instant;

@@ -10,7 +10,7 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.NodeDescription;
 import io.surestate.api.v1.Plan;
 import io.surestate.cli.Ssctl;
-import io.surestate.cli.job.JobSubmit;
+import io.surestate.cli.job.submit.JobSubmit;
 import io.surestate.client.ClusterClient;
 import io.surestate.log.v1.LogEntry;
 import io.surestate.server.ServerMain;

@@ -1,5 +1,6 @@
 package io.surestate.cli.slurm.batch;
 
+import io.surestate.cli.input.Submitter;
 import io.surestate.api.LabelSelector;
 import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.NodeSpec;

@@ -1,5 +1,7 @@
 package io.surestate.cli.slurm.batch;
 
+import io.surestate.cli.input.Values;
+import io.surestate.cli.input.Submitter;
 import io.surestate.api.Names;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

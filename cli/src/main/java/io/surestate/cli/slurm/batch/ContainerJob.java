@@ -1,5 +1,7 @@
 package io.surestate.cli.slurm.batch;
 
+import io.surestate.cli.input.Submitter;
+import io.surestate.cli.input.ContainerValues;
 import io.surestate.api.v1.DeviceSharing;
 import io.surestate.api.v1.EnvVar;
 import io.surestate.api.v1.Resources;

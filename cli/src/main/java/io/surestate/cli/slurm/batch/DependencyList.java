@@ -1,5 +1,6 @@
 package io.surestate.cli.slurm.batch;
 
+import io.surestate.cli.input.Values;
 import io.surestate.api.JobNumbers;
 import io.surestate.api.v1.Dependencies;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.surestate.cli.slurm.batch;
 
+import io.surestate.cli.input.Values;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,5 +1,7 @@
 package io.surestate.cli.slurm.batch;
 
+import io.surestate.cli.input.Values;
+import io.surestate.cli.input.Submitter;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.surestate.api.Names;

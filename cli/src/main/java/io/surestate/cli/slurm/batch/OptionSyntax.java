@@ -1,5 +1,6 @@
 package io.surestate.cli.slurm.batch;
 
+import io.surestate.cli.input.Values;
 import io.surestate.cli.CliException;
 import io.surestate.manifest.NearestKey;
 import java.util.ArrayDeque;

@@ -1,5 +1,8 @@
 package io.surestate.cli.slurm.batch;
 
+import io.surestate.cli.input.Values;
+import io.surestate.cli.input.Times;
+import io.surestate.cli.input.Submitter;
 import io.surestate.api.BatchSupervisor;
 import io.surestate.api.Names;
 import io.surestate.api.NodePools;

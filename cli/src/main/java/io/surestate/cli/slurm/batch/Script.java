@@ -1,5 +1,6 @@
 package io.surestate.cli.slurm.batch;
 
+import io.surestate.cli.input.Values;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.surestate.cli.CliException;

@@ -1,5 +1,6 @@
 package io.surestate.cli.slurm.batch;
 
+import io.surestate.cli.input.Submitter;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

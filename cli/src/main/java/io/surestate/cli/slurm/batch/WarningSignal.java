@@ -1,5 +1,6 @@
 package io.surestate.cli.slurm.batch;
 
+import io.surestate.cli.input.Values;
 import io.surestate.api.Signals;
 import io.surestate.api.v1.TimeLimitSignal;
 import java.time.Duration;

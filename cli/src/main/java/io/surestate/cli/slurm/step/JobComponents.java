@@ -15,7 +15,7 @@ import io.surestate.cli.connect.Session;
 import io.surestate.cli.slurm.batch.Components;
 import io.surestate.cli.slurm.batch.SlurmOptions;
 import io.surestate.cli.slurm.batch.TaskCounts;
-import io.surestate.cli.slurm.batch.Values;
+import io.surestate.cli.input.Values;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

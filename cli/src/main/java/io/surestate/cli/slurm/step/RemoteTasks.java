@@ -9,7 +9,7 @@ import io.surestate.cli.CliContext;
 import io.surestate.cli.ExitCode;
 import io.surestate.cli.OutputClosedException;
 import io.surestate.cli.connect.Session;
-import io.surestate.cli.job.RemoteCommand;
+import io.surestate.cli.job.exec.RemoteCommand;
 import io.surestate.client.ExecCall;
 import io.surestate.client.SurestateException;
 import java.io.PrintStream;

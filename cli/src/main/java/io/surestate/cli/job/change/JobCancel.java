@@ -1,0 +1,109 @@
+package io.surestate.cli.job.change;
+
+import io.surestate.cli.job.follow.JobReader;
+import io.surestate.cli.job.follow.JobPhases;
+import io.surestate.api.ElementName;
+import io.surestate.api.ElementRange;
+import io.surestate.api.IndexSet;
+import io.surestate.api.v1.CancelJobRequest;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobsGrpc;
+import io.surestate.cli.CliContext;
+import io.surestate.cli.CliException;
+import io.surestate.cli.ExitCode;
+import io.surestate.cli.connect.ClusterCommand;
+import io.surestate.cli.connect.Connection;
+import io.surestate.cli.connect.Session;
+import io.surestate.cli.input.ConfirmationPrompt;
+import io.surestate.cli.input.RequestIdOption;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Cancels a job ({@code ssctl job cancel}). */
+@Command(
+        description = "Cancel a job; its tasks get a grace period to exit.",
+        footer = {
+            "",
+            "Examples:",
+            "  ssctl job cancel count-up --reason \"wrong data\"",
+            "  ssctl job cancel count-up --force --yes      when its node does not answer and the name is needed"
+        })
+public final class JobCancel extends ClusterCommand {
+
+    @Parameters(paramLabel = "JOB", description = "Job name, uid or number.")
+    private String job = "";
+
+    @Option(names = "--reason", paramLabel = "TEXT", description = "Reason to record in the job's history.")
+    private String reason = "";
+
+    @Option(
+            names = "--generation",
+            paramLabel = "N",
+            description = "Require the job to be at this generation. Default: any.")
+    private long generation;
+
+    @Option(
+            names = "--force",
+            description =
+                    "End the job without waiting for its tasks. Their allocations stay RELEASING until their nodes "
+                            + "confirm that the tasks have exited.")
+    private boolean force;
+
+    @Option(names = "--yes", description = "Skip the confirmation prompt.")
+    private boolean yes;
+
+    @Mixin
+    private final RequestIdOption mutation = new RequestIdOption();
+
+    public JobCancel(CliContext context, Connection connection) {
+        super(context, connection);
+    }
+
+    @Override
+    protected int execute(Session session) {
+        if (force && !yes) {
+            new ConfirmationPrompt(context)
+                    .require(
+                            "The job ends now and its name is freed, but its tasks may still be running. Their "
+                                    + "allocations stay RELEASING, and cannot be reused, until their nodes confirm that the tasks have exited.",
+                            "yes",
+                            "--yes");
+        }
+        ElementRange.parse(job)
+                .ifPresentOrElse(range -> cancel(session, range), () -> cancel(session, job, mutation.requestId()));
+        return ExitCode.DONE;
+    }
+
+    /** Elements that have finished meanwhile are skipped. */
+    private void cancel(Session session, ElementRange range) {
+        IndexSet indices;
+        try {
+            indices = IndexSet.parse(range.indices());
+        } catch (IllegalArgumentException malformed) {
+            throw CliException.usage(job + " (expected: indices such as [1-3,7])");
+        }
+        JobReader reader = new JobReader(context, session);
+        String array = reader.get(range.array()).getJob().getUid();
+        indices.stream().forEach(index -> {
+            String element = new ElementName(array, index).toString();
+            if (!JobPhases.isFinished(reader.get(element).getJob())) {
+                cancel(session, element, mutation.requestId().isEmpty() ? "" : mutation.requestId() + "." + index);
+            }
+        });
+    }
+
+    private void cancel(Session session, String id, String requestId) {
+        CancelJobRequest request = CancelJobRequest.newBuilder()
+                .setHeader(session.header(requestId))
+                .setJob(id)
+                .setReason(reason)
+                .setExpectedGeneration(generation)
+                .setForce(force)
+                .build();
+        Job answered = session.call(JobsGrpc.getCancelJobMethod(), request).getJob();
+        context.out()
+                .println(answered.getName() + (JobPhases.isFinished(answered) ? " cancelled" : " is being cancelled"));
+    }
+}

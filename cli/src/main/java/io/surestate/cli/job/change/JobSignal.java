@@ -1,0 +1,63 @@
+package io.surestate.cli.job.change;
+
+import io.surestate.api.v1.JobsGrpc;
+import io.surestate.api.v1.SignalJobRequest;
+import io.surestate.api.v1.SignalTarget;
+import io.surestate.cli.CliContext;
+import io.surestate.cli.ExitCode;
+import io.surestate.cli.connect.ClusterCommand;
+import io.surestate.cli.connect.Connection;
+import io.surestate.cli.connect.Session;
+import io.surestate.cli.input.RequestIdOption;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Sends a signal to a job's tasks ({@code ssctl job signal}). */
+@Command(
+        description = "Send a signal to the running tasks of a job or array.",
+        footer = {
+            "",
+            "The main process of each task gets it; in a job of sbatch, the tasks of srun do.",
+            "",
+            "Examples:",
+            "  ssctl job signal train USR1",
+            "  ssctl job signal train STOP --all"
+        })
+public final class JobSignal extends ClusterCommand {
+    @Parameters(index = "0", paramLabel = "JOB", description = "Job name, uid or number.")
+    private String job = "";
+
+    @Parameters(index = "1", paramLabel = "SIGNAL", description = "Name or number, such as SIGUSR1, usr1 or 10.")
+    private String signal = "";
+
+    @Option(names = "--script", description = "In a job of sbatch, signal the script instead of the tasks of srun.")
+    private boolean script;
+
+    @Option(names = "--all", description = "Also signal the script, and the descendants of the script or main process.")
+    private boolean all;
+
+    @Mixin
+    private final RequestIdOption mutation = new RequestIdOption();
+
+    public JobSignal(CliContext context, Connection connection) {
+        super(context, connection);
+    }
+
+    @Override
+    protected int execute(Session session) {
+        SignalJobRequest.Builder request = SignalJobRequest.newBuilder()
+                .setHeader(session.header(mutation.requestId()))
+                .setJob(job)
+                .setSignal(signal);
+        if (all || script) {
+            request.setTarget(all ? SignalTarget.SIGNAL_TARGET_ALL : SignalTarget.SIGNAL_TARGET_SCRIPT);
+        }
+        context.out()
+                .println(session.call(JobsGrpc.getSignalJobMethod(), request.build())
+                                .getJob()
+                                .getName() + " signalled");
+        return ExitCode.DONE;
+    }
+}

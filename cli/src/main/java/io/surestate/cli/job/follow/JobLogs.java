@@ -1,0 +1,72 @@
+package io.surestate.cli.job.follow;
+
+import io.surestate.api.v1.OutputSource;
+import io.surestate.cli.CliContext;
+import io.surestate.cli.ExitCode;
+import io.surestate.cli.connect.ClusterCommand;
+import io.surestate.cli.connect.Connection;
+import io.surestate.cli.connect.Session;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Shows the output of a job's tasks ({@code ssctl job logs}). */
+@Command(
+        description =
+                "Show standard output and error of a job's tasks; with several tasks, each line is prefixed with its task.",
+        footer = {
+            "",
+            "Examples:",
+            "  ssctl job logs count-up",
+            "  ssctl job logs count-up/worker/0 -f",
+            "  ssctl job logs count-up --group worker --index 0 --attempt 1 --stderr"
+        })
+public final class JobLogs extends ClusterCommand {
+
+    @Parameters(paramLabel = "JOB[/GROUP/INDEX]", description = "Job name, uid or number, optionally with a task.")
+    private String job = "";
+
+    @Option(
+            names = {"-f", "--follow"},
+            description = "Stream output until the job ends, across attempts.")
+    private boolean follow;
+
+    @Option(names = "--group", paramLabel = "GROUP", description = "Only this group. Default: all.")
+    private String group = "";
+
+    @Option(names = "--index", paramLabel = "N", description = "Only this task of each group. Default: all.")
+    private int index = -1;
+
+    @Option(names = "--attempt", paramLabel = "N", description = "Attempt number. Default: the latest.")
+    private int attempt;
+
+    @Option(names = "--stdout", description = "Show only standard output.")
+    private boolean stdout;
+
+    @Option(names = "--stderr", description = "Show only standard error, on standard output.")
+    private boolean stderr;
+
+    public JobLogs(CliContext context, Connection connection) {
+        super(context, connection);
+    }
+
+    @Override
+    protected int execute(Session session) {
+        TaskSelector choice = choice();
+        OutputFollower outputs = new OutputFollower(context, session);
+        if (follow) {
+            outputs.follow(choice);
+        } else {
+            outputs.show(choice);
+        }
+        return ExitCode.DONE;
+    }
+
+    private TaskSelector choice() {
+        List<OutputSource> sources = stdout == stderr
+                ? TaskSelector.all(job).sources()
+                : List.of(stderr ? OutputSource.OUTPUT_SOURCE_STDERR : OutputSource.OUTPUT_SOURCE_STDOUT);
+        return new TaskSelector(job, group, index, attempt, sources).parsed();
+    }
+}

@@ -1,0 +1,113 @@
+package io.surestate.cli.job.submit;
+
+import io.surestate.cli.input.GeneratedName;
+import io.surestate.api.v1.Job;
+import io.surestate.cli.CliContext;
+import io.surestate.cli.CliException;
+import io.surestate.cli.connect.Session;
+import io.surestate.cli.input.ManifestFiles;
+import io.surestate.cli.slurm.batch.ClusterQueries;
+import io.surestate.cli.slurm.batch.SbatchJob;
+import io.surestate.cli.slurm.batch.SbatchOptions;
+import io.surestate.cli.slurm.batch.Script;
+import io.surestate.cli.input.Submitter;
+import io.surestate.manifest.dialect.ManifestReader;
+import io.surestate.manifest.kubernetes.KubernetesImport;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Reads what {@code ssctl job submit} accepts: a job file, a batch script, or Kubernetes manifests.
+ *
+ * @param arguments of a script
+ */
+record JobFiles(
+        CliContext context,
+        Session session,
+        Submitter submitter,
+        JobOptions options,
+        KubernetesOptions kubernetes,
+        List<String> arguments) {
+    private static final String WHAT = "a job file";
+    private static final int DIRECTORY_CHARS_MAX = 4 << 20;
+
+    /** Returns at least one job. */
+    List<Submission> read(String file) {
+        if (!file.equals("-") && Files.isDirectory(Path.of(file))) {
+            return fromKubernetes(file, manifestsIn(Path.of(file)));
+        }
+        return ManifestFiles.read(file, context.in(), WHAT, this::parse);
+    }
+
+    private List<Submission> parse(String source, String text) {
+        if (!Script.isOne(text) && KubernetesImport.recognizes(text)) {
+            return fromKubernetes(source, Map.of(source, text));
+        }
+        kubernetes.requireNone(source);
+        if (Script.isOne(text)) {
+            return List.of(fromScript(Script.of(source, text)));
+        }
+        requireNoArguments(source);
+        return List.of(withOptions(new ManifestReader().readJob(source, text)));
+    }
+
+    private Submission fromScript(Script batch) {
+        if (batch.has(Script.SURESTATE) || !batch.has(Script.SBATCH)) {
+            return BatchScript.read(batch, arguments, options, submitter, context.random());
+        }
+        SbatchJob sbatch = new SbatchJob(
+                batch,
+                SbatchOptions.merge(batch, options.asSbatchOptions(), submitter),
+                submitter,
+                new ClusterQueries(session, context.environment()));
+        Job.Builder job = Job.newBuilder()
+                .setName(GeneratedName.ofMany(sbatch.name(), context.random()))
+                .setSpec(sbatch.spec(arguments, options.variables(submitter)));
+        options.applyAfterTranslation(job, submitter);
+        return new Submission(job.build(), false);
+    }
+
+    private Map<String, String> manifestsIn(Path directory) {
+        Map<String, String> manifests = new LinkedHashMap<>();
+        long chars = 0;
+        for (Path file : ManifestFiles.list(directory)) {
+            String text = ManifestFiles.read(file.toString(), context.in(), WHAT, (source, whole) -> whole);
+            chars += text.length();
+            if (chars > DIRECTORY_CHARS_MAX) {
+                throw CliException.usage(
+                        directory + ": too large (expected: at most " + DIRECTORY_CHARS_MAX + " characters in all)");
+            }
+            if (KubernetesImport.recognizes(text)) {
+                manifests.put(file.toString(), text);
+            } else {
+                submitter.warn(file + ": no Kubernetes manifest; skipped");
+            }
+        }
+        return manifests;
+    }
+
+    private List<Submission> fromKubernetes(String source, Map<String, String> manifests) {
+        requireNoArguments(source);
+        List<Job> jobs = kubernetes.translate(manifests, submitter, context.random());
+        if (jobs.isEmpty()) {
+            throw CliException.usage(source + ": no Kubernetes Job (expected: apiVersion: batch/v1 and kind: Job)");
+        }
+        return jobs.stream().map(this::withOptions).toList();
+    }
+
+    private Submission withOptions(Job read) {
+        Job.Builder job = read.toBuilder();
+        options.applyTo(job, submitter);
+        return new Submission(job.build(), false);
+    }
+
+    private void requireNoArguments(String source) {
+        if (!arguments.isEmpty()) {
+            throw CliException.usage(
+                    "ARGUMENT: " + arguments.get(0) + " (expected: none, as " + source + " is not a script)");
+        }
+    }
+}

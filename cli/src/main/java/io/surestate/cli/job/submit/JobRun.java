@@ -1,0 +1,108 @@
+package io.surestate.cli.job.submit;
+
+import io.surestate.cli.job.follow.TaskSelector;
+import io.surestate.cli.job.follow.OutputFollower;
+import io.surestate.cli.job.follow.JobWaiter;
+import io.surestate.cli.input.GeneratedName;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.RequestHeader;
+import io.surestate.cli.CliContext;
+import io.surestate.cli.CliException;
+import io.surestate.cli.ExitCode;
+import io.surestate.cli.connect.ClusterCommand;
+import io.surestate.cli.connect.Connection;
+import io.surestate.cli.connect.Session;
+import io.surestate.cli.input.RequestIdOption;
+import io.surestate.cli.input.Submitter;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Submits a command as a single-group job ({@code ssctl job run}). */
+@Command(
+        description = "Run a command as a job and print the job's name.",
+        footer = {
+            "",
+            "Examples:",
+            "  ssctl job run --follow -- echo hello",
+            "  ssctl job run --name train --count 4 --cpu 2 --memory 8Gi --gpus 1 -- python3 train.py",
+            "  ssctl job run --image nvcr.io/nvidia/pytorch:25.01-py3 --gpus 1 --mount /data:ro -- python3 /data/train.py",
+            "  ssctl job run --array 0-99%%5 --time 2h --chdir . --output out/%%a.log -- ./sweep",
+            "  ssctl job run --upload . --follow -- python3 train.py",
+            "  ssctl job run --gpus 1 --gpu-share 250m -- python3 notebook.py",
+            "  ssctl job run --count 64 --min-count 32 --spares 1 --gpus 8 -- ./train",
+            "  ssctl job run --count 16 --gpus 4 --pack supernode --require-pack -- ./train"
+        })
+public final class JobRun extends ClusterCommand {
+
+    @Mixin
+    private final JobOptions options = new JobOptions();
+
+    @Option(names = "--follow", description = "Stream output until the job ends; exit 0 only if it succeeded.")
+    private boolean follow;
+
+    @Option(
+            names = "--allow-future",
+            description =
+                    "Accept the job even if no registered hardware can run it; it stays pending until such hardware registers.")
+    private boolean allowFuture;
+
+    @Option(
+            names = "--dry-run",
+            description = "Check the job, print it and explain when it would start, without submitting it.")
+    private boolean dryRun;
+
+    @Option(names = "--wait", description = "Wait for the job to finish; exit 0 only if it succeeded.")
+    private boolean wait;
+
+    @Mixin
+    private final RequestIdOption mutation = new RequestIdOption();
+
+    @Mixin
+    private final UploadOption upload = new UploadOption();
+
+    @Parameters(
+            arity = "0..*",
+            paramLabel = "COMMAND",
+            description = "Program and arguments, after --. Default, with --image: the image's entrypoint.")
+    private List<String> command = List.of();
+
+    public JobRun(CliContext context, Connection connection) {
+        super(context, connection);
+    }
+
+    @Override
+    protected int execute(Session session) {
+        Submitter submitter = Submitter.of(context, "ssctl");
+        if (command.isEmpty() && !options.hasImage()) {
+            throw CliException.usage("COMMAND: missing (expected: a program and its arguments after --, or --image)");
+        }
+        Job.Builder request = JobOptions.newJob(
+                GeneratedName.of(command.isEmpty() ? "container" : command.get(0), context.random()), command);
+        options.applyTo(request, submitter);
+        if (command.isEmpty()) {
+            request.getSpecBuilder()
+                    .getGroupsBuilder(0)
+                    .setImageEntrypoint(true)
+                    .setImageWorkingDir(true);
+        }
+        RequestHeader header = session.header(mutation.requestId()).toBuilder()
+                .setValidateOnly(dryRun)
+                .build();
+        Job job = upload.addTo(new Submission(request.build(), !options.hasMemory()), session, dryRun, submitter)
+                .send(session, header, allowFuture, submitter);
+        if (dryRun) {
+            return Submission.printDryRun(context, session, List.of(job), options.format());
+        }
+        if (!follow) {
+            Submission.print(context, List.of(job), options.format(), "");
+            context.out().flush();
+        }
+        if (follow) {
+            new OutputFollower(context, session).follow(TaskSelector.all(job.getUid()));
+        }
+        return follow || wait ? new JobWaiter(context, session).await(job.getUid()) : ExitCode.DONE;
+    }
+}

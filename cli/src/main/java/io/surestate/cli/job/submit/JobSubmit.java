@@ -1,0 +1,159 @@
+package io.surestate.cli.job.submit;
+
+import io.surestate.cli.job.follow.JobWaiter;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.RequestHeader;
+import io.surestate.cli.CliContext;
+import io.surestate.cli.CliException;
+import io.surestate.cli.ExitCode;
+import io.surestate.cli.connect.ClusterCommand;
+import io.surestate.cli.connect.Connection;
+import io.surestate.cli.connect.Session;
+import io.surestate.cli.input.RequestIdOption;
+import io.surestate.cli.input.Submitter;
+import io.surestate.client.SurestateException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Submits a job file, a batch script or Kubernetes Jobs ({@code ssctl job submit}). */
+@Command(
+        description = {
+            "Submit a job file (YAML or JSON), a batch script, or Kubernetes Jobs.",
+            "A batch script starts with #! and requests resources in #SURESTATE lines, which take the options of ssctl job run. Each task runs the script. One with #SBATCH lines runs once, as under sbatch. Options given here win over the file."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  ssctl job submit -f count-up.yaml --wait",
+            "  ssctl job submit train.sh -- --epochs 3",
+            "  ssctl job submit -f k8s/ --image-dir /images",
+            "  ssctl job get count-up -o yaml | ssctl job submit -f -"
+        })
+public final class JobSubmit extends ClusterCommand {
+
+    @Option(
+            names = {"-f", "--file"},
+            paramLabel = "FILE",
+            description = "Job file, script, or directory of Kubernetes manifests; - = standard input.")
+    private String file = "";
+
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "SCRIPT",
+            description = "The same without -f: job file, or script that begins with #!.")
+    private String script = "";
+
+    @Parameters(index = "1..*", arity = "0..*", paramLabel = "ARGUMENT", description = "Script arguments, after --.")
+    private List<String> arguments = List.of();
+
+    @Option(names = "--validate-only", description = "Check everything, change nothing.")
+    private boolean validateOnly;
+
+    @Option(
+            names = "--allow-future",
+            description =
+                    "Accept the job even if no registered hardware can run it; it stays pending until such hardware registers.")
+    private boolean allowFuture;
+
+    @Option(
+            names = "--dry-run",
+            description = "Check the job, print it and explain when it would start, without submitting it.")
+    private boolean dryRun;
+
+    @Option(names = "--wait", description = "Wait for the job to finish; exit 0 only if it succeeded.")
+    private boolean wait;
+
+    @Mixin
+    private final RequestIdOption mutation = new RequestIdOption();
+
+    @Mixin
+    private final UploadOption upload = new UploadOption();
+
+    @Mixin
+    private final JobOptions options = new JobOptions();
+
+    @Mixin
+    private final KubernetesOptions kubernetes = new KubernetesOptions();
+
+    public JobSubmit(CliContext context, Connection connection) {
+        super(context, connection);
+    }
+
+    /** The options that the {@code #SURESTATE} lines of a batch script take. */
+    public static CommandSpec scriptOptions() {
+        return BatchScript.lines();
+    }
+
+    @Override
+    protected int execute(Session session) {
+        if (file.isEmpty() == script.isEmpty()) {
+            throw CliException.usage(
+                    "FILE: " + (file.isEmpty() ? "missing" : "two") + " (expected: one job file or script)");
+        }
+        Submitter submitter = Submitter.of(context, "ssctl");
+        List<Submission> requested = new JobFiles(context, session, submitter, options, kubernetes, arguments)
+                .read(file.isEmpty() ? script : file);
+        List<Job> jobs = requested.size() == 1
+                ? List.of(send(requested.get(0), validateOnly || dryRun, session, submitter))
+                : sendAll(requested, session, submitter);
+        if (dryRun) {
+            return Submission.printDryRun(context, session, jobs, options.format());
+        }
+        Submission.print(
+                context, jobs, options.format(), validateOnly ? " is valid; nothing was changed" : " submitted");
+        if (!wait || validateOnly) {
+            return ExitCode.DONE;
+        }
+        context.out().flush();
+        return jobs.stream()
+                .mapToInt(job -> new JobWaiter(context, session).await(job.getUid()))
+                .reduce(ExitCode.DONE, Math::max);
+    }
+
+    /** Has the server check all jobs first, so that a mistake in one submits none. */
+    private List<Job> sendAll(List<Submission> requested, Session session, Submitter submitter) {
+        if (!mutation.requestId().isEmpty()) {
+            throw CliException.usage("--request-id: given for " + requested.size() + " jobs (expected: one job)");
+        }
+        Set<String> names = new HashSet<>();
+        for (Submission each : requested) {
+            if (!names.add(each.job().getName())) {
+                throw CliException.usage("name: " + each.job().getName() + " (expected: a different one for each job)");
+            }
+        }
+        List<Job> checked = sendEach(requested, true, session, submitter);
+        return validateOnly || dryRun ? checked : sendEach(requested, false, session, submitter);
+    }
+
+    private List<Job> sendEach(List<Submission> requested, boolean checkOnly, Session session, Submitter submitter) {
+        List<Job> admitted = new ArrayList<>();
+        for (Submission each : requested) {
+            try {
+                admitted.add(send(each, checkOnly, session, submitter));
+            } catch (SurestateException failed) {
+                String submitted = checkOnly || admitted.isEmpty()
+                        ? "none"
+                        : admitted.stream().map(Job::getName).collect(Collectors.joining(", "));
+                context.err().println("ssctl: stopped at job " + each.job().getName() + "; submitted: " + submitted);
+                throw failed;
+            }
+        }
+        return admitted;
+    }
+
+    private Job send(Submission requested, boolean checkOnly, Session session, Submitter submitter) {
+        RequestHeader header = session.header(mutation.requestId()).toBuilder()
+                .setValidateOnly(checkOnly)
+                .build();
+        return upload.addTo(requested, session, checkOnly, submitter).send(session, header, allowFuture, submitter);
+    }
+}

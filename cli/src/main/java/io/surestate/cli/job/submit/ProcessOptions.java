@@ -1,0 +1,123 @@
+package io.surestate.cli.job.submit;
+
+import io.surestate.api.v1.EnvVar;
+import io.surestate.api.v1.TaskGroup;
+import io.surestate.cli.output.OutputFormat;
+import io.surestate.cli.slurm.batch.ExportedEnvironment;
+import io.surestate.cli.input.Submitter;
+import io.surestate.cli.input.Values;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import picocli.CommandLine.Option;
+
+/** Options for the environment, directory and output files of tasks. */
+final class ProcessOptions {
+    @Option(
+            names = {"-e", "--env"},
+            paramLabel = "NAME[=VALUE]",
+            description = "Set an environment variable for the tasks, by default to its value here; may be repeated.")
+    private List<String> env = List.of();
+
+    @Option(
+            names = "--secret",
+            paramLabel = SecretOption.SYNTAX,
+            description =
+                    "Give the tasks a secret as a variable, by default its name in capitals, or as a file in $SURESTATE_SECRETS_DIR; may be repeated.")
+    private List<String> secrets = List.of();
+
+    @Option(
+            names = "--chdir",
+            paramLabel = "DIR",
+            description =
+                    "Working directory on the nodes. Default: the task's own; for a script, the current one if the node has it.")
+    private Optional<String> chdir = Optional.empty();
+
+    @Option(
+            names = {"-o", "--output"},
+            paramLabel = "FILE|FORMAT",
+            completionCandidates = Formats.class,
+            description =
+                    "File on the node for the tasks' output, such as out/%%x-%%j.log; or the format of this command's: table, json, yaml or name. Repeat it for both.")
+    private List<String> output = List.of();
+
+    @Option(names = "--error", paramLabel = "FILE", description = "File for standard error. Default: that of --output.")
+    private Optional<String> error = Optional.empty();
+
+    @Option(
+            names = "--input",
+            paramLabel = "JOB[:PATH]",
+            description =
+                    "Wait for this job or array to succeed, and copy a file or directory that it left to inputs/JOB; may be repeated.")
+    private List<String> inputs = List.of();
+
+    /** The values of {@code --output} that are not files. */
+    static final class Formats implements Iterable<String> {
+        @Override
+        public Iterator<String> iterator() {
+            return Stream.of(OutputFormat.values())
+                    .map(format -> format.name().toLowerCase(Locale.ROOT))
+                    .iterator();
+        }
+    }
+
+    OutputFormat format() {
+        return output.stream()
+                .flatMap(word -> asFormat(word).stream())
+                .reduce(OutputFormat.TABLE, (earlier, later) -> later);
+    }
+
+    private static Optional<OutputFormat> asFormat(String word) {
+        return Stream.of(OutputFormat.values())
+                .filter(format -> format.name().equalsIgnoreCase(word))
+                .findFirst();
+    }
+
+    void applyFiles(TaskGroup.Builder group, Submitter submitter) {
+        chdir.map(submitter::absolute).ifPresent(group::setWorkingDir);
+        error.ifPresent(group::setError);
+        for (String input : inputs) {
+            String[] parts = input.split(":", 2);
+            group.addInputsBuilder().setJob(parts[0]).setPath(parts.length == 2 ? parts[1] : "");
+        }
+        secrets.stream().map(SecretOption::parse).forEach(group::addSecrets);
+        for (String word : output) {
+            // A bare word is more likely a mistyped format than a file.
+            if (!word.matches("[A-Za-z]*")) {
+                group.setOutput(word);
+            } else if (asFormat(word).isEmpty()) {
+                throw Values.bad("--output", word, "table, json, yaml or name, or a file such as ./" + word);
+            }
+        }
+    }
+
+    Map<String, String> variables(Submitter submitter) {
+        Map<String, String> variables = new TreeMap<>();
+        for (String item : env) {
+            String[] parts = item.split("=", 2);
+            variables.put(parts[0], parts.length == 2 ? parts[1] : inherited(item, submitter));
+        }
+        return variables;
+    }
+
+    private static String inherited(String name, Submitter submitter) {
+        if (!submitter.environment().containsKey(name)) {
+            submitter.warn("--env " + name + ": not exported by your shell, so the tasks get an empty value");
+        }
+        return ExportedEnvironment.checked(
+                "--env", name, submitter.environment().getOrDefault(name, ""), submitter);
+    }
+
+    void applyEnvironment(TaskGroup.Builder group, Submitter submitter) {
+        Map<String, String> variables = variables(submitter);
+        List<EnvVar> kept = group.getEnvList().stream()
+                .filter(earlier -> !variables.containsKey(earlier.getName()))
+                .toList();
+        group.clearEnv().addAllEnv(kept);
+        variables.forEach((name, value) -> group.addEnvBuilder().setName(name).setValue(value));
+    }
+}

@@ -1,0 +1,91 @@
+package io.surestate.cli.job.submit;
+
+import com.google.protobuf.ByteString;
+import io.surestate.api.Checksums;
+import io.surestate.api.limits.StagingLimits;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.PutUploadPartRequest;
+import io.surestate.api.v1.StagingGrpc;
+import io.surestate.cli.CliException;
+import io.surestate.cli.connect.Session;
+import io.surestate.cli.input.Submitter;
+import io.surestate.cli.input.Values;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/** The option {@code --upload}. */
+final class UploadOption {
+    private static final Duration PART_TIMEOUT = Duration.ofMinutes(2);
+
+    @Option(
+            names = "--upload",
+            paramLabel = "DIR",
+            description =
+                    "Send this directory with the job; each task starts in a copy of it. At most 256Mi after compression; .git is left out.")
+    private Optional<Path> directory = Optional.empty();
+
+    private Optional<String> digest = Optional.empty();
+
+    /** Returns the job with the upload, which is sent once, and not for a job that is only checked. */
+    Submission addTo(Submission submission, Session session, boolean checkOnly, Submitter submitter) {
+        if (directory.isEmpty()) {
+            return submission;
+        }
+        Job.Builder job = submission.job().toBuilder();
+        String tenant = session.tenant().isEmpty() ? job.getTenant() : session.tenant();
+        String packed = digest.orElseGet(() -> packAndSend(directory.get(), session, tenant, checkOnly, submitter));
+        digest = Optional.of(packed).filter(sent -> !checkOnly);
+        job.getSpecBuilder().getGroupsBuilderList().forEach(group -> group.setUpload(packed));
+        return new Submission(job.build(), submission.defaultMemory());
+    }
+
+    private static String packAndSend(
+            Path directory, Session session, String tenant, boolean checkOnly, Submitter submitter) {
+        if (directory.toString().isEmpty() || !Files.isDirectory(directory)) {
+            throw Values.bad("--upload", directory.toString(), "a directory");
+        }
+        try {
+            Path archive = Files.createTempFile("ssctl-upload", ".tar.gz");
+            try {
+                UploadArchive.write(directory, archive, UploadArchive.BYTES_MAX, submitter::warn);
+                MessageDigest sha256 = Checksums.sha256();
+                try (InputStream in = new DigestInputStream(Files.newInputStream(archive), sha256)) {
+                    in.transferTo(OutputStream.nullOutputStream());
+                }
+                String digest = "sha256:" + HexFormat.of().formatHex(sha256.digest());
+                if (!checkOnly) {
+                    send(
+                            archive,
+                            session,
+                            PutUploadPartRequest.newBuilder().setTenant(tenant).setDigest(digest));
+                }
+                return digest;
+            } finally {
+                Files.delete(archive);
+            }
+        } catch (IOException failed) {
+            throw CliException.usage("--upload " + directory + ": " + failed.getMessage()
+                    + (failed instanceof AccessDeniedException ? ": permission denied" : ""));
+        }
+    }
+
+    private static void send(Path archive, Session session, PutUploadPartRequest.Builder part) throws IOException {
+        try (InputStream in = Files.newInputStream(archive)) {
+            do {
+                part.setData(ByteString.copyFrom(in.readNBytes(StagingLimits.PART_BYTES)));
+                session.call(StagingGrpc.getPutUploadPartMethod(), part.build(), PART_TIMEOUT);
+                part.setIndex(part.getIndex() + 1);
+            } while (part.getData().size() == StagingLimits.PART_BYTES);
+        }
+    }
+}
