@@ -34,7 +34,7 @@ public record ClusterLayout(
         int snapshotEveryEntries,
         String logSegment,
         Optional<Security> security) {
-    static final String CLUSTER_ID = "test";
+    public static final String CLUSTER_ID = "test";
 
     /** TLS, and authentication unless {@code auth} is null. */
     public record Security(TestPki pki, @Nullable AuthConfig auth, Credentials admin) {}

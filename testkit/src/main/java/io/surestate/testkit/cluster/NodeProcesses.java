@@ -11,11 +11,11 @@ import java.util.Scanner;
 import java.util.stream.Stream;
 
 /** The processes of a node beside its agent: the watchdog, and every task with all that it started. */
-final class NodeProcesses {
+public final class NodeProcesses {
     private NodeProcesses() {}
 
     /** SIGKILL to all of them, as a power cut would; the agent must be dead already. */
-    static void killAll(Path agentDirectory) {
+    public static void killAll(Path agentDirectory) {
         // The watchdog first: it would only do the same more slowly.
         number(agentDirectory.resolve("keeper/pid")).ifPresent(NodeProcesses::kill);
         text(agentDirectory.resolve("node-id")).ifPresent(nodeId -> {

@@ -116,7 +116,7 @@ public final class ProcessCluster implements AutoCloseable {
         return layout;
     }
 
-    void startServer(ServerConfig config, String... options) {
+    public void startServer(ServerConfig config, String... options) {
         // Released servers know this key by its alias only.
         String yaml = ConfigFile.write(config).replace("reserveAfter:", "keepRoomAfter:");
         // Released servers refuse a section that they do not know.
@@ -132,7 +132,7 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     /** A server with a configuration file of the test's, on a host of its own. */
-    void startServerFrom(Path config, Host host, String name, String... options) {
+    public void startServerFrom(Path config, Host host, String name, String... options) {
         hosts.put(name, host);
         start(
                 name,
@@ -142,7 +142,7 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     /** The same for an agent, whose data directory must be {@link #agentDirectory}. */
-    void startAgentFrom(Path config, Host host, String name) {
+    public void startAgentFrom(Path config, Host host, String name) {
         hosts.put(name, host);
         agentConfigs.put(name, "");
         start(name, "io.surestate.agent.AgentMain", List.of("--config", config.toString()));

@@ -6,11 +6,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Finds what {@code .ci/frameworks} installed; skips the test where it is missing. */
-final class Frameworks {
+public final class Frameworks {
     private Frameworks() {}
 
     /** The program directory of an installation such as {@code python} or {@code openmpi}. */
-    static Path bin(String name) {
+    public static Path bin(String name) {
         String root = System.getenv().getOrDefault("SURESTATE_FRAMEWORKS", "");
         assumeTrue(
                 !root.isEmpty() && Files.exists(Path.of(root, name, ".installed")),

@@ -14,14 +14,14 @@ import java.util.Map;
 import java.util.Random;
 
 /** Runs ssctl in the test's JVM. Command lines are split at spaces. */
-record InProcessSsctl(Path home, Map<String, String> environment) {
-    record Result(int exitCode, String out, String err) {}
+public record InProcessSsctl(Path home, Map<String, String> environment) {
+    public record Result(int exitCode, String out, String err) {}
 
-    Result run(String line) {
+    public Result run(String line) {
         return run(line, "");
     }
 
-    Result run(String line, String input) {
+    public Result run(String line, String input) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         CliContext context = new CliContext(
@@ -41,7 +41,7 @@ record InProcessSsctl(Path home, Map<String, String> environment) {
     }
 
     /** The output of a command that must succeed. */
-    String succeed(String line) {
+    public String succeed(String line) {
         Result result = run(line);
         assertThat(result.exitCode()).as("%s: %s", line, result).isZero();
         return result.out();

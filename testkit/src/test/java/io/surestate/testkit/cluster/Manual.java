@@ -9,16 +9,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The examples of docs/use/distributed.md. */
-final class Manual {
+public final class Manual {
     private Manual() {}
 
     /** The command line that runs the job with this name. */
-    static String command(String job) throws IOException {
+    public static String command(String job) throws IOException {
         return find("(?m)^\\$ (ssctl job run --name " + job + " .*)$");
     }
 
     /** The code block whose first line names this file. */
-    static String file(String name) throws IOException {
+    public static String file(String name) throws IOException {
         return find("(?s)```\\w+\n((?:#|//) " + Pattern.quote(name) + "\n.*?)```");
     }
 

@@ -7,13 +7,13 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Three GPUs whose device files are harmless ones that every machine has. */
-final class StandInGpus {
-    static final List<String> FILES = List.of("/dev/full", "/dev/zero", "/dev/random");
+public final class StandInGpus {
+    public static final List<String> FILES = List.of("/dev/full", "/dev/zero", "/dev/random");
 
     private StandInGpus() {}
 
     /** Writes a discovery plug-in that lists the first {@code count} of them, GPU-0 on. */
-    static Path plugin(Path directory, int count) throws IOException {
+    public static Path plugin(Path directory, int count) throws IOException {
         String devices = IntStream.range(0, count)
                 .mapToObj(n -> "{ordinal: %d, kind: GPU, vendor: NVIDIA, model: T, hardwareId: GPU-%d, files: [%s]}"
                         .formatted(n, n, FILES.get(n)))

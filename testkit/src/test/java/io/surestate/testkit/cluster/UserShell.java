@@ -12,14 +12,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /** Runs command lines as a user does, in a cluster's directory and with {@code ssctl} from the test's class path. */
-final class UserShell {
+public final class UserShell {
     private static final long MINUTES_MAX = 5;
     private final ClusterLayout layout;
     private final Path bin;
 
-    record Result(int exitCode, String output) {
+    public record Result(int exitCode, String output) {
         /** The rest of each line of a successful command that contains {@code result:}. */
-        List<String> results() {
+        public List<String> results() {
             assertThat(exitCode).as(output).isZero();
             return Pattern.compile("result: (.*)")
                     .matcher(output)
@@ -29,11 +29,11 @@ final class UserShell {
         }
     }
 
-    UserShell(ClusterLayout layout) throws IOException {
+    public UserShell(ClusterLayout layout) throws IOException {
         this(layout, System.getProperty("java.class.path"));
     }
 
-    UserShell(ClusterLayout layout, String classPath) throws IOException {
+    public UserShell(ClusterLayout layout, String classPath) throws IOException {
         this.layout = layout;
         this.bin = Files.createDirectories(layout.directory().resolve("bin"));
         script(
@@ -42,13 +42,13 @@ final class UserShell {
                         .formatted(Path.of(System.getProperty("java.home"), "bin", "java"), classPath));
     }
 
-    static Path script(Path file, String text) throws IOException {
+    public static Path script(Path file, String text) throws IOException {
         Files.writeString(file, "#!/bin/sh\n" + text + "\n");
         return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
     /** @param programs directory that comes first in PATH */
-    Result run(Path programs, String command) throws IOException, InterruptedException {
+    public Result run(Path programs, String command) throws IOException, InterruptedException {
         Path output = Files.createTempFile(layout.directory(), "shell", ".out");
         ProcessBuilder builder = new ProcessBuilder("sh", "-c", command)
                 .directory(layout.directory().toFile())
@@ -66,12 +66,12 @@ final class UserShell {
         }
     }
 
-    Result run(String command) throws IOException, InterruptedException {
+    public Result run(String command) throws IOException, InterruptedException {
         return run(bin, command);
     }
 
     /** A copy of the class path that every account can read. */
-    static String publicClassPath(Path root) throws Exception {
+    public static String publicClassPath(Path root) throws Exception {
         List<String> copies = new ArrayList<>();
         for (String entry : System.getProperty("java.class.path").split(":", -1)) {
             if (!entry.isEmpty() && !entry.contains("rocksdb") && Files.exists(Path.of(entry))) {

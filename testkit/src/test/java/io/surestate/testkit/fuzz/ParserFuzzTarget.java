@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.v1.Tee;
 import io.surestate.cli.CliException;
-import io.surestate.cli.job.BatchScriptFuzzTarget;
+import io.surestate.cli.job.submit.BatchScriptFuzzTarget;
 import io.surestate.manifest.Quantity;
 import io.surestate.manifest.dialect.ManifestException;
 import io.surestate.manifest.dialect.ManifestReader;

@@ -1,0 +1,68 @@
+package io.surestate.testkit.node;
+
+import io.surestate.testkit.cluster.UserShell;
+import io.surestate.testkit.cluster.ProcessCluster;
+import io.surestate.testkit.cluster.ClusterLayout;
+import io.surestate.testkit.cluster.Api;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.surestate.api.v1.JobPhase;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A real server and agent, whose storage pool is a directory. */
+@Tag("agent")
+class FabricPoolProcessTest {
+    private static final Duration SOON = Duration.ofMinutes(2);
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void anAmountIsFreeOnlyAfterItsDetachEvenIfTheAgentIsKilled() throws Exception {
+        Path pool = Files.createDirectory(directory.resolve("pool"));
+        Path busy = Files.createFile(directory.resolve("busy"));
+        Path hook = UserShell.script(directory.resolve("hook"), """
+                volume=%s/$SURESTATE_ATTACHMENT
+                if [ $SURESTATE_HOOK = attach ]; then mkdir -p $volume; echo "{\\"path\\": \\"$volume\\"}"
+                elif [ -e %s ]; then echo target is busy; exit 1
+                else cp $volume/data %s; rm -rf $volume; fi""".formatted(pool, busy, directory));
+        Files.writeString(directory.resolve("pool.yaml"), "fabricpool: {name: nvme, type: STORAGE, capacity: 10Gi}\n");
+        ClusterLayout layout = ClusterLayout.of(directory, 1);
+        UserShell shell = new UserShell(layout);
+        try (ProcessCluster cluster = ProcessCluster.start(layout);
+                Api api = Api.of(layout)) {
+            cluster.addAgentConfig("n1", "hooks: {attach: {program: %s}, detach: {program: %s}}".formatted(hook, hook));
+            cluster.startAgent("n1", "0", "1Gi");
+            await().atMost(SOON)
+                    .ignoreExceptions()
+                    .until(() -> api.node("n1").getNode().getSpec().getAttachesPools());
+
+            UserShell.Result submitted =
+                    shell.run("ssctl apply -f pool.yaml && ssctl job run --name j --pooled-storage 4Gi"
+                            + " -- sh -c 'echo $SURESTATE_POOLED_STORAGE_POOL >$SURESTATE_POOLED_STORAGE_PATH/data'");
+            assertThat(submitted.exitCode()).as(submitted.output()).isZero();
+            await().atMost(SOON)
+                    .untilAsserted(() -> assertThat(
+                                    api.node("n1").getNode().getStatus().getConditionsList())
+                            .anyMatch(one -> one.getName().equals("detach")
+                                    && one.getReason().contains("target is busy")));
+            cluster.killAgent("n1");
+            assertThat(shell.run("ssctl topology show").output())
+                    .contains("fabricpool nvme  storage  6Gi of 10Gi free", "nodes n1");
+
+            Files.delete(busy);
+            cluster.restartAgent("n1");
+            await().atMost(SOON)
+                    .until(() -> api.job("j").getJob().getStatus().getPhase() == JobPhase.JOB_PHASE_SUCCEEDED);
+            assertThat(pool).isEmptyDirectory();
+            assertThat(directory.resolve("data")).hasContent("nvme");
+            assertThat(api.node("n1").getUsage().getAllocations()).isZero();
+        }
+    }
+}

@@ -1,0 +1,195 @@
+package io.surestate.testkit.node;
+
+import io.surestate.testkit.cluster.UserShell;
+import io.surestate.testkit.cluster.SharedCluster;
+import io.surestate.testkit.cluster.InProcessSsctl;
+import io.surestate.testkit.cluster.ProcessCluster;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.surestate.api.limits.AgentLimits;
+import io.surestate.api.v1.FetchFilesRequest;
+import io.surestate.api.v1.JobsGrpc;
+import io.surestate.cli.SsctlMain;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a user gets back from jobs, through ssctl, a server and an agent. */
+@Tag("agent")
+class ResultsAndLogsTest {
+    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final AtomicReference<ProcessCluster> PROCESSES = new AtomicReference<>();
+
+    @RegisterExtension
+    static final SharedCluster CLUSTER = new SharedCluster(1, cluster -> {
+        PROCESSES.set(cluster);
+        cluster.addAgentConfig("n1", "retention: {streamSize: 32Mi}");
+        cluster.startAgent("n1", "0", "1Gi");
+    });
+
+    @TempDir
+    Path home;
+
+    private InProcessSsctl ssctl() {
+        return new InProcessSsctl(
+                home, Map.of("SSCTL_SERVER", CLUSTER.layout().endpoint(0).toString()));
+    }
+
+    private void submit(String name, String keys, String script) throws IOException {
+        ssctl().succeed("job submit -f "
+                + Files.writeString(
+                        home.resolve("job.yaml"), "name: " + name + "\n" + keys + "\ncommand: |\n  " + script));
+    }
+
+    /** A shell command that waits for a file. */
+    private String until(String file) {
+        return "until [ -e " + home.resolve(file) + " ]; do sleep 0.1; done; ";
+    }
+
+    private Process follow(String job) throws IOException {
+        return new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        SsctlMain.class.getName(),
+                        "--server=" + CLUSTER.layout().endpoint(0),
+                        "logs",
+                        "-f",
+                        job)
+                .redirectErrorStream(true)
+                .redirectOutput(home.resolve("followed").toFile())
+                .start();
+    }
+
+    private void awaitFollowed(String text) {
+        await().atMost(PATIENCE)
+                .untilAsserted(
+                        () -> assertThat(home.resolve("followed")).content().contains(text));
+    }
+
+    @Test
+    void aTaskThatOutgrowsItsLearnedMemoryRunsAgainWithMore() throws IOException {
+        // Holds that many megabytes until they have been sampled.
+        Path hold = Files.writeString(home.resolve("hold.pl"), "vec($x, $ARGV[0] * 1e6, 8) = 1; sleep 12;");
+        ssctl().succeed("job run --name small --memory auto -- perl " + hold + " 10");
+        assertThat(ssctl().run("job wait small").err()).containsPattern("\nmemory +- +1Gi +\\S+Mi +\\d+Mi\n");
+        InProcessSsctl.Result large = ssctl().run("job run --name large --wait --memory auto -- perl " + hold + " 300");
+        assertThat(large.exitCode()).as(large.err()).isZero();
+        assumeTrue(ssctl().succeed("job events large").contains("out of memory"), "this agent cannot limit memory");
+        assertThat(ssctl().succeed("job get large"))
+                .contains("2, retried larger 1 time")
+                .doesNotContain("failed 1");
+    }
+
+    @Test
+    void filesAreFetchedAfterTheJobWithoutFollowingLinks() throws IOException {
+        submit("files", "count: 2", "mkdir out; echo $RANK >'out/a b'; ln -s " + home + " link; mkfifo pipe");
+        ssctl().succeed("job wait files");
+        assertThat(ssctl().run("job fetch files --to " + home).err()).contains("skipped", "main-0/link", "main-1/pipe");
+        assertThat(home.resolve("main-1").toFile().list()).containsExactly("out");
+        assertThat(home.resolve("main-1/out/a b")).hasContent("1");
+        String fetch = "job fetch files/main/0 --to " + home + " ";
+        ssctl().succeed(fetch + "out/");
+        assertThat(home.resolve("out/a b")).hasContent("0");
+        Map.of(
+                        "out",
+                        "--overwrite",
+                        "link/job.yaml",
+                        "symbolic link",
+                        "../out",
+                        "without ..",
+                        home.toString(),
+                        "relative",
+                        "absent",
+                        "no such file",
+                        "--tenant other",
+                        "NOT_FOUND")
+                .forEach((arguments, refusal) ->
+                        assertThat(ssctl().run(fetch + arguments).err()).contains(refusal));
+    }
+
+    @Test
+    void aFileLargerThanTheAgentsHeapArrivesAfterReadersHungUp() throws IOException {
+        submit("large", "", "truncate -s 150M model");
+        ssctl().succeed("job wait large");
+        FetchFilesRequest request =
+                FetchFilesRequest.newBuilder().setJob("large").setGroup("main").build();
+        for (int i = 0; i <= AgentLimits.FETCHES_PER_NODE_MAX; i++) {
+            try (var answers = CLUSTER.api().client().stream(JobsGrpc.getFetchFilesMethod(), request, PATIENCE)) {
+                assertThat(answers.hasNext()).isTrue();
+            }
+        }
+        ssctl().succeed("job fetch large model --to " + home);
+        assertThat(home.resolve("model")).hasSize(150 << 20);
+    }
+
+    @Test
+    void everyAttemptOfTaskZeroIsFollowedAndReadLater() throws Exception {
+        submit(
+                "crash",
+                "retry: {maxAttempts: 3, backoff: 1ms}",
+                "echo err$SURESTATE_ATTEMPT >&2; " + until("go") + "echo out$SURESTATE_ATTEMPT; exit 1");
+        Process follower = follow("crash");
+        try {
+            awaitFollowed("err1");
+            Files.createFile(home.resolve("go"));
+            awaitFollowed("out3");
+        } finally {
+            follower.destroyForcibly();
+        }
+        assertThat(home.resolve("followed")).content().containsSubsequence("err1", "out1", "out2", "out3");
+        assertThat(new UserShell(CLUSTER.layout())
+                        .run("ssctl logs crash --attempt 1")
+                        .output())
+                .endsWith("err1\nout1\n");
+        assertThat(ssctl().succeed("job logs crash --attempt 2")).isEqualTo("out2\n");
+        assertThat(ssctl().succeed("job logs crash --attempt 2 --stderr")).isEqualTo("err2\n");
+        assertThat(ssctl().run("job logs crash --attempt 2 --stdout").err()).doesNotContain("err2");
+    }
+
+    @Test
+    void followingOutlastsAnAgentRestartAndAnInterruptLeavesTheJobRunning() throws Exception {
+        submit("steady", "", "echo before; " + until("go") + "echo later; sleep 600");
+        Process follower = follow("steady");
+        try {
+            awaitFollowed("before");
+            ProcessCluster cluster = Objects.requireNonNull(PROCESSES.get());
+            cluster.killAgent("n1");
+            Files.createFile(home.resolve("go"));
+            cluster.startAgent("n1", "0", "1Gi");
+            awaitFollowed("later");
+            follower.destroy();
+            awaitFollowed("ssctl cancel steady");
+        } finally {
+            follower.destroyForcibly();
+        }
+        assertThat(home.resolve("followed")).content().containsOnlyOnce("before");
+        assertThat(ssctl().succeed("ps")).contains("steady");
+        assertThat(ssctl().run("job wait steady --at-most 6s").err()).containsPattern("steady (is RUNNING|waits for)");
+        ssctl().succeed("cancel steady");
+    }
+
+    @Test
+    void theLogOfAnArrayHasAllItsElements() throws IOException {
+        submit("sweep", "array: {indices: '3,5'}", "echo element $SURESTATE_ARRAY_INDEX");
+        ssctl().succeed("job wait sweep");
+        assertThat(ssctl().run("logs sweep").out()).isEqualTo("element 3\nelement 5\n");
+    }
+
+    @Test
+    void theLogSaysWhenItsStartWasDeleted() {
+        ssctl().succeed("run --name loud --cpu 1 --memory 64Mi --wait -- head -c 33M /dev/zero");
+        assertThat(ssctl().run("logs loud").err()).contains("the first 16Mi of standard output were deleted");
+    }
+}

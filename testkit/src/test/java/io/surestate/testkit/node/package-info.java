@@ -1,0 +1,2 @@
+/** Tasks and devices on real agents. */
+package io.surestate.testkit.node;

@@ -1,0 +1,2 @@
+/** Clusters whose servers fail, join and recover. */
+package io.surestate.testkit.replication;

@@ -1,0 +1,2 @@
+/** The ledger, the queue, pools and regions on real servers. */
+package io.surestate.testkit.scheduling;

@@ -1,0 +1,2 @@
+/** Clusters with TLS, accounts, secrets, isolation and attestation. */
+package io.surestate.testkit.security;

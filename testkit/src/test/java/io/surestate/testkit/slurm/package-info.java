@@ -1,0 +1,2 @@
+/** Slurm's commands and the tools that call them, on real clusters. */
+package io.surestate.testkit.slurm;
