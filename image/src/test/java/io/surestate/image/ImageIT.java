@@ -22,6 +22,7 @@ class ImageIT {
             ipmitool -V
             modprobe --version
             mount --version
+            ls /usr/lib/*/libibverbs.so.1 /etc/libibverbs.d/mlx5.driver
             echo "/root has mode $(stat -c %a /root)"
             cd /tmp
             ssctl cluster init --dir c --cluster-id image --host n1=127.0.0.1
