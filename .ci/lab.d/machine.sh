@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154
-# The emulated machine. It sees the host's files as they were when it first read them, and keeps what it writes in its memory.
+# The emulated machine. It sees the host's files as they were when it first read them, and keeps what it writes to itself.
 
 virtiofsd=/usr/lib/qemu/virtiofsd
 # The address of the host in the lab's network namespace.
@@ -8,7 +8,7 @@ command_port=7399
 
 require_packages() {
   local package missing=()
-  for package in qemu-system-x86 busybox-static cpio kmod iproute2 systemd ibverbs-providers ibverbs-utils runc skopeo catatonit umoci curl; do
+  for package in qemu-system-x86 busybox-static cpio e2fsprogs kmod iproute2 systemd ibverbs-providers ibverbs-utils runc skopeo catatonit umoci curl; do
     [[ $(dpkg-query -W -f '${db:Status-Status}' $package 2>/dev/null) == installed ]] || missing+=("$package")
   done
   ((${#missing[@]} == 0)) || die "missing (Debian 12): apt-get install --no-install-recommends ${missing[*]}"
@@ -35,7 +35,7 @@ make_initramfs() {
   cp "$parts/guest/init" "$root/"
   cp -r "$parts/guest" "$root/"
   # The numbers keep the order of the modules' dependencies.
-  modprobe --dirname "$cache/kernel" --set-version "$release" --show-depends --all virtio_pci virtiofs overlay |
+  modprobe --dirname "$cache/kernel" --set-version "$release" --show-depends --all virtio_pci virtiofs overlay virtio_blk crc32c_generic ext4 |
     awk '$1 == "insmod" && !seen[$2]++ {print 100 + NR, $2}' |
     while read -r number module; do cp "$module" "$root/modules/$number.ko"; done
   printf '%s=%q\n' modules "$cache/kernel/lib/modules/$release" shared "$shared" >"$root/settings"
@@ -58,6 +58,8 @@ boot_machine() {
   local release
   release=$(ls "$cache/kernel/lib/modules")
   make_initramfs "$release"
+  truncate --size 4G "$state/disk"
+  mkfs.ext4 -q "$state/disk"
   touch "$state/network"
   unshare --net="$state/network" sh -c "ip link set lo up && ip address add $host_address/32 dev lo"
   export_directory host / always
@@ -68,6 +70,7 @@ boot_machine() {
     -object memory-backend-memfd,id=gpu-memory,size=1g,share=on -numa node,memdev=gpu-memory \
     -chardev socket,id=host,path="$state/host.socket" -device vhost-user-fs-pci,chardev=host,tag=host \
     -chardev socket,id=shared,path="$state/shared.socket" -device vhost-user-fs-pci,chardev=shared,tag=shared \
+    -drive file="$state/disk",format=raw,if=virtio,cache=unsafe \
     -netdev user,id=management,hostfwd=tcp:127.0.0.1:$command_port-:$command_port -device virtio-net-pci,netdev=management,romfile= \
     -kernel "$cache/kernel/boot/vmlinuz-$release" -initrd "$state/initramfs.cpio" \
     -append "console=ttyS0 quiet panic=-1 mitigations=off systemd.unit=lab.target systemd.default_timeout_start_sec=600"
