@@ -5,6 +5,8 @@ import io.surestate.api.v1.NodeCondition;
 import io.surestate.api.v1.NodeConditionList;
 import java.util.Map;
 import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Debounces node conditions: a condition is raised at once, changes its reason after several polls, and clears after
@@ -13,6 +15,7 @@ import java.util.TreeMap;
 final class Conditions {
     static final int POLLS_UNTIL_OTHER_REASON = 3;
     static final int POLLS_UNTIL_CLEARED = 6;
+    private static final Logger LOG = LoggerFactory.getLogger(Conditions.class);
 
     /**
      * The state of one condition.
@@ -36,11 +39,12 @@ final class Conditions {
         String cut = reason.substring(0, Math.min(reason.length(), NodeLimits.CONDITION_REASON_CHARS_MAX));
         ConditionState before = states.get(name);
         if (before == null && !cut.isEmpty()) {
+            LOG.warn("Condition {} raised: {}", name, cut);
             states.put(name, new ConditionState(cut, cut, 1));
         } else if (before != null) {
             ConditionState after = before.after(cut);
             if (after.reported().isEmpty()) {
-                states.remove(name);
+                clear(name);
             } else {
                 states.put(name, after);
             }
@@ -49,7 +53,9 @@ final class Conditions {
 
     /** Clears a condition at once. */
     void clear(String name) {
-        states.remove(name);
+        if (states.remove(name) != null) {
+            LOG.info("Condition {} cleared", name);
+        }
     }
 
     /** The conditions to report, by name, up to the limit. */

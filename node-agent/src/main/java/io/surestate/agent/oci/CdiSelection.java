@@ -59,6 +59,9 @@ final class CdiSelection {
         return entry.common()
                 .missingFile()
                 .or(entry.own()::missingFile)
-                .map(path -> "the CDI spec " + entry.file() + " names " + path + ", which is missing");
+                .map(path -> "the CDI spec " + entry.file()
+                        + (path.isEmpty()
+                                ? " has a mount or hook without a path"
+                                : " names " + path + ", which is missing"));
     }
 }

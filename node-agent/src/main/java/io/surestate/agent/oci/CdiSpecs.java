@@ -1,17 +1,19 @@
 package io.surestate.agent.oci;
 
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.surestate.manifest.Quantity;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reads the specs in which vendors say what containers need to use their devices. They are read each time, since a driver
@@ -20,7 +22,9 @@ import org.slf4j.LoggerFactory;
  * @param directories a device in a later one replaces its namesake
  */
 public record CdiSpecs(List<Path> directories) {
-    private static final Logger LOG = LoggerFactory.getLogger(CdiSpecs.class);
+    /** A spec for eight partitioned GPUs is a fraction of this, and a much larger one would exhaust the agent's heap. */
+    private static final long BYTES_MAX = 512 << 10;
+
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final ObjectMapper YAML = new YAMLMapper();
     private static final String EDITS = "containerEdits";
@@ -32,34 +36,56 @@ public record CdiSpecs(List<Path> directories) {
      */
     record Entry(Path file, String kind, String name, ContainerEdits own, ContainerEdits common) {}
 
-    /** All entries, by kind and name. A spec that cannot be read has none, so that it does not stop other vendors' tasks. */
-    List<Entry> read() throws IOException {
+    /**
+     * The content of the directories.
+     *
+     * @param entries by kind and name
+     * @param ignored each file that is no spec, with the reason; it must not stop other vendors' tasks
+     */
+    record Content(List<Entry> entries, List<String> ignored) {}
+
+    Content read() throws IOException {
         Map<String, Entry> byName = new TreeMap<>();
+        List<String> ignored = new ArrayList<>();
         for (Path directory : directories.stream().filter(Files::isDirectory).toList()) {
             try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*.{json,yaml}")) {
                 for (Path file : files) {
-                    JsonNode spec = parse(file);
-                    for (JsonNode device : spec.path("devices")) {
-                        Entry entry = new Entry(
-                                file,
-                                spec.path("kind").asText(),
-                                device.path("name").asText(),
-                                new ContainerEdits(device.path(EDITS)),
-                                new ContainerEdits(spec.path(EDITS)));
-                        byName.put(entry.kind() + "=" + entry.name(), entry);
+                    try {
+                        entries(file).forEach(entry -> byName.put(entry.kind() + "=" + entry.name(), entry));
+                    } catch (IOException unusable) {
+                        ignored.add(file + " " + unusable.getMessage());
                     }
                 }
             }
         }
-        return List.copyOf(byName.values());
+        return new Content(List.copyOf(byName.values()), List.copyOf(ignored));
     }
 
-    private static JsonNode parse(Path file) {
+    private static List<Entry> entries(Path file) throws IOException {
+        JsonNode spec = parse(file);
+        if (!spec.path("devices").isArray()) {
+            throw new IOException("has no list of devices");
+        }
+        return spec.path("devices")
+                .valueStream()
+                .map(device -> new Entry(
+                        file,
+                        spec.path("kind").asText(),
+                        device.path("name").asText(),
+                        new ContainerEdits(device.path(EDITS)),
+                        new ContainerEdits(spec.path(EDITS))))
+                .toList();
+    }
+
+    private static JsonNode parse(Path file) throws IOException {
+        if (!Files.isRegularFile(file) || Files.size(file) > BYTES_MAX) {
+            throw new IOException("is no file of at most " + Quantity.formatBytes(BYTES_MAX));
+        }
         try {
             return (file.toString().endsWith(".json") ? JSON : YAML).readTree(file.toFile());
-        } catch (IOException malformed) {
-            LOG.debug("CDI spec {} ignored: {}", file, malformed.getMessage());
-            return JSON.missingNode();
+        } catch (JsonProcessingException malformed) {
+            JsonLocation at = malformed.getLocation();
+            throw new IOException("is malformed" + (at == null ? "" : " in line " + at.getLineNr()), malformed);
         }
     }
 }

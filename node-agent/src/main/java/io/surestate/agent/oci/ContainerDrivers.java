@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Gives a container the user-space driver of its accelerators, and says when the node cannot. NVIDIA's comes from a CDI
@@ -20,13 +22,16 @@ import java.util.Set;
  * @param root the node's root directory
  */
 public record ContainerDrivers(CdiSpecs cdi, Path root) {
+    private static final Logger LOG = LoggerFactory.getLogger(ContainerDrivers.class);
     private static final String REGENERATE = "nvidia-ctk cdi generate --output=/etc/cdi/nvidia.yaml";
 
     void applyTo(ObjectNode spec, GrantedDevices granted) throws IOException {
         if (granted.visible().isEmpty()) {
             return;
         }
-        List<CdiSpecs.Entry> entries = cdi.read();
+        CdiSpecs.Content specs = cdi.read();
+        specs.ignored().forEach(reason -> LOG.warn("CDI spec ignored: {}", reason));
+        List<CdiSpecs.Entry> entries = specs.entries();
         List<CdiSpecs.Entry> selected = CdiSelection.ofDevices(entries, granted);
         Set<ContainerEdits> edits = new LinkedHashSet<>();
         selected.forEach(entry -> edits.addAll(List.of(entry.common(), entry.own())));
@@ -62,9 +67,15 @@ public record ContainerDrivers(CdiSpecs cdi, Path root) {
     /** Why a container would get no NVIDIA driver; empty = it would get one. */
     public String nvidiaProblem() {
         try {
-            List<CdiSpecs.Entry> drivers = CdiSelection.withNvidiaDriver(cdi.read());
+            CdiSpecs.Content specs = cdi.read();
+            List<CdiSpecs.Entry> drivers = CdiSelection.withNvidiaDriver(specs.entries());
             if (drivers.isEmpty()) {
-                return "no readable CDI spec in " + cdi.directories() + " has NVIDIA's driver; run " + REGENERATE;
+                return "no CDI spec in " + cdi.directories() + " has NVIDIA's driver"
+                        + specs.ignored().stream()
+                                .findFirst()
+                                .map(reason -> ", and " + reason)
+                                .orElse("")
+                        + "; run " + REGENERATE;
             }
             return drivers.stream()
                     .flatMap(entry -> CdiSelection.outdated(entry).stream())
@@ -85,7 +96,7 @@ public record ContainerDrivers(CdiSpecs cdi, Path root) {
         Claim.Builder all = Claim.newBuilder();
         node.getDevicesList().forEach(device -> all.addDevicesBuilder().setOrdinal(device.getOrdinal()));
         try {
-            return hasMounts(CdiSelection.ofDevices(cdi.read(), GrantedDevices.of(all.build(), node)))
+            return hasMounts(CdiSelection.ofDevices(cdi.read().entries(), GrantedDevices.of(all.build(), node)))
                     ? ""
                     : ascend.libraries() + " is missing; install the driver, or mount it into the agent's pod";
         } catch (IOException unreadable) {

@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ContainerDriversTest {
     @TempDir
@@ -32,7 +34,7 @@ class ContainerDriversTest {
         spec("other.yaml", "vendor.example/gpu", library);
         Files.writeString(root.resolve("broken.json"), "{");
         Files.writeString(root.resolve("empty.yaml"), "");
-        assertThat(drivers().nvidiaProblem()).contains("no readable CDI spec", "nvidia-ctk cdi generate");
+        assertThat(drivers().nvidiaProblem()).contains("no CDI spec", "nvidia-ctk cdi generate");
 
         spec("nvidia.yaml", "k8s.device-plugin.nvidia.com/gpu", library);
         assertThat(drivers().nvidiaProblem()).isEmpty();
@@ -52,5 +54,17 @@ class ContainerDriversTest {
 
         Files.createDirectories(root.resolve("usr/local/Ascend/driver/lib64"));
         assertThat(drivers().ascendProblem(node.build())).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'{', 1, is malformed in line 1",
+        "'{\"devices\": 5}', 1, has no list of devices",
+        "'{}', 300000, is no file of at most 512Ki"
+    })
+    void aFileThatIsNoSpecIsNamed(String text, int times, String reason) throws IOException {
+        Files.writeString(root.resolve("nvidia.json"), text.repeat(times));
+
+        assertThat(drivers().nvidiaProblem()).contains("nvidia.json " + reason);
     }
 }
