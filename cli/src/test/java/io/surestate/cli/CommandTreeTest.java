@@ -151,7 +151,7 @@ class CommandTreeTest {
     @CsvSource({
         "get jobs, job list",
         "get Jobs --all -o json, job list --all -o json",
-        "--tenant get get -o name job, --tenant get job list -o name",
+        "--tenant vision get -o name job, --tenant vision job list -o name",
         "get job -o yaml count-up, job get count-up -o yaml",
         "get job/count-up, job get count-up",
         "get jobs --help, job list --help",

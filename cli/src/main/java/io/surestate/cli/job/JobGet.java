@@ -1,6 +1,5 @@
 package io.surestate.cli.job;
 
-import io.surestate.cli.job.follow.SizeReports;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.surestate.api.v1.GetJobRequest;
 import io.surestate.api.v1.GetJobResponse;
@@ -14,6 +13,7 @@ import io.surestate.cli.ExitCode;
 import io.surestate.cli.connect.ClusterCommand;
 import io.surestate.cli.connect.Connection;
 import io.surestate.cli.connect.Session;
+import io.surestate.cli.job.follow.SizeReports;
 import io.surestate.cli.output.Ages;
 import io.surestate.cli.output.OutputOption;
 import io.surestate.cli.output.Resource;

@@ -27,8 +27,11 @@ final class MemoryChecks {
     /** @param limitBytes the memory that the probe holds; 0 = it has no limit */
     static List<Comparison> of(TestedNode node, ProbeOutput output, long limitBytes) {
         List<Comparison> all = new ArrayList<>(List.of(locked(node, output), shared(node, output)));
-        if (node.image() && limitBytes > 0) {
-            all.add(limit(output, limitBytes));
+        if (node.image()) {
+            all.add(
+                    limitBytes > 0
+                            ? limit(output, limitBytes)
+                            : new Comparison("memory limit", "no free memory", "not tested", List.of()));
         }
         all.add(numa(node, output));
         return all;

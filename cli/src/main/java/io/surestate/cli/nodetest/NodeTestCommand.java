@@ -15,10 +15,10 @@ import io.surestate.cli.ExitCode;
 import io.surestate.cli.connect.ClusterCommand;
 import io.surestate.cli.connect.Connection;
 import io.surestate.cli.connect.Session;
-import io.surestate.cli.input.Durations;
-import io.surestate.cli.output.OutputOption;
 import io.surestate.cli.input.ContainerValues;
+import io.surestate.cli.input.Durations;
 import io.surestate.cli.input.Submitter;
+import io.surestate.cli.output.OutputOption;
 import io.surestate.manifest.hardware.HardwareException;
 import io.surestate.manifest.hardware.HostList;
 import java.time.Duration;
@@ -112,7 +112,8 @@ public final class NodeTestCommand extends ClusterCommand {
             try {
                 names.addAll(HostList.expand(list));
             } catch (HardwareException malformed) {
-                throw CliException.usage(Names.message("NODES", list, "names, or a list such as gpu-[01-16],cpu-1"));
+                throw CliException.usage(
+                        Names.message("NODES", list, "at most " + NODES_MAX + " names, as in gpu-[01-16],cpu-1"));
             }
             if (names.size() > NODES_MAX) {
                 throw CliException.usage("NODES: " + names.size() + " nodes (expected: at most " + NODES_MAX + ")");

@@ -5,6 +5,7 @@ import io.surestate.api.v1.CancelJobRequest;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.OutputSource;
 import io.surestate.api.v1.ReadOutputRequest;
@@ -15,6 +16,7 @@ import io.surestate.cli.connect.Session;
 import io.surestate.cli.input.GeneratedName;
 import io.surestate.cli.job.follow.JobPhases;
 import io.surestate.cli.job.follow.JobReader;
+import io.surestate.cli.job.follow.OnSignal;
 import io.surestate.cli.job.follow.PendingReason;
 import io.surestate.cli.output.Ages;
 import io.surestate.client.AnswerStream;
@@ -22,6 +24,8 @@ import io.surestate.client.SurestateException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
@@ -34,6 +38,9 @@ final class ProbeRuns {
     private final Session session;
     private final ProbeJob.Options options;
 
+    /** The probes that may still wait or run. A signal cancels them, on another thread. */
+    private final Set<Job> live = ConcurrentHashMap.newKeySet();
+
     ProbeRuns(CliContext context, Session session, ProbeJob.Options options) {
         this.context = context;
         this.session = session;
@@ -45,9 +52,15 @@ final class ProbeRuns {
         // A job that is still pending its time limit before its deadline fails.
         long deadline =
                 Ages.of(session.status()).nowMillis() + 3 * options.limit().toMillis();
-        List<Supplier<NodeResult>> submitted =
-                nodes.stream().map(node -> submit(node, deadline)).toList();
-        return submitted.stream().map(Supplier::get).toList();
+        OnSignal onSignal = new OnSignal(context, this::cancelLive);
+        try {
+            List<Supplier<NodeResult>> submitted =
+                    nodes.stream().map(node -> submit(node, deadline)).toList();
+            return submitted.stream().map(Supplier::get).toList();
+        } finally {
+            cancelLive();
+            onSignal.close();
+        }
     }
 
     private Supplier<NodeResult> submit(TestedNode node, long deadline) {
@@ -64,6 +77,7 @@ final class ProbeRuns {
                                     .setJob(request)
                                     .build())
                     .getJob();
+            live.add(job);
             long until = context.time().millis() + options.limit().toMillis();
             return () -> await(node, job, until);
         } catch (SurestateException refused) {
@@ -81,13 +95,13 @@ final class ProbeRuns {
         GetJobResponse reply = jobs.getPatiently(job.getUid());
         while (!JobPhases.isFinished(reply.getJob())) {
             if (context.time().millis() >= untilMillis || Thread.currentThread().isInterrupted()) {
-                cancel(job);
                 return NodeResult.notRun(node, job.getName(), timedOut(reply));
             }
             reason.observe(reply);
             context.pause().sleep(POLL_INTERVAL);
             reply = jobs.getPatiently(job.getUid());
         }
+        live.remove(job);
         return JobPhases.isSucceeded(reply.getJob())
                 ? compare(node, reply.getJob())
                 : NodeResult.notRun(
@@ -99,10 +113,15 @@ final class ProbeRuns {
 
     private String timedOut(GetJobResponse reply) {
         String limit = Ages.length(options.limit().toMillis());
-        return (reply.getPendingReason().isEmpty()
-                        ? "The job did not end within " + limit
-                        : "The job waited for " + limit + ": " + reply.getPendingReason())
-                + ". It was cancelled; try again with a longer --wait.";
+        return reply.getJob().getStatus().getPhase() == JobPhase.JOB_PHASE_PENDING
+                ? "The job did not start within " + limit + ": " + reply.getPendingReason() + "."
+                : "The job did not end within " + limit
+                        + ". A large image needs a longer --wait, and a simulated node runs no programs.";
+    }
+
+    private synchronized void cancelLive() {
+        live.forEach(this::cancel);
+        live.clear();
     }
 
     private void cancel(Job job) {
@@ -115,9 +134,13 @@ final class ProbeRuns {
                             .setReason("ssctl node test stopped waiting")
                             .build());
         } catch (SurestateException refused) {
-            context.err()
-                    .println("ssctl: " + job.getName() + " was not cancelled: "
-                            + refused.detail().getMessage());
+            boolean over = refused.code() == ErrorCode.ERROR_CODE_ILLEGAL_STATE
+                    || refused.code() == ErrorCode.ERROR_CODE_NOT_FOUND;
+            if (!over) {
+                context.err()
+                        .println("ssctl: " + job.getName() + " was not cancelled: "
+                                + refused.detail().getMessage());
+            }
         }
     }
 

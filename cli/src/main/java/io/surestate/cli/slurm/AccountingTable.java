@@ -1,7 +1,7 @@
 package io.surestate.cli.slurm;
 
-import io.surestate.cli.slurm.batch.SlurmOptions;
 import io.surestate.cli.input.Values;
+import io.surestate.cli.slurm.batch.SlurmOptions;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.function.Function;

@@ -3,6 +3,7 @@ package io.surestate.cli.slurm;
 import io.surestate.api.Quotas;
 import io.surestate.api.v1.Job;
 import io.surestate.cli.slurm.batch.ClusterQueries;
+import io.surestate.scheduler.filter.DeviceConditionFilter;
 import io.surestate.scheduler.filter.ReservationFilter;
 import java.util.HashMap;
 import java.util.Map;
@@ -51,6 +52,9 @@ final class QueueReasons {
         Matcher reservation = RESERVATION.matcher(reason);
         if (reservation.find() && reservationBlocks.getAsBoolean()) {
             return "ReqNodeNotAvail, Reserved for " + reservation.group(1);
+        }
+        if (reason.contains(DeviceConditionFilter.REASON)) {
+            return "ReqNodeNotAvail, Devices not ready";
         }
         return reason.contains("comes before it") ? "Priority" : GENERAL;
     }

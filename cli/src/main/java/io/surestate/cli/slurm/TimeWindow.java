@@ -1,8 +1,8 @@
 package io.surestate.cli.slurm;
 
-import io.surestate.cli.slurm.batch.SlurmOptions;
 import io.surestate.cli.input.Times;
 import io.surestate.cli.input.Values;
+import io.surestate.cli.slurm.batch.SlurmOptions;
 import java.time.ZonedDateTime;
 import java.time.temporal.ChronoUnit;
 import java.util.List;

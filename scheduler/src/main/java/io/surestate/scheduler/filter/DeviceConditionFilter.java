@@ -16,6 +16,7 @@ import java.util.Optional;
  */
 public record DeviceConditionFilter(List<DeviceCondition> conditions, boolean image) implements TaskFilter {
     public static final String NAME = "deviceCondition";
+    public static final String REASON = "the devices of the suitable nodes are not ready";
 
     private static final List<DeviceCondition> ALL = List.of(DeviceCondition.values());
 
@@ -55,7 +56,7 @@ public record DeviceConditionFilter(List<DeviceCondition> conditions, boolean im
 
     @Override
     public String reason() {
-        return "the devices of the suitable nodes are not ready";
+        return REASON;
     }
 
     @Override

@@ -47,7 +47,7 @@ public final class UserShell {
         return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
-    /** @param programs directory that comes first in PATH */
+    /** Runs a command with this directory first in PATH. */
     public Result run(Path programs, String command) throws IOException, InterruptedException {
         Path output = Files.createTempFile(layout.directory(), "shell", ".out");
         ProcessBuilder builder = new ProcessBuilder("sh", "-c", command)

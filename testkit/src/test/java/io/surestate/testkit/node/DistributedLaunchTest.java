@@ -1,17 +1,17 @@
 package io.surestate.testkit.node;
 
-import io.surestate.testkit.cluster.TestHosts;
-import io.surestate.testkit.cluster.Api;
-import io.surestate.testkit.cluster.ProcessCluster;
-import io.surestate.testkit.cluster.ClusterLayout;
-import io.surestate.testkit.cluster.Manual;
-import io.surestate.testkit.cluster.StandInGpus;
-import io.surestate.testkit.cluster.UserShell;
-import io.surestate.testkit.cluster.Frameworks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.surestate.testkit.cluster.Api;
+import io.surestate.testkit.cluster.ClusterLayout;
+import io.surestate.testkit.cluster.Frameworks;
+import io.surestate.testkit.cluster.Manual;
+import io.surestate.testkit.cluster.ProcessCluster;
+import io.surestate.testkit.cluster.StandInGpus;
+import io.surestate.testkit.cluster.TestHosts;
+import io.surestate.testkit.cluster.UserShell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

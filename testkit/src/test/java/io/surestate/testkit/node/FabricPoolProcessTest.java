@@ -1,13 +1,13 @@
 package io.surestate.testkit.node;
 
-import io.surestate.testkit.cluster.UserShell;
-import io.surestate.testkit.cluster.ProcessCluster;
-import io.surestate.testkit.cluster.ClusterLayout;
-import io.surestate.testkit.cluster.Api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.surestate.api.v1.JobPhase;
+import io.surestate.testkit.cluster.Api;
+import io.surestate.testkit.cluster.ClusterLayout;
+import io.surestate.testkit.cluster.ProcessCluster;
+import io.surestate.testkit.cluster.UserShell;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

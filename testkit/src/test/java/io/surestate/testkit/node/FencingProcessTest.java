@@ -1,9 +1,5 @@
 package io.surestate.testkit.node;
 
-import io.surestate.testkit.cluster.ProcessCluster;
-import io.surestate.testkit.cluster.CuttableRelay;
-import io.surestate.testkit.cluster.ClusterLayout;
-import io.surestate.testkit.cluster.Api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -25,6 +21,10 @@ import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.Placement;
 import io.surestate.api.v1.Plan;
+import io.surestate.testkit.cluster.Api;
+import io.surestate.testkit.cluster.ClusterLayout;
+import io.surestate.testkit.cluster.CuttableRelay;
+import io.surestate.testkit.cluster.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

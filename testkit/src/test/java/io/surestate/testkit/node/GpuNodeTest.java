@@ -1,13 +1,13 @@
 package io.surestate.testkit.node;
 
-import io.surestate.testkit.cluster.UserShell;
-import io.surestate.testkit.cluster.ProcessCluster;
-import io.surestate.testkit.cluster.ClusterLayout;
-import io.surestate.testkit.cluster.Api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.surestate.testkit.cluster.Api;
+import io.surestate.testkit.cluster.ClusterLayout;
+import io.surestate.testkit.cluster.ProcessCluster;
+import io.surestate.testkit.cluster.UserShell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,6 +61,7 @@ class GpuNodeTest {
             await().atMost(LIMIT)
                     .untilAsserted(() -> assertThat(api.job("train").getPendingReason())
                             .contains("nvlink-fabric on n1: GPU 0 has the fabric state In Progress"));
+            assertThat(shell.run("ssctl slurm squeue -h -o %r").output()).contains("Devices not ready");
             UserShell.Result early = shell.run("ssctl node test n1");
             assertThat(early.exitCode()).isOne();
             assertThat(early.output())

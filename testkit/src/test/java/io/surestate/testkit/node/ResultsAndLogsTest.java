@@ -1,9 +1,5 @@
 package io.surestate.testkit.node;
 
-import io.surestate.testkit.cluster.UserShell;
-import io.surestate.testkit.cluster.SharedCluster;
-import io.surestate.testkit.cluster.InProcessSsctl;
-import io.surestate.testkit.cluster.ProcessCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -12,6 +8,10 @@ import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.FetchFilesRequest;
 import io.surestate.api.v1.JobsGrpc;
 import io.surestate.cli.SsctlMain;
+import io.surestate.testkit.cluster.InProcessSsctl;
+import io.surestate.testkit.cluster.ProcessCluster;
+import io.surestate.testkit.cluster.SharedCluster;
+import io.surestate.testkit.cluster.UserShell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,5 @@
 package io.surestate.testkit.node;
 
-import io.surestate.testkit.cluster.SharedCluster;
-import io.surestate.testkit.cluster.Api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,6 +7,8 @@ import io.surestate.api.v1.ExitCodes;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobStatus;
+import io.surestate.testkit.cluster.Api;
+import io.surestate.testkit.cluster.SharedCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;

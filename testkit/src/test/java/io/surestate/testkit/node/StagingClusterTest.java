@@ -1,11 +1,5 @@
 package io.surestate.testkit.node;
 
-import io.surestate.testkit.cluster.InProcessSsctl;
-import io.surestate.testkit.cluster.TestPki;
-import io.surestate.testkit.cluster.ProcessCluster;
-import io.surestate.testkit.cluster.JvmCluster;
-import io.surestate.testkit.cluster.ClusterLayout;
-import io.surestate.testkit.cluster.Api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -15,6 +9,12 @@ import io.surestate.api.Checksums;
 import io.surestate.api.Tokens;
 import io.surestate.server.access.auth.AuthConfig;
 import io.surestate.server.replication.disk.Directories;
+import io.surestate.testkit.cluster.Api;
+import io.surestate.testkit.cluster.ClusterLayout;
+import io.surestate.testkit.cluster.InProcessSsctl;
+import io.surestate.testkit.cluster.JvmCluster;
+import io.surestate.testkit.cluster.ProcessCluster;
+import io.surestate.testkit.cluster.TestPki;
 import io.surestate.testkit.example.Repository;
 import io.surestate.tls.TlsFiles;
 import java.io.IOException;

@@ -1,8 +1,5 @@
 package io.surestate.testkit.node;
 
-import io.surestate.testkit.cluster.ProcessCluster;
-import io.surestate.testkit.cluster.ClusterLayout;
-import io.surestate.testkit.cluster.Api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,6 +8,9 @@ import io.surestate.api.v1.ListTelemetryResponse;
 import io.surestate.api.v1.NodeTelemetry;
 import io.surestate.api.v1.NodesGrpc;
 import io.surestate.api.v1.PageRequest;
+import io.surestate.testkit.cluster.Api;
+import io.surestate.testkit.cluster.ClusterLayout;
+import io.surestate.testkit.cluster.ProcessCluster;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

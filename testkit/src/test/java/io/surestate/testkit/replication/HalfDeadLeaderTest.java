@@ -1,10 +1,5 @@
 package io.surestate.testkit.replication;
 
-import io.surestate.testkit.cluster.TestHosts;
-import io.surestate.testkit.cluster.ProcessCluster;
-import io.surestate.testkit.cluster.Digests;
-import io.surestate.testkit.cluster.ClusterLayout;
-import io.surestate.testkit.cluster.Api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -14,6 +9,11 @@ import io.surestate.api.v1.WatchFilter;
 import io.surestate.client.ClusterView;
 import io.surestate.client.Endpoint;
 import io.surestate.server.config.ServerConfig.ServerAddress;
+import io.surestate.testkit.cluster.Api;
+import io.surestate.testkit.cluster.ClusterLayout;
+import io.surestate.testkit.cluster.Digests;
+import io.surestate.testkit.cluster.ProcessCluster;
+import io.surestate.testkit.cluster.TestHosts;
 import io.surestate.testkit.cluster.TestHosts.Host;
 import java.io.IOException;
 import java.nio.file.Files;

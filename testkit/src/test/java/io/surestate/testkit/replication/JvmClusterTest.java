@@ -1,9 +1,5 @@
 package io.surestate.testkit.replication;
 
-import io.surestate.testkit.cluster.SubmitLoad;
-import io.surestate.testkit.cluster.JvmCluster;
-import io.surestate.testkit.cluster.ClusterLayout;
-import io.surestate.testkit.cluster.Api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -14,6 +10,10 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.SubmitJobResponse;
 import io.surestate.client.SurestateException;
+import io.surestate.testkit.cluster.Api;
+import io.surestate.testkit.cluster.ClusterLayout;
+import io.surestate.testkit.cluster.JvmCluster;
+import io.surestate.testkit.cluster.SubmitLoad;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -1,8 +1,5 @@
 package io.surestate.testkit.replication;
 
-import io.surestate.testkit.cluster.JvmCluster;
-import io.surestate.testkit.cluster.ClusterLayout;
-import io.surestate.testkit.cluster.Api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.ManagedChannel;
@@ -10,6 +7,9 @@ import io.grpc.ManagedChannelBuilder;
 import io.grpc.StatusRuntimeException;
 import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.ListJobsRequest;
+import io.surestate.testkit.cluster.Api;
+import io.surestate.testkit.cluster.ClusterLayout;
+import io.surestate.testkit.cluster.JvmCluster;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

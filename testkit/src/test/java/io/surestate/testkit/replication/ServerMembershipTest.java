@@ -1,8 +1,5 @@
 package io.surestate.testkit.replication;
 
-import io.surestate.testkit.cluster.ProcessCluster;
-import io.surestate.testkit.cluster.ClusterLayout;
-import io.surestate.testkit.cluster.Api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -13,6 +10,9 @@ import io.surestate.api.v1.SetCountableRequest;
 import io.surestate.api.v1.StateDigest;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.Ssctl;
+import io.surestate.testkit.cluster.Api;
+import io.surestate.testkit.cluster.ClusterLayout;
+import io.surestate.testkit.cluster.ProcessCluster;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

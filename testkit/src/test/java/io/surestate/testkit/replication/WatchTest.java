@@ -1,8 +1,5 @@
 package io.surestate.testkit.replication;
 
-import io.surestate.testkit.cluster.JvmCluster;
-import io.surestate.testkit.cluster.ClusterLayout;
-import io.surestate.testkit.cluster.Api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -15,6 +12,9 @@ import io.surestate.api.v1.WatchRequest;
 import io.surestate.api.v1.WatchResponse;
 import io.surestate.client.AnswerStream;
 import io.surestate.client.SurestateException;
+import io.surestate.testkit.cluster.Api;
+import io.surestate.testkit.cluster.ClusterLayout;
+import io.surestate.testkit.cluster.JvmCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package io.surestate.testkit.scheduling;
 
-import io.surestate.testkit.cluster.ProcessCluster;
-import io.surestate.testkit.cluster.DeviceRace;
-import io.surestate.testkit.cluster.ClusterLayout;
-import io.surestate.testkit.cluster.Api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.surestate.testkit.cluster.Api;
+import io.surestate.testkit.cluster.ClusterLayout;
+import io.surestate.testkit.cluster.DeviceRace;
+import io.surestate.testkit.cluster.ProcessCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;

@@ -1,8 +1,5 @@
 package io.surestate.testkit.scheduling;
 
-import io.surestate.testkit.cluster.InProcessSsctl;
-import io.surestate.testkit.cluster.NodeProcesses;
-import io.surestate.testkit.cluster.ClusterLayout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -13,6 +10,9 @@ import io.surestate.manifest.config.ConfigFile;
 import io.surestate.server.ServerAssembly;
 import io.surestate.server.config.ServerConfig;
 import io.surestate.server.datadir.FirstStart;
+import io.surestate.testkit.cluster.ClusterLayout;
+import io.surestate.testkit.cluster.InProcessSsctl;
+import io.surestate.testkit.cluster.NodeProcesses;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;

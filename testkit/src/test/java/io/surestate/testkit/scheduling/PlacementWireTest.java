@@ -1,7 +1,5 @@
 package io.surestate.testkit.scheduling;
 
-import io.surestate.testkit.cluster.SharedCluster;
-import io.surestate.testkit.cluster.Api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
@@ -31,6 +29,8 @@ import io.surestate.api.v1.TaskState;
 import io.surestate.api.v1.Topology;
 import io.surestate.api.v1.TypeRules;
 import io.surestate.client.SurestateException;
+import io.surestate.testkit.cluster.Api;
+import io.surestate.testkit.cluster.SharedCluster;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

@@ -1,8 +1,5 @@
 package io.surestate.testkit.scheduling;
 
-import io.surestate.testkit.cluster.ProcessCluster;
-import io.surestate.testkit.cluster.ClusterLayout;
-import io.surestate.testkit.cluster.Api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
@@ -17,6 +14,9 @@ import io.surestate.api.v1.PlanNodeResponse;
 import io.surestate.api.v1.RemoveNodeRequest;
 import io.surestate.api.v1.RequestHeader;
 import io.surestate.client.SurestateException;
+import io.surestate.testkit.cluster.Api;
+import io.surestate.testkit.cluster.ClusterLayout;
+import io.surestate.testkit.cluster.ProcessCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

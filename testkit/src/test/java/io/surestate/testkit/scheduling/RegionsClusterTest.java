@@ -1,17 +1,17 @@
 package io.surestate.testkit.scheduling;
 
-import io.surestate.testkit.cluster.InProcessSsctl;
-import io.surestate.testkit.cluster.TestPki;
-import io.surestate.testkit.cluster.TestHosts;
-import io.surestate.testkit.cluster.ProcessCluster;
-import io.surestate.testkit.cluster.CuttableRelay;
-import io.surestate.testkit.cluster.ClusterLayout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.surestate.api.Tokens;
 import io.surestate.server.access.auth.AuthConfig;
+import io.surestate.testkit.cluster.ClusterLayout;
+import io.surestate.testkit.cluster.CuttableRelay;
+import io.surestate.testkit.cluster.InProcessSsctl;
+import io.surestate.testkit.cluster.ProcessCluster;
+import io.surestate.testkit.cluster.TestHosts;
+import io.surestate.testkit.cluster.TestPki;
 import io.surestate.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Files;

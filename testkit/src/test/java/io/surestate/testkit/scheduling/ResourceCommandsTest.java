@@ -1,8 +1,5 @@
 package io.surestate.testkit.scheduling;
 
-import io.surestate.testkit.cluster.JvmCluster;
-import io.surestate.testkit.cluster.ClusterLayout;
-import io.surestate.testkit.cluster.Api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -13,6 +10,9 @@ import io.surestate.api.v1.WatchFilter;
 import io.surestate.api.v1.WatchGrpc;
 import io.surestate.api.v1.WatchRequest;
 import io.surestate.api.v1.WatchResponse;
+import io.surestate.testkit.cluster.Api;
+import io.surestate.testkit.cluster.ClusterLayout;
+import io.surestate.testkit.cluster.JvmCluster;
 import io.surestate.testkit.compat.CommandOutput;
 import io.surestate.testkit.example.Repository;
 import java.io.IOException;

@@ -1,10 +1,5 @@
 package io.surestate.testkit.security;
 
-import io.surestate.testkit.cluster.UserShell;
-import io.surestate.testkit.cluster.InProcessSsctl;
-import io.surestate.testkit.cluster.TestPki;
-import io.surestate.testkit.cluster.ProcessCluster;
-import io.surestate.testkit.cluster.ClusterLayout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -14,6 +9,11 @@ import io.surestate.api.v1.Tee;
 import io.surestate.cli.setup.SecretKeyFile;
 import io.surestate.server.access.auth.AuthConfig;
 import io.surestate.testkit.attestation.TestAuthority;
+import io.surestate.testkit.cluster.ClusterLayout;
+import io.surestate.testkit.cluster.InProcessSsctl;
+import io.surestate.testkit.cluster.ProcessCluster;
+import io.surestate.testkit.cluster.TestPki;
+import io.surestate.testkit.cluster.UserShell;
 import io.surestate.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;

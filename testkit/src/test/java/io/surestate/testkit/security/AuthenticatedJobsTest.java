@@ -1,20 +1,20 @@
 package io.surestate.testkit.security;
 
-import io.surestate.testkit.cluster.UserShell;
-import io.surestate.testkit.cluster.StandInGpus;
-import io.surestate.testkit.cluster.Manual;
-import io.surestate.testkit.node.DistributedLaunchTest;
-import io.surestate.testkit.cluster.TestPki;
-import io.surestate.testkit.cluster.TestHosts;
-import io.surestate.testkit.cluster.ProcessCluster;
-import io.surestate.testkit.cluster.ClusterLayout;
-import io.surestate.testkit.cluster.Api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.surestate.api.Tokens;
 import io.surestate.server.access.auth.AuthConfig;
+import io.surestate.testkit.cluster.Api;
+import io.surestate.testkit.cluster.ClusterLayout;
+import io.surestate.testkit.cluster.Manual;
+import io.surestate.testkit.cluster.ProcessCluster;
+import io.surestate.testkit.cluster.StandInGpus;
+import io.surestate.testkit.cluster.TestHosts;
+import io.surestate.testkit.cluster.TestPki;
+import io.surestate.testkit.cluster.UserShell;
+import io.surestate.testkit.node.DistributedLaunchTest;
 import io.surestate.tls.TlsFiles;
 import java.io.File;
 import java.io.IOException;

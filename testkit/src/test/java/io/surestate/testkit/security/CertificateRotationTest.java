@@ -1,9 +1,5 @@
 package io.surestate.testkit.security;
 
-import io.surestate.testkit.cluster.InProcessSsctl;
-import io.surestate.testkit.cluster.ProcessCluster;
-import io.surestate.testkit.cluster.ClusterLayout;
-import io.surestate.testkit.cluster.Api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -14,6 +10,10 @@ import io.surestate.api.v1.SubmitJobRequest;
 import io.surestate.client.Credentials;
 import io.surestate.manifest.config.ConfigFile;
 import io.surestate.server.config.ServerConfig;
+import io.surestate.testkit.cluster.Api;
+import io.surestate.testkit.cluster.ClusterLayout;
+import io.surestate.testkit.cluster.InProcessSsctl;
+import io.surestate.testkit.cluster.ProcessCluster;
 import io.surestate.tls.TlsFiles;
 import io.surestate.tls.TlsStore;
 import java.io.IOException;

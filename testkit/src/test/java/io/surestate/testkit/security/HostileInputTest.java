@@ -1,8 +1,5 @@
 package io.surestate.testkit.security;
 
-import io.surestate.testkit.cluster.JvmCluster;
-import io.surestate.testkit.cluster.ClusterLayout;
-import io.surestate.testkit.cluster.Api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -29,6 +26,9 @@ import io.surestate.api.v1.Resources;
 import io.surestate.api.v1.SubmitJobRequest;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.client.SurestateException;
+import io.surestate.testkit.cluster.Api;
+import io.surestate.testkit.cluster.ClusterLayout;
+import io.surestate.testkit.cluster.JvmCluster;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

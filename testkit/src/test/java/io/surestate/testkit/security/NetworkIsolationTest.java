@@ -1,18 +1,18 @@
 package io.surestate.testkit.security;
 
-import io.surestate.testkit.cluster.UserShell;
-import io.surestate.testkit.cluster.Manual;
-import io.surestate.testkit.cluster.InProcessSsctl;
-import io.surestate.testkit.cluster.Frameworks;
-import io.surestate.testkit.node.DistributedLaunchTest;
-import io.surestate.testkit.cluster.TestHosts;
-import io.surestate.testkit.cluster.ProcessCluster;
-import io.surestate.testkit.cluster.ClusterLayout;
-import io.surestate.testkit.cluster.Api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.surestate.testkit.cluster.Api;
+import io.surestate.testkit.cluster.ClusterLayout;
+import io.surestate.testkit.cluster.Frameworks;
+import io.surestate.testkit.cluster.InProcessSsctl;
+import io.surestate.testkit.cluster.Manual;
+import io.surestate.testkit.cluster.ProcessCluster;
+import io.surestate.testkit.cluster.TestHosts;
+import io.surestate.testkit.cluster.UserShell;
+import io.surestate.testkit.node.DistributedLaunchTest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -1,11 +1,5 @@
 package io.surestate.testkit.security;
 
-import io.surestate.testkit.cluster.UserShell;
-import io.surestate.testkit.cluster.InProcessSsctl;
-import io.surestate.testkit.cluster.TestPki;
-import io.surestate.testkit.cluster.ProcessCluster;
-import io.surestate.testkit.cluster.ClusterLayout;
-import io.surestate.testkit.cluster.Api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -16,6 +10,12 @@ import io.surestate.api.v1.ListSecretsRequest;
 import io.surestate.api.v1.SecretsGrpc;
 import io.surestate.cli.setup.SecretKeyFile;
 import io.surestate.server.access.auth.AuthConfig;
+import io.surestate.testkit.cluster.Api;
+import io.surestate.testkit.cluster.ClusterLayout;
+import io.surestate.testkit.cluster.InProcessSsctl;
+import io.surestate.testkit.cluster.ProcessCluster;
+import io.surestate.testkit.cluster.TestPki;
+import io.surestate.testkit.cluster.UserShell;
 import io.surestate.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

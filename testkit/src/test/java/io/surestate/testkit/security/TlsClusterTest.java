@@ -1,8 +1,5 @@
 package io.surestate.testkit.security;
 
-import io.surestate.testkit.cluster.TestPki;
-import io.surestate.testkit.cluster.JvmCluster;
-import io.surestate.testkit.cluster.ClusterLayout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,6 +9,9 @@ import io.surestate.api.v1.GetStatusResponse;
 import io.surestate.client.ClusterClient;
 import io.surestate.client.Credentials;
 import io.surestate.client.Endpoint;
+import io.surestate.testkit.cluster.ClusterLayout;
+import io.surestate.testkit.cluster.JvmCluster;
+import io.surestate.testkit.cluster.TestPki;
 import io.surestate.tls.CertificateAuthority;
 import io.surestate.tls.TlsContexts;
 import io.surestate.tls.TlsFiles;

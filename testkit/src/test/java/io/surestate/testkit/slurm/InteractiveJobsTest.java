@@ -1,9 +1,9 @@
 package io.surestate.testkit.slurm;
 
-import io.surestate.testkit.cluster.UserShell;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.surestate.testkit.cluster.UserShell;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;

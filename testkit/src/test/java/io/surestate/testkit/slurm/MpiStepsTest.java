@@ -1,10 +1,10 @@
 package io.surestate.testkit.slurm;
 
-import io.surestate.testkit.cluster.UserShell;
-import io.surestate.testkit.cluster.Frameworks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.surestate.testkit.cluster.Frameworks;
+import io.surestate.testkit.cluster.UserShell;
 import io.surestate.testkit.example.Repository;
 import java.io.IOException;
 import java.nio.file.Files;

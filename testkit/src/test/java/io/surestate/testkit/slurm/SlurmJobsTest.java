@@ -1,13 +1,5 @@
 package io.surestate.testkit.slurm;
 
-import io.surestate.testkit.cluster.UserShell;
-import io.surestate.testkit.cluster.StandInGpus;
-import io.surestate.testkit.node.DistributedLaunchTest;
-import io.surestate.testkit.cluster.TestPki;
-import io.surestate.testkit.cluster.TestHosts;
-import io.surestate.testkit.cluster.ProcessCluster;
-import io.surestate.testkit.cluster.ClusterLayout;
-import io.surestate.testkit.cluster.Api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -15,6 +7,14 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.surestate.api.JobNumbers;
 import io.surestate.api.Tokens;
 import io.surestate.server.access.auth.AuthConfig;
+import io.surestate.testkit.cluster.Api;
+import io.surestate.testkit.cluster.ClusterLayout;
+import io.surestate.testkit.cluster.ProcessCluster;
+import io.surestate.testkit.cluster.StandInGpus;
+import io.surestate.testkit.cluster.TestHosts;
+import io.surestate.testkit.cluster.TestPki;
+import io.surestate.testkit.cluster.UserShell;
+import io.surestate.testkit.node.DistributedLaunchTest;
 import io.surestate.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,16 +1,16 @@
 package io.surestate.testkit.slurm;
 
-import io.surestate.testkit.cluster.UserShell;
-import io.surestate.testkit.cluster.TestPki;
-import io.surestate.testkit.cluster.TestHosts;
-import io.surestate.testkit.cluster.ProcessCluster;
-import io.surestate.testkit.cluster.ClusterLayout;
-import io.surestate.testkit.cluster.Api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.surestate.api.Tokens;
 import io.surestate.server.access.auth.AuthConfig;
+import io.surestate.testkit.cluster.Api;
+import io.surestate.testkit.cluster.ClusterLayout;
+import io.surestate.testkit.cluster.ProcessCluster;
+import io.surestate.testkit.cluster.TestHosts;
+import io.surestate.testkit.cluster.TestPki;
+import io.surestate.testkit.cluster.UserShell;
 import io.surestate.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Files;

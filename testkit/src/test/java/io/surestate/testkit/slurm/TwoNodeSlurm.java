@@ -1,9 +1,9 @@
 package io.surestate.testkit.slurm;
 
-import io.surestate.testkit.cluster.TestHosts;
-import io.surestate.testkit.cluster.ClusterLayout;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.surestate.testkit.cluster.ClusterLayout;
+import io.surestate.testkit.cluster.TestHosts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,5 @@
 package io.surestate.cli.job.change;
 
-import io.surestate.cli.job.follow.JobReader;
-import io.surestate.cli.job.follow.JobPhases;
 import io.surestate.api.ElementName;
 import io.surestate.api.ElementRange;
 import io.surestate.api.IndexSet;
@@ -16,6 +14,8 @@ import io.surestate.cli.connect.Connection;
 import io.surestate.cli.connect.Session;
 import io.surestate.cli.input.ConfirmationPrompt;
 import io.surestate.cli.input.RequestIdOption;
+import io.surestate.cli.job.follow.JobPhases;
+import io.surestate.cli.job.follow.JobReader;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

@@ -1,6 +1,5 @@
 package io.surestate.cli.job.change;
 
-import io.surestate.cli.job.submit.SchedulingOptions;
 import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.UpdateJobRequest;
 import io.surestate.cli.CliContext;
@@ -10,6 +9,7 @@ import io.surestate.cli.connect.ClusterCommand;
 import io.surestate.cli.connect.Connection;
 import io.surestate.cli.connect.Session;
 import io.surestate.cli.input.RequestIdOption;
+import io.surestate.cli.job.submit.SchedulingOptions;
 import io.surestate.cli.slurm.batch.ClusterQueries;
 import java.util.Optional;
 import picocli.CommandLine.Command;

@@ -8,13 +8,14 @@ import java.util.Optional;
 
 /** Tells a user who interrupts ssctl that the job goes on. */
 final class DetachNotice implements AutoCloseable {
-    private final Thread hook;
+    private final OnSignal hook;
     private volatile Optional<Job> live = Optional.empty();
 
     DetachNotice(CliContext context, Session session) {
         String tenant = session.tenant().isEmpty() ? "" : " --tenant " + session.tenant();
-        hook = context.threads()
-                .newThread(() -> live.ifPresent(job -> context.err()
+        hook = new OnSignal(
+                context,
+                () -> live.ifPresent(job -> context.err()
                         .printf(
                                 "%n%1$s %3$s.%n  Follow it: ssctl logs -f %1$s%2$s%n  Cancel it: ssctl cancel %1$s%2$s%n",
                                 job.getName(),
@@ -22,7 +23,6 @@ final class DetachNotice implements AutoCloseable {
                                 job.getStatus().getPhase() == JobPhase.JOB_PHASE_PENDING
                                         ? "stays in the queue"
                                         : "keeps running")));
-        Runtime.getRuntime().addShutdownHook(hook);
     }
 
     /** Takes the job's current state. */
@@ -32,10 +32,6 @@ final class DetachNotice implements AutoCloseable {
 
     @Override
     public void close() {
-        try {
-            Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException shuttingDown) {
-            // The notice is being printed.
-        }
+        hook.close();
     }
 }

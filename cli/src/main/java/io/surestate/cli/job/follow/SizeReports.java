@@ -25,7 +25,7 @@ public final class SizeReports {
 
     private SizeReports() {}
 
-    /** @param reply has the use of running tasks, which the server's report lacks */
+    /** Adds the use of running tasks from the reply, which the server's report lacks. */
     public static List<SizeReport> of(Session session, GetJobResponse reply) {
         return of(session, reply.getJob()).stream()
                 .map(report -> TaskSizes.used(report.getGroup(), reply.getTasksList())

@@ -1,10 +1,10 @@
 package io.surestate.cli.job.submit;
 
-import io.surestate.cli.input.GeneratedName;
 import io.surestate.api.v1.Job;
 import io.surestate.cli.CliException;
-import io.surestate.cli.slurm.batch.Script;
+import io.surestate.cli.input.GeneratedName;
 import io.surestate.cli.input.Submitter;
+import io.surestate.cli.slurm.batch.Script;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;

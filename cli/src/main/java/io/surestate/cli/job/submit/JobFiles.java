@@ -1,16 +1,16 @@
 package io.surestate.cli.job.submit;
 
-import io.surestate.cli.input.GeneratedName;
 import io.surestate.api.v1.Job;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.CliException;
 import io.surestate.cli.connect.Session;
+import io.surestate.cli.input.GeneratedName;
 import io.surestate.cli.input.ManifestFiles;
+import io.surestate.cli.input.Submitter;
 import io.surestate.cli.slurm.batch.ClusterQueries;
 import io.surestate.cli.slurm.batch.SbatchJob;
 import io.surestate.cli.slurm.batch.SbatchOptions;
 import io.surestate.cli.slurm.batch.Script;
-import io.surestate.cli.input.Submitter;
 import io.surestate.manifest.dialect.ManifestReader;
 import io.surestate.manifest.kubernetes.KubernetesImport;
 import java.nio.file.Files;

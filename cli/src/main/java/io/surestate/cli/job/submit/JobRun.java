@@ -1,9 +1,5 @@
 package io.surestate.cli.job.submit;
 
-import io.surestate.cli.job.follow.TaskSelector;
-import io.surestate.cli.job.follow.OutputFollower;
-import io.surestate.cli.job.follow.JobWaiter;
-import io.surestate.cli.input.GeneratedName;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.RequestHeader;
 import io.surestate.cli.CliContext;
@@ -12,8 +8,12 @@ import io.surestate.cli.ExitCode;
 import io.surestate.cli.connect.ClusterCommand;
 import io.surestate.cli.connect.Connection;
 import io.surestate.cli.connect.Session;
+import io.surestate.cli.input.GeneratedName;
 import io.surestate.cli.input.RequestIdOption;
 import io.surestate.cli.input.Submitter;
+import io.surestate.cli.job.follow.JobWaiter;
+import io.surestate.cli.job.follow.OutputFollower;
+import io.surestate.cli.job.follow.TaskSelector;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -1,6 +1,5 @@
 package io.surestate.cli.job.submit;
 
-import io.surestate.cli.job.follow.JobWaiter;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.RequestHeader;
 import io.surestate.cli.CliContext;
@@ -11,6 +10,7 @@ import io.surestate.cli.connect.Connection;
 import io.surestate.cli.connect.Session;
 import io.surestate.cli.input.RequestIdOption;
 import io.surestate.cli.input.Submitter;
+import io.surestate.cli.job.follow.JobWaiter;
 import io.surestate.client.SurestateException;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,8 +1,8 @@
 package io.surestate.cli.job.submit;
 
-import io.surestate.cli.input.GeneratedName;
 import io.surestate.api.v1.Job;
 import io.surestate.cli.CliException;
+import io.surestate.cli.input.GeneratedName;
 import io.surestate.cli.input.Submitter;
 import io.surestate.cli.input.Values;
 import io.surestate.manifest.kubernetes.ImportOptions;

@@ -2,10 +2,10 @@ package io.surestate.cli.job.submit;
 
 import io.surestate.api.v1.EnvVar;
 import io.surestate.api.v1.TaskGroup;
-import io.surestate.cli.output.OutputFormat;
-import io.surestate.cli.slurm.batch.ExportedEnvironment;
 import io.surestate.cli.input.Submitter;
 import io.surestate.cli.input.Values;
+import io.surestate.cli.output.OutputFormat;
+import io.surestate.cli.slurm.batch.ExportedEnvironment;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;

@@ -1,6 +1,5 @@
 package io.surestate.cli.job.submit;
 
-import io.surestate.cli.job.follow.SizeReports;
 import io.surestate.api.Capabilities;
 import io.surestate.api.StagedFiles;
 import io.surestate.api.TaskSizes;
@@ -18,12 +17,13 @@ import io.surestate.cli.CliContext;
 import io.surestate.cli.CliException;
 import io.surestate.cli.ExitCode;
 import io.surestate.cli.connect.Session;
+import io.surestate.cli.input.Submitter;
+import io.surestate.cli.job.follow.SizeReports;
 import io.surestate.cli.output.Ages;
 import io.surestate.cli.output.OutputFormat;
 import io.surestate.cli.output.Printer;
 import io.surestate.cli.output.Resource;
 import io.surestate.cli.queue.ExplanationView;
-import io.surestate.cli.input.Submitter;
 import io.surestate.client.SurestateException;
 import io.surestate.manifest.Quantity;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.surestate.cli.slurm.batch;
 
-import io.surestate.cli.input.Submitter;
 import io.surestate.api.LabelSelector;
 import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.TaskGroup;
+import io.surestate.cli.input.Submitter;
 import java.util.List;
 
 /** Gives a job with {@code --exclusive} all devices of its nodes, and warns where that may still mean no GPU. */

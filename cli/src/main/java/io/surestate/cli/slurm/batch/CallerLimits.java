@@ -1,8 +1,8 @@
 package io.surestate.cli.slurm.batch;
 
-import io.surestate.cli.input.Values;
-import io.surestate.cli.input.Submitter;
 import io.surestate.api.Names;
+import io.surestate.cli.input.Submitter;
+import io.surestate.cli.input.Values;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,10 +1,10 @@
 package io.surestate.cli.slurm.batch;
 
-import io.surestate.cli.input.Values;
-import io.surestate.cli.input.Submitter;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.cli.CliException;
+import io.surestate.cli.input.Submitter;
+import io.surestate.cli.input.Values;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;

@@ -1,11 +1,11 @@
 package io.surestate.cli.slurm.batch;
 
-import io.surestate.cli.input.Submitter;
-import io.surestate.cli.input.ContainerValues;
 import io.surestate.api.v1.DeviceSharing;
 import io.surestate.api.v1.EnvVar;
 import io.surestate.api.v1.Resources;
 import io.surestate.api.v1.TaskGroup;
+import io.surestate.cli.input.ContainerValues;
+import io.surestate.cli.input.Submitter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

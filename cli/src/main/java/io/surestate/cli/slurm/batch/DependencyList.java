@@ -1,8 +1,8 @@
 package io.surestate.cli.slurm.batch;
 
-import io.surestate.cli.input.Values;
 import io.surestate.api.JobNumbers;
 import io.surestate.api.v1.Dependencies;
+import io.surestate.cli.input.Values;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;

@@ -1,11 +1,11 @@
 package io.surestate.cli.slurm.batch;
 
-import io.surestate.cli.input.Values;
-import io.surestate.cli.input.Submitter;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.surestate.api.Names;
 import io.surestate.api.Tokens;
+import io.surestate.cli.input.Submitter;
+import io.surestate.cli.input.Values;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;

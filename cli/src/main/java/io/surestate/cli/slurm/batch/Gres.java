@@ -1,9 +1,9 @@
 package io.surestate.cli.slurm.batch;
 
-import io.surestate.cli.input.Values;
 import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.DeviceRequest;
 import io.surestate.api.v1.TaskGroup;
+import io.surestate.cli.input.Values;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.surestate.cli.slurm.batch;
 
-import io.surestate.cli.input.Values;
 import io.surestate.api.v1.NodeUsage;
+import io.surestate.cli.input.Values;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -1,7 +1,7 @@
 package io.surestate.cli.slurm.batch;
 
-import io.surestate.cli.input.Values;
 import io.surestate.cli.CliException;
+import io.surestate.cli.input.Values;
 import io.surestate.manifest.NearestKey;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,8 +1,5 @@
 package io.surestate.cli.slurm.batch;
 
-import io.surestate.cli.input.Values;
-import io.surestate.cli.input.Times;
-import io.surestate.cli.input.Submitter;
 import io.surestate.api.BatchSupervisor;
 import io.surestate.api.Names;
 import io.surestate.api.NodePools;
@@ -15,6 +12,9 @@ import io.surestate.api.v1.LeaseEnd;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NodeUsage;
 import io.surestate.api.v1.TaskGroup;
+import io.surestate.cli.input.Submitter;
+import io.surestate.cli.input.Times;
+import io.surestate.cli.input.Values;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.surestate.cli.slurm.batch;
 
-import io.surestate.cli.input.Values;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.surestate.cli.CliException;
+import io.surestate.cli.input.Values;
 import io.surestate.manifest.NearestKey;
 import java.util.ArrayList;
 import java.util.List;

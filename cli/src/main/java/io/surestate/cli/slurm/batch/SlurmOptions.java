@@ -1,7 +1,7 @@
 package io.surestate.cli.slurm.batch;
 
-import io.surestate.cli.input.Values;
 import io.surestate.api.limits.NodeLimits;
+import io.surestate.cli.input.Values;
 import io.surestate.manifest.hardware.HardwareException;
 import io.surestate.manifest.hardware.HostList;
 import java.io.IOException;

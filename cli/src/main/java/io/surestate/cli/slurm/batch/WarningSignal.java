@@ -1,8 +1,8 @@
 package io.surestate.cli.slurm.batch;
 
-import io.surestate.cli.input.Values;
 import io.surestate.api.Signals;
 import io.surestate.api.v1.TimeLimitSignal;
+import io.surestate.cli.input.Values;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.regex.Matcher;

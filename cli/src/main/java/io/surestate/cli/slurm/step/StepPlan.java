@@ -2,6 +2,8 @@ package io.surestate.cli.slurm.step;
 
 import com.google.protobuf.ByteString;
 import io.surestate.api.HostRanges;
+import io.surestate.cli.input.Times;
+import io.surestate.cli.input.Values;
 import io.surestate.cli.slurm.batch.CallerLimits;
 import io.surestate.cli.slurm.batch.ExportedEnvironment;
 import io.surestate.cli.slurm.batch.FileNames;
@@ -9,8 +11,6 @@ import io.surestate.cli.slurm.batch.SbatchOptions;
 import io.surestate.cli.slurm.batch.SingletonGuard;
 import io.surestate.cli.slurm.batch.SlurmOptions;
 import io.surestate.cli.slurm.batch.TaskCounts;
-import io.surestate.cli.input.Times;
-import io.surestate.cli.input.Values;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,10 +2,10 @@ package io.surestate.cli.slurm.step;
 
 import io.surestate.api.Words;
 import io.surestate.cli.CliException;
+import io.surestate.cli.input.Values;
 import io.surestate.cli.slurm.batch.Gres;
 import io.surestate.cli.slurm.batch.SlurmOptions;
 import io.surestate.cli.slurm.batch.TaskCounts;
-import io.surestate.cli.input.Values;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -1,6 +1,5 @@
 package io.surestate.cli.slurm.batch;
 
-import io.surestate.cli.input.Submitter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
@@ -9,6 +8,7 @@ import io.surestate.api.v1.DeviceSharing;
 import io.surestate.api.v1.EnvVar;
 import io.surestate.api.v1.Mount;
 import io.surestate.api.v1.TaskGroup;
+import io.surestate.cli.input.Submitter;
 import java.nio.file.Path;
 import java.time.ZonedDateTime;
 import java.util.List;

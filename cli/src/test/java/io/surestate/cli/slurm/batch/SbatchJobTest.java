@@ -1,6 +1,5 @@
 package io.surestate.cli.slurm.batch;
 
-import io.surestate.cli.input.Submitter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,6 +16,7 @@ import io.surestate.api.v1.NodeUsage;
 import io.surestate.api.v1.Resources;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.cli.CliException;
+import io.surestate.cli.input.Submitter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
