@@ -26,7 +26,7 @@ final class RootHelp {
 
     /** These are only named. */
     private static final List<Section> BRIEF = List.of(
-            new Section("Set single objects", "tenant reservation region units consumables rules"),
+            new Section("Edit without files", "tenant reservation region units consumables rules"),
             new Section("Use the ledger", "alloc hold plan ledger request export"),
             new Section("Shortcuts for job", "run ps logs cancel"),
             new Section("Other", "completion version"));

@@ -45,7 +45,7 @@ final class MemoryChecks {
                 needed ? UNLIMITED : "not needed",
                 kibibytes.matches("[0-9]{1,15}") ? Quantity.formatBytes(Long.parseLong(kibibytes) << 10) : kibibytes,
                 !needed || kibibytes.equals(UNLIMITED),
-                "RDMA and accelerators pin memory. Run the agent as root, or with LimitMEMLOCK=infinity as its unit has it.");
+                "RDMA and accelerators pin memory. Start the agent with LimitMEMLOCK=infinity, as its unit does.");
     }
 
     private static Comparison shared(TestedNode node, ProbeOutput output) {

@@ -18,7 +18,9 @@ import io.surestate.cli.connect.Session;
 import io.surestate.cli.input.ContainerValues;
 import io.surestate.cli.input.Durations;
 import io.surestate.cli.input.Submitter;
+import io.surestate.cli.output.OutputFormat;
 import io.surestate.cli.output.OutputOption;
+import io.surestate.cli.output.Resource;
 import io.surestate.manifest.hardware.HardwareException;
 import io.surestate.manifest.hardware.HostList;
 import java.time.Duration;
@@ -37,9 +39,7 @@ import picocli.CommandLine.Parameters;
         description = "Run a short job on each node, and compare what it can use with what the node offers.",
         footer = {
             "",
-            "It checks devices, the driver's library, RDMA ports, locked and shared memory, and NUMA nodes. The job",
-            "is an ordinary one of yours, and takes the devices that are free. Each difference is printed with its",
-            "remedy, and the exit code is then 1.",
+            "It checks devices, the driver's library, RDMA ports, locked and shared memory, and NUMA nodes. The job is an ordinary one of yours, and takes the devices that are free. Each difference is printed with its remedy, and the exit code is then 1. -o name prints the nodes that failed.",
             "",
             "Examples:",
             "  ssctl node test gpu-1",
@@ -92,8 +92,11 @@ public final class NodeTestCommand extends ClusterCommand {
                 .map(name -> read(session, name, image.isPresent()))
                 .toList();
         List<NodeResult> results = new ProbeRuns(context, session, options).run(nodes);
-        printer(output)
-                .many("nodes", results.stream().map(NodeResult::resource).toList(), () -> NodeResult.text(results));
+        List<Resource> shown = results.stream()
+                .filter(result -> output.format() != OutputFormat.NAME || !result.passed())
+                .map(NodeResult::resource)
+                .toList();
+        printer(output).many("nodes", shown, () -> NodeResult.text(results));
         return results.stream().allMatch(NodeResult::passed) ? ExitCode.DONE : ExitCode.REFUSED;
     }
 

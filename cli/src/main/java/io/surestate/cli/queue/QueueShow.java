@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 
 /** Shows tenants and the next jobs ({@code ssctl queue}). */
 @Command(
-        description = "Show who has what, who is owed, and which jobs start next and when.",
+        description = "Show each tenant's use and fair share, and which jobs start next and when.",
         footer = {
             "",
             "SHARE is the tenant's dominant share of the cluster, averaged with its past usage; TARGET SHARE is what its weight gives it among the tenants with jobs. OWED is the unused part of its guarantee that queued jobs request.",

@@ -86,9 +86,12 @@ class GpuNodeTest {
             cluster.startAgentWithTools("n1", directory);
             await().atMost(LIMIT).ignoreExceptions().until(() -> api.node("n1").hasNode());
 
-            UserShell.Result passed = shell.run("ssctl node test n1 n1");
+            UserShell.Result passed = shell.run("ssctl reservation create burn-in --nodes n1 --for ops --duration 1d"
+                    + " && ssctl node test n1 n1 --tenant ops && ssctl reservation delete burn-in");
             assertThat(passed.output()).contains("1 of 1 node passed");
             assertThat(passed.exitCode()).isZero();
+
+            assertThat(shell.run("ssctl node test n1 -o name").output()).doesNotContainPattern("(?m)^n1$");
 
             UserShell.Result noImage = shell.run("ssctl node test n1 --image /absent");
             assertThat(noImage.output()).contains("n1, job: The job failed:");
@@ -97,6 +100,7 @@ class GpuNodeTest {
             UserShell.Result cordoned = shell.run("ssctl node cordon n1 && ssctl node test n1 -o json");
             assertThat(cordoned.output()).contains("\"passed\" : false", "ssctl node uncordon n1");
             assertThat(cordoned.exitCode()).isOne();
+            assertThat(shell.run("ssctl node test n1 -o name").output()).containsPattern("(?m)^n1$");
         }
     }
 }
