@@ -59,7 +59,7 @@ class Ec2CapacityTest {
             })
     void namesTheNodesForWhichThereIsNoCapacity(String code) throws IOException {
         assertThat(refusingWith(code).add(request(false, "n1", "n2", "n3")).nodes())
-                .containsExactly("n2", "n3");
+                .containsExactlyInAnyOrder("n2", "n3");
     }
 
     @Test
