@@ -37,7 +37,6 @@ final class Nouns {
     private static final List<Noun> ALL = List.of(
             new Noun("job", List.of("job"), "list", "get", "cancel"),
             new Noun("node", List.of("node"), "list", "get", "remove"),
-            new Noun("secret", List.of("secret"), "list", "", "delete"),
             new Noun("alloc", List.of("allocation", "alloc"), "list", "", "release"),
             new Noun("hold", List.of("hold"), "list", "", "release"),
             new Noun("server", List.of("server"), "list", "", "remove"),

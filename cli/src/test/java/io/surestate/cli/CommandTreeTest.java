@@ -2,6 +2,7 @@ package io.surestate.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.surestate.api.ConfigResources;
 import java.io.ByteArrayInputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -162,7 +163,6 @@ class CommandTreeTest {
         "get requests --help, request get --help",
         "delete job count-up --reason late, job cancel count-up --reason late",
         "delete node --help, node remove --help",
-        "delete secret --help, secret delete --help",
         "delete units --help, units remove --help",
         "get consumables --help, consumables list --help",
         "get rules --help, rules list --help"
@@ -191,5 +191,14 @@ class CommandTreeTest {
 
         assertThat(Nouns.rewrite(words, (command, option) -> option.equals("-f")))
                 .isEqualTo(words);
+    }
+
+    @Test
+    void aResourceKindIsNeverRewritten() {
+        for (String kind : ConfigResources.kinds()) {
+            for (List<String> words : List.of(List.of("get", kind), List.of("delete", kind + "s", "x"))) {
+                assertThat(Nouns.rewrite(words, (command, option) -> false)).isEqualTo(words);
+            }
+        }
     }
 }

@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
         description = "Delete objects, such as tenants and reservations: all of them, or none.",
         footer = {
             "",
-            "A token is revoked. Jobs, nodes, secrets, allocations, holds, servers, units and consumables take the arguments and options of their own commands instead; see for example ssctl delete job --help. A live job is cancelled, and a finished one stays in the history.",
+            "A token is revoked. Jobs, nodes, allocations, holds, servers, units and consumables take the arguments and options of their own commands instead; see for example ssctl delete job --help. A live job is cancelled, and a finished one stays in the history.",
             "",
             "Examples:",
             "  ssctl delete reservation firmware",

@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
         description = "Show jobs, nodes, tenants or any other objects.",
         footer = {
             "",
-            "For resource kinds such as tenants, ssctl apply reads what -o yaml prints. Jobs, nodes, secrets, allocations, holds, servers, units, consumables and rules take the options of their own commands instead; see for example ssctl get jobs --help.",
+            "For resource kinds such as tenants, ssctl apply reads what -o yaml prints. Jobs, nodes, allocations, holds, servers, units, consumables and rules take the options of their own commands instead; see for example ssctl get jobs --help.",
             "",
             "Examples:",
             "  ssctl get jobs --all",
