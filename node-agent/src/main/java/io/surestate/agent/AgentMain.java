@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -114,11 +113,10 @@ public final class AgentMain implements Callable<Integer> {
         List<AgentProcess> processes = new ArrayList<>();
         for (int i = 0; i < configs.size(); i++) {
             log.info("Starting with configuration:\n{}", ConfigFile.write(configs.get(i)));
-            processes.add(new AgentAssembly(configs.get(i), scans, ownWatchdog, new SecureRandom())
-                    .assemble(dataDirs.get(i)));
-            if (!Objects.requireNonNullElse(configs.get(i).fakeNodes(), "").isEmpty()) {
-                processes.get(i).switchBy(dataDirs.get(i).path().resolve("power"));
-            }
+            processes.add(
+                    set(configs.get(i).fakeNodes()).isEmpty()
+                            ? AgentAssembly.of(configs.get(i), dataDirs.get(i), new SecureRandom(), scans, ownWatchdog)
+                            : FakeNodesAssembly.of(configs.get(i), dataDirs.get(i), new SecureRandom()));
         }
         ServiceManager manager = ServiceManager.ofThisProcess();
         CountDownLatch signalled = new CountDownLatch(1);
@@ -155,7 +153,7 @@ public final class AgentMain implements Callable<Integer> {
         if (!set(config.nodeName()).isEmpty()) {
             return config;
         }
-        String hostname = AgentAssembly.hostname(Path.of("/proc"));
+        String hostname = AgentContext.hostname();
         Optional<String> problem = Names.subdomainProblem("nodeName (from the host's name)", hostname);
         if (problem.isPresent()) {
             throw new IllegalArgumentException(problem.get());

@@ -3,19 +3,19 @@ package io.surestate.agent;
 import static io.surestate.agent.AgentConfig.set;
 
 import io.surestate.agent.core.NodeHealthService;
-import io.surestate.agent.driver.TaskDriver;
 import io.surestate.agent.hooks.AttachJournal;
+import io.surestate.agent.hooks.AttachStage;
 import io.surestate.agent.hooks.HealthChecks;
 import io.surestate.agent.hooks.HookHost;
 import io.surestate.agent.hooks.JobFacts;
 import io.surestate.agent.hooks.JobScripts;
 import io.surestate.agent.hooks.NodeHooks;
-import io.surestate.agent.hooks.PoolHooks;
 import io.surestate.agent.hooks.PoolScripts;
 import io.surestate.agent.hooks.Repairs;
 import io.surestate.agent.host.Account;
 import io.surestate.agent.host.DurableFiles;
 import io.surestate.agent.launch.DriverSettings;
+import io.surestate.agent.stage.TaskStage;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.daemon.Hook;
@@ -28,26 +28,32 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wires a node's hooks. Without any, the driver is left as it is.
+ * Wires a node's hooks.
  *
- * @param driver runs tasks between their prolog and epilog
+ * @param prolog empty = the node has no hooks
+ * @param attach follows its journal even without hooks
  */
-record HooksAssembly(TaskDriver driver, NodeHealthService health) {
+record HooksAssembly(Optional<TaskStage> prolog, AttachStage attach, NodeHealthService health) {
     /** Prologs and epilogs that run at one time; further ones wait. */
     private static final int JOB_HOOKS_MAX = 16;
 
     static HooksAssembly of(
-            HooksConfig config,
-            String nodeName,
-            Path directory,
-            DriverSettings settings,
-            Supplier<NodeSpec> node,
-            TaskDriver tasks)
+            AgentContext agent, AttachJournal attached, DriverSettings settings, Supplier<NodeSpec> node)
             throws IOException {
+        HooksConfig config = set(agent.config().hooks());
+        String nodeName = set(agent.config().nodeName());
+        Path directory = agent.data("hooks");
+        JobFacts facts = new JobFacts(node, task -> account(settings, task));
+        AttachStage attach = new AttachStage(new PoolScripts(
+                new HookHost(
+                        nodeName, settings.bootId(), attached.root(), AgentThreads.hooks("pool-hooks", JOB_HOOKS_MAX)),
+                hook(config.attach())
+                        .flatMap(first -> hook(config.detach()).map(second -> new PoolScripts.Hooks(first, second))),
+                facts));
         if (config.equals(HooksConfig.NONE)) {
             // Hooks that are configured later must not take up jobs that ended long ago.
             DurableFiles.removeTree(directory);
-            return new HooksAssembly(tasks, NodeHealthService.NONE);
+            return new HooksAssembly(Optional.empty(), attach, NodeHealthService.NONE);
         }
         List<HealthChecks.Check> checks = set(config.checks()).stream()
                 .map(check -> new HealthChecks.Check(
@@ -71,36 +77,8 @@ record HooksAssembly(TaskDriver driver, NodeHealthService health) {
                                         hook(repair.program(), repair.timeout()),
                                         set(repair.attempts()),
                                         set(repair.reboots())))),
-                new JobScripts(
-                        jobs,
-                        hook(config.prolog()),
-                        hook(config.epilog()),
-                        new JobFacts(node, task -> account(settings, task))),
-                tasks);
-        return new HooksAssembly(hooks.driver(), hooks);
-    }
-
-    /** Runs tasks between the attach and the detach of their pooled amounts. A journal is followed even without hooks. */
-    static PoolHooks pools(
-            HooksConfig config,
-            String nodeName,
-            AttachJournal journal,
-            DriverSettings settings,
-            Supplier<NodeSpec> node,
-            TaskDriver tasks)
-            throws IOException {
-        return new PoolHooks(
-                tasks,
-                new PoolScripts(
-                        new HookHost(
-                                nodeName,
-                                settings.bootId(),
-                                journal.root(),
-                                AgentThreads.hooks("pool-hooks", JOB_HOOKS_MAX)),
-                        hook(config.attach())
-                                .flatMap(attach ->
-                                        hook(config.detach()).map(detach -> new PoolScripts.Hooks(attach, detach))),
-                        new JobFacts(node, task -> account(settings, task))));
+                new JobScripts(jobs, hook(config.prolog()), hook(config.epilog()), facts));
+        return new HooksAssembly(Optional.of(hooks.stage()), attach, hooks);
     }
 
     private static Optional<Hook> hook(HooksConfig.@Nullable JobHook config) {

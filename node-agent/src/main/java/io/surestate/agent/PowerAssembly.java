@@ -1,13 +1,13 @@
 package io.surestate.agent;
 
+import io.surestate.agent.core.AgentIdentity;
 import io.surestate.agent.core.BootClock;
-import io.surestate.agent.core.PowerService;
+import io.surestate.agent.core.PowerCaps;
 import io.surestate.agent.device.DeviceWatch;
 import io.surestate.agent.power.NodeRating;
 import io.surestate.agent.power.PowerEnforcer;
 import java.io.IOException;
 import java.nio.file.Files;
-import org.jspecify.annotations.Nullable;
 
 /** Wires the enforcement of power caps. Without a rating it only restores what an earlier agent has lowered. */
 final class PowerAssembly {
@@ -15,19 +15,17 @@ final class PowerAssembly {
 
     private PowerAssembly() {}
 
-    static PowerService of(
-            @Nullable PowerConfig config,
-            PowerEnforcer.Host host,
-            DeviceWatch devices,
-            BootClock clock,
-            AgentThreads threads)
+    static PowerCaps of(AgentContext agent, AgentIdentity identity, DeviceWatch devices, BootClock clock)
             throws IOException {
+        PowerConfig config = agent.config().power();
+        PowerEnforcer.Host host = new PowerEnforcer.Host(
+                agent.program("nvidia-smi"), agent.sysfs(), agent.data("power-limits"), identity.bootId());
         if (config == null && !Files.exists(host.journal())) {
-            return PowerService.NONE;
+            return PowerCaps.NONE;
         }
         PowerEnforcer enforcer = new PowerEnforcer(
                 host, config == null ? new NodeRating(0, 0, 0) : config.rating(), devices, clock::nowMillis);
-        threads.repeatPoll("power", enforcer::sync, POLL_MILLIS);
+        agent.threads().repeatPoll("power", enforcer::sync, POLL_MILLIS);
         return enforcer;
     }
 }

@@ -13,6 +13,7 @@ import io.surestate.api.v1.DeviceReport;
 import io.surestate.api.v1.ExecOrder;
 import io.surestate.api.v1.ExecOutput;
 import io.surestate.api.v1.ExecRequest;
+import io.surestate.api.v1.GetUploadPartRequest;
 import io.surestate.api.v1.HeartbeatAck;
 import io.surestate.api.v1.Hello;
 import io.surestate.api.v1.NodeConditionList;
@@ -21,9 +22,12 @@ import io.surestate.api.v1.OutputRequest;
 import io.surestate.api.v1.ReportAck;
 import io.surestate.api.v1.SendOutputResponse;
 import io.surestate.api.v1.ServerMessage;
+import io.surestate.api.v1.StageWait;
+import io.surestate.api.v1.StagingGrpc;
 import io.surestate.api.v1.TaskReport;
 import io.surestate.api.v1.TaskState;
 import io.surestate.api.v1.Telemetry;
+import io.surestate.api.v1.UploadPart;
 import io.surestate.api.v1.Welcome;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -43,6 +47,8 @@ final class FakeLeader extends AgentsGrpc.AgentsImplBase implements AutoCloseabl
     final List<OutputChunk> chunks = new CopyOnWriteArrayList<>();
     final List<String> finishedStreams = new CopyOnWriteArrayList<>();
     final List<ExecOutput> execs = new CopyOnWriteArrayList<>();
+    /** Those of the last heartbeat. */
+    volatile List<StageWait> waits = List.of();
     /** Outlasts any test, so that a busy machine expires no lease. */
     volatile long leaseMillis = 3_600_000;
 
@@ -54,6 +60,7 @@ final class FakeLeader extends AgentsGrpc.AgentsImplBase implements AutoCloseabl
     FakeLeader() throws IOException {
         server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .addService(this)
+                .addService(new StalledUploads())
                 .build()
                 .start();
     }
@@ -121,6 +128,7 @@ final class FakeLeader extends AgentsGrpc.AgentsImplBase implements AutoCloseabl
                 answer.setDesired(desired);
             }
             case HEARTBEAT -> {
+                waits = message.getHeartbeat().getWaitsList();
                 if (message.getHeartbeat().hasTelemetry()) {
                     telemetry.add(message.getHeartbeat().getTelemetry());
                 }
@@ -175,6 +183,12 @@ final class FakeLeader extends AgentsGrpc.AgentsImplBase implements AutoCloseabl
     @Override
     public void close() {
         server.shutdownNow();
+    }
+
+    /** Never answers. */
+    private static final class StalledUploads extends StagingGrpc.StagingImplBase {
+        @Override
+        public void getUploadPart(GetUploadPartRequest request, StreamObserver<UploadPart> observer) {}
     }
 
     private static class Nobody<T> implements StreamObserver<T> {

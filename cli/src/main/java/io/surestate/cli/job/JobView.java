@@ -16,6 +16,7 @@ import io.surestate.cli.output.Ages;
 import io.surestate.cli.output.Table;
 import io.surestate.cli.output.TypeText;
 import io.surestate.manifest.dialect.EnumNames;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Formats a job for {@code ssctl job get}. */
@@ -50,6 +51,7 @@ final class JobView {
                                 : "")
                 .pair("Reason:", status.getReason())
                 .pair("Waits for:", reply.getPendingReason())
+                .pair("Stage:", stages(reply))
                 .pair("Next attempt:", ages.until(status.getNotBeforeMillis()))
                 .row("Attempt:", attempt(job))
                 .pair(
@@ -88,6 +90,18 @@ final class JobView {
                 ? ""
                 : time.milli() / 10 + "." + time.milli() % 10 + " % of the time, "
                         + Ages.length(time.productiveMillis()) + " of " + Ages.length(time.availableMillis());
+    }
+
+    /** Formats the stages that tasks wait in. */
+    private static String stages(GetJobResponse reply) {
+        return reply.getTasksList().stream()
+                .filter(task -> !task.getStage().isEmpty())
+                .collect(Collectors.groupingBy(Task::getStage, TreeMap::new, Collectors.counting()))
+                .entrySet()
+                .stream()
+                .map(stage ->
+                        stage.getKey() + " (" + Words.counted(stage.getValue().intValue(), "task") + ")")
+                .collect(Collectors.joining(", "));
     }
 
     /** Formats the sizes of elastic groups. */

@@ -4,8 +4,8 @@ import io.surestate.agent.core.Session.Idle;
 import io.surestate.agent.core.Session.Registering;
 import io.surestate.agent.core.Session.Serving;
 import io.surestate.agent.driver.KnownTask;
-import io.surestate.agent.driver.TaskDriver;
 import io.surestate.agent.driver.TaskStates;
+import io.surestate.agent.stage.TaskRunner;
 import io.surestate.agent.watchdog.GuardedTask;
 import io.surestate.agent.watchdog.TaskWatchdog;
 import io.surestate.api.limits.AgentLimits;
@@ -19,6 +19,7 @@ import io.surestate.api.v1.ErrorDetail;
 import io.surestate.api.v1.Heartbeat;
 import io.surestate.api.v1.HeartbeatAck;
 import io.surestate.api.v1.Hello;
+import io.surestate.api.v1.ImageResolution;
 import io.surestate.api.v1.ServerMessage;
 import io.surestate.api.v1.TaskReport;
 import io.surestate.api.v1.Welcome;
@@ -43,14 +44,14 @@ public final class AgentCore implements AgentLink.Events {
 
     private final AgentIdentity identity;
     private final AgentLink link;
-    private final TaskDriver driver;
+    private final TaskRunner runner;
     private final TaskWatchdog watchdog;
     private final OutputService output;
     private final Supplier<NodeSnapshot> snapshot;
     private final Supplier<Optional<TelemetrySample>> telemetry;
     private final RandomGenerator random;
     private final NodeHealthService health;
-    private final PowerService power;
+    private final Supplier<List<ImageResolution>> resolutions;
     private final Reconciler reconciler;
     private final Reports reports = new Reports();
     private final Lease lease;
@@ -73,37 +74,28 @@ public final class AgentCore implements AgentLink.Events {
      *
      * @param snapshot what is known of the node now
      * @param telemetry the newest reading of how the machine is doing; empty = unknown
+     * @param resolutions the image tags that were resolved here, and for which the servers have not sent a digest yet
      */
     public record Parts(
             AgentLink link,
-            TaskDriver driver,
+            TaskRunner runner,
             TaskWatchdog watchdog,
             OutputService output,
             Supplier<NodeSnapshot> snapshot,
             Supplier<Optional<TelemetrySample>> telemetry,
             RandomGenerator random,
             NodeHealthService health,
-            PowerService power) {
-
-        /** Of a node without hooks or power caps. */
+            Supplier<List<ImageResolution>> resolutions) {
+        /** Of a node without hooks or images. */
         public Parts(
                 AgentLink link,
-                TaskDriver driver,
+                TaskRunner runner,
                 TaskWatchdog watchdog,
                 OutputService output,
                 Supplier<NodeSnapshot> snapshot,
                 Supplier<Optional<TelemetrySample>> telemetry,
                 RandomGenerator random) {
-            this(
-                    link,
-                    driver,
-                    watchdog,
-                    output,
-                    snapshot,
-                    telemetry,
-                    random,
-                    NodeHealthService.NONE,
-                    PowerService.NONE);
+            this(link, runner, watchdog, output, snapshot, telemetry, random, NodeHealthService.NONE, List::of);
         }
     }
 
@@ -111,15 +103,15 @@ public final class AgentCore implements AgentLink.Events {
     public AgentCore(AgentIdentity identity, Parts parts, long firstOpenMillis) {
         this.identity = identity;
         this.link = parts.link();
-        this.driver = parts.driver();
+        this.runner = parts.runner();
         this.watchdog = parts.watchdog();
         this.output = parts.output();
         this.snapshot = parts.snapshot();
         this.telemetry = parts.telemetry();
         this.random = parts.random();
         this.health = parts.health();
-        this.power = parts.power();
-        this.reconciler = new Reconciler(driver);
+        this.resolutions = parts.resolutions();
+        this.reconciler = new Reconciler(runner);
         this.lease = new Lease(watchdog.lastDeadlineMillis());
         this.session = new Idle(firstOpenMillis);
     }
@@ -131,8 +123,8 @@ public final class AgentCore implements AgentLink.Events {
      */
     public void poll(long nowMillis) {
         watchdogAlive = watchdog.alive(nowMillis);
-        health.poll(nowMillis);
-        driver.poll(nowMillis);
+        health.poll(nowMillis, () -> runner.tasks().stream().allMatch(KnownTask::ended));
+        runner.poll(nowMillis);
         endLease(nowMillis);
         converse(nowMillis);
         var unused = guard(List.of());
@@ -195,10 +187,8 @@ public final class AgentCore implements AgentLink.Events {
         }
         serving.desired()
                 .ifPresent(desired -> reconciler.reconcile(
-                        power.follow(desired),
-                        task -> power.isReady(task) && mayStart(task, nowMillis),
-                        reports::forget));
-        reports.resolved(driver.downloads().resolutions());
+                        desired, new Reconciler.StartGate(lease.valid(nowMillis), this::mayLaunch), reports::forget));
+        reports.resolved(resolutions.get());
         reports.next(reconciler.reports(), now, health.report(), nowMillis)
                 .ifPresent(report -> link.send(
                         serving.stream(),
@@ -206,12 +196,13 @@ public final class AgentCore implements AgentLink.Events {
     }
 
     private void beat(Serving serving, long nowMillis) {
-        Heartbeat.Builder heartbeat = Heartbeat.newBuilder().setSequence(lease.sent(nowMillis));
+        Heartbeat.Builder heartbeat =
+                Heartbeat.newBuilder().setSequence(lease.sent(nowMillis)).addAllWaits(runner.waits());
         telemetry.get().filter(sample -> sample.number() != reportedTelemetry).ifPresent(sample -> {
             heartbeat
                     .setTelemetry(sample.telemetry())
                     .addAllUsage(sample.usage())
-                    .addAllCaps(power.enforced());
+                    .addAllCaps(sample.caps());
             if (sample.images().getSerializedSize() > 0) {
                 heartbeat.setImages(sample.images());
             }
@@ -223,10 +214,7 @@ public final class AgentCore implements AgentLink.Events {
         session = serving.beaten(nowMillis + serving.heartbeatMillis());
     }
 
-    private boolean mayStart(DesiredTask task, long nowMillis) {
-        if (!lease.valid(nowMillis)) {
-            return false;
-        }
+    private boolean mayLaunch(DesiredTask task) {
         if (!TaskStates.stopsAtLeaseEnd(task)) {
             return true;
         }
@@ -257,7 +245,7 @@ public final class AgentCore implements AgentLink.Events {
     private void endLease(long nowMillis) {
         if (!lease.valid(nowMillis)) {
             for (KnownTask task : reconciler.guarded(lastDesired)) {
-                driver.fence(task.allocationId());
+                runner.fence(task.allocationId());
             }
         }
     }
@@ -316,6 +304,7 @@ public final class AgentCore implements AgentLink.Events {
                 .orElse(true);
         if (newer) {
             lastDesired = desired;
+            runner.follow(desired);
             health.order(desired.hasRepair() ? Optional.of(desired.getRepair()) : Optional.empty());
             session = serving.with(desired);
         }

@@ -3,6 +3,7 @@ package io.surestate.agent.core;
 import io.surestate.api.v1.HealthReport;
 import io.surestate.api.v1.RepairOrder;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /** The node's health checks and repairs, as the protocol sees them. Agent thread only. */
 public interface NodeHealthService {
@@ -18,6 +19,10 @@ public interface NodeHealthService {
     /** The cluster's feature level; 0 = that of 0.2.0 or older. */
     default void featureLevel(int level) {}
 
-    /** Starts what is due at this time of the boot clock, and collects results. */
-    default void poll(long nowMillis) {}
+    /**
+     * Starts what is due at this time of the boot clock, and collects results.
+     *
+     * @param idle whether all tasks of the node have ended and are released
+     */
+    default void poll(long nowMillis, BooleanSupplier idle) {}
 }

@@ -1,8 +1,8 @@
 package io.surestate.agent.core;
 
 import io.surestate.agent.driver.KnownTask;
-import io.surestate.agent.driver.TaskDriver;
 import io.surestate.agent.driver.TaskStates;
+import io.surestate.agent.stage.TaskRunner;
 import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.AllocationState;
@@ -12,7 +12,6 @@ import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.Gang;
 import io.surestate.api.v1.TaskRef;
 import io.surestate.api.v1.TaskReport;
-import io.surestate.api.v1.TaskState;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -34,7 +33,7 @@ import org.slf4j.LoggerFactory;
 final class Reconciler {
     private static final Logger LOG = LoggerFactory.getLogger(Reconciler.class);
 
-    private final TaskDriver driver;
+    private final TaskRunner runner;
     /** Final reports for allocations that this node does not have. */
     private final TreeMap<String, TaskReport> resolvedStates = new TreeMap<>();
     /** Greatest epoch seen for each member of a gang while the ledger or the node knows it. */
@@ -50,8 +49,8 @@ final class Reconciler {
     /** Tasks that the present round may still start. */
     private int startsLeft;
 
-    Reconciler(TaskDriver driver) {
-        this.driver = driver;
+    Reconciler(TaskRunner runner) {
+        this.runner = runner;
     }
 
     /** Desired and actual state. */
@@ -66,26 +65,29 @@ final class Reconciler {
     }
 
     /**
-     * @param mayStart whether the lease and the watchdog allow a start of this task now
-     * @param forgotten notified of each allocation that neither side knows any more
+     * What allows starts now.
+     *
+     * @param leaseValid without a lease, nothing is prepared either
+     * @param mayLaunch whether the watchdog is ready for this task
      */
-    void reconcile(DesiredState desired, Predicate<DesiredTask> mayStart, Consumer<String> forgotten) {
-        Situation now = new Situation(desired, driver.tasks());
+    record StartGate(boolean leaseValid, Predicate<DesiredTask> mayLaunch) {}
+
+    /** @param forgotten notified of each allocation that neither side knows any more */
+    void reconcile(DesiredState desired, StartGate gate, Consumer<String> forgotten) {
+        Situation now = new Situation(desired, runner.tasks());
         if (settled.filter(now::equals).isEmpty()) {
-            settled = act(now, mayStart, forgotten) ? Optional.empty() : Optional.of(now);
+            settled = act(now, gate, forgotten) ? Optional.empty() : Optional.of(now);
         }
     }
 
     /** False = there was nothing to do, or to wait for. */
-    private boolean act(Situation now, Predicate<DesiredTask> mayStart, Consumer<String> forgotten) {
+    private boolean act(Situation now, StartGate gate, Consumer<String> forgotten) {
         DesiredState desired = now.desired();
-        driver.setSegments(desired.getSegmentsList());
         Map<String, KnownTask> known = new HashMap<>();
         now.tasks().forEach(task -> known.put(task.allocationId(), task));
         Set<String> listed = new HashSet<>();
         desired.getTasksList().forEach(task -> listed.add(task.getAllocation().getId()));
         isListed = listed::contains;
-        driver.downloads().retain(wanted(desired));
         learnEpochs(desired, known);
         List<Claim> leftovers = leftovers(known, listed);
         Set<Member> running = running(known);
@@ -97,38 +99,23 @@ final class Reconciler {
             String id = task.getAllocation().getId();
             KnownTask here = known.get(id);
             if (here == null && !resolvedStates.containsKey(id)) {
-                admit(withGang(task, gangs), running, leftovers, mayStart);
+                admit(withGang(task, gangs), running, leftovers, gate);
                 acted = true;
             } else if (here != null && task.getStop() && !here.ended()) {
-                end(task);
+                runner.stop(task);
                 acted = true;
-            } else if (here != null && here.awaitsStart()) {
-                resume(withGang(task, gangs), leftovers, mayStart);
+            } else if (here != null && here.waits()) {
+                resume(withGang(task, gangs), leftovers, gate);
                 acted = true;
             } else if (here != null) {
-                driver.update(task);
+                runner.update(task);
             }
         }
         for (KnownTask peer : new SharedDevices(now.tasks(), resolvedStates.values()).toStop()) {
-            driver.stop(peer.allocationId(), driver.graceMillis(peer.desired()));
+            runner.stop(peer.desired());
             acted = true;
         }
         return dropUnlisted(listed, known, forgotten) || acted;
-    }
-
-    private static Set<String> wanted(DesiredState desired) {
-        return desired.getTasksList().stream()
-                .filter(task -> !task.getStop())
-                .map(task -> task.getAllocation().getId())
-                .collect(Collectors.toSet());
-    }
-
-    private void end(DesiredTask task) {
-        if (task.getCheckpointFirst()) {
-            driver.retire(task.getAllocation().getId(), driver.graceMillis(task));
-        } else {
-            driver.stop(task.getAllocation().getId(), driver.graceMillis(task));
-        }
     }
 
     private void learnEpochs(DesiredState desired, Map<String, KnownTask> known) {
@@ -152,41 +139,39 @@ final class Reconciler {
                 .toList();
     }
 
-    private void admit(DesiredTask task, Set<Member> running, List<Claim> leftovers, Predicate<DesiredTask> mayStart) {
+    private void admit(DesiredTask task, Set<Member> running, List<Claim> leftovers, StartGate gate) {
         if (task.getStarted()) {
-            resolve(task, TaskState.TASK_STATE_LOST, "the ledger has it as started, this node does not know it");
+            resolve(task, TaskStates.lost(task, "the ledger has it as started, this node does not know it"));
         } else if (task.getStop()) {
-            resolve(task, TaskState.TASK_STATE_CANCELLED, "stopped before it started");
+            resolve(task, TaskStates.neverStarted(task));
         } else if (isStale(task)) {
-            resolve(task, TaskState.TASK_STATE_LOST, "a newer allocation of this task was seen on this node");
+            resolve(task, TaskStates.lost(task, "a newer allocation of this task was seen on this node"));
         } else if (startsLeft > 0
                 && !running.contains(Member.of(task.getAllocation().getTask()))
-                && canStart(task, leftovers, mayStart)) {
+                && canStart(task, leftovers, gate)) {
             LOG.info(
                     "Starting task: allocation={} job={} task={}",
                     task.getAllocation().getId(),
                     task.getJobName(),
                     name(task));
-            driver.start(task);
+            runner.start(task, gate.mayLaunch());
             startsLeft--;
         }
     }
 
-    /** A prolog takes time, in which the lease may have ended. */
-    private void resume(DesiredTask task, List<Claim> leftovers, Predicate<DesiredTask> mayStart) {
-        if (task.getStarted()) {
-            driver.fence(task.getAllocation().getId());
-        } else if (canStart(task, leftovers, mayStart)) {
-            driver.start(task);
+    /** Stages take time, in which the lease may have expired. */
+    private void resume(DesiredTask task, List<Claim> leftovers, StartGate gate) {
+        if (task.getStarted() || isStale(task)) {
+            runner.fence(task.getAllocation().getId());
+        } else if (canStart(task, leftovers, gate)) {
+            runner.start(task, gate.mayLaunch());
         }
     }
 
-    private boolean canStart(DesiredTask task, List<Claim> leftovers, Predicate<DesiredTask> mayStart) {
-        return task.getAllocation().getState() == AllocationState.ALLOCATION_STATE_BOUND
-                && driver.downloads().isReady(task)
-                && driver.acceptsStarts()
-                && leftovers.stream().noneMatch(used -> Claims.overlap(used, SharedDevices.accessible(task)))
-                && mayStart.test(task);
+    private static boolean canStart(DesiredTask task, List<Claim> leftovers, StartGate gate) {
+        return gate.leaseValid()
+                && task.getAllocation().getState() == AllocationState.ALLOCATION_STATE_BOUND
+                && leftovers.stream().noneMatch(used -> Claims.overlap(used, SharedDevices.accessible(task)));
     }
 
     private static DesiredTask withGang(DesiredTask task, Map<String, Gang> gangs) {
@@ -209,18 +194,14 @@ final class Reconciler {
                 .collect(Collectors.toSet());
     }
 
-    private void resolve(DesiredTask task, TaskState state, String reason) {
-        String id = task.getAllocation().getId();
-        LOG.warn("Task state resolved: allocation={} task={} state={} reason=\"{}\"", id, name(task), state, reason);
-        resolvedStates.put(
-                id,
-                TaskReport.newBuilder()
-                        .setAllocationId(id)
-                        .setEpoch(task.getAllocation().getEpoch())
-                        .setTask(task.getAllocation().getTask())
-                        .setState(state)
-                        .setReason(reason)
-                        .build());
+    private void resolve(DesiredTask task, TaskReport end) {
+        LOG.warn(
+                "Task state resolved: allocation={} task={} state={} reason=\"{}\"",
+                end.getAllocationId(),
+                name(task),
+                end.getState(),
+                end.getReason());
+        resolvedStates.put(end.getAllocationId(), end);
     }
 
     private boolean dropUnlisted(Set<String> listed, Map<String, KnownTask> known, Consumer<String> forgotten) {
@@ -229,11 +210,11 @@ final class Reconciler {
                 .toList();
         for (KnownTask task : unlisted) {
             if (task.ended()) {
-                driver.forget(task.allocationId());
+                runner.forget(task.allocationId());
                 forgotten.accept(task.allocationId());
             } else {
                 // Not its own grace: its resources may belong to another task already.
-                driver.stop(task.allocationId(), JobLimits.STOP_GRACE_MILLIS);
+                runner.stop(task.allocationId(), JobLimits.STOP_GRACE_MILLIS);
             }
         }
         List<String> gone = new ArrayList<>(resolvedStates.keySet());
@@ -247,7 +228,7 @@ final class Reconciler {
 
     /** The states of this node's tasks, as the servers may know them. */
     List<TaskReport> reports() {
-        return new SharedDevices(driver.tasks(), resolvedStates.values())
+        return new SharedDevices(runner.tasks(), resolvedStates.values())
                 .reports(isListed).stream()
                         .filter(report -> !TaskStates.waits(report.getState()))
                         .toList();
@@ -255,7 +236,7 @@ final class Reconciler {
 
     /** Known tasks that run and must not outlive the lease, as the ledger wants it now or else as it was at their start. */
     List<KnownTask> guarded(DesiredState desired) {
-        Situation now = new Situation(desired, driver.tasks());
+        Situation now = new Situation(desired, runner.tasks());
         if (lastGuarded.filter(last -> last.in().equals(now)).isEmpty()) {
             lastGuarded = Optional.of(new Guarded(now, guarded(now)));
         }

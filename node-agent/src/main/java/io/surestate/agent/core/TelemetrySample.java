@@ -1,6 +1,7 @@
 package io.surestate.agent.core;
 
 import io.surestate.api.limits.AgentLimits;
+import io.surestate.api.v1.EnforcedCap;
 import io.surestate.api.v1.LiveUsage;
 import io.surestate.api.v1.NodeImages;
 import io.surestate.api.v1.Telemetry;
@@ -11,10 +12,12 @@ import java.util.List;
  *
  * @param number a sequence number, so that each sample is sent once
  * @param usage of the running tasks
+ * @param caps the power caps that are known to hold
  */
-public record TelemetrySample(long number, Telemetry telemetry, List<LiveUsage> usage, NodeImages images) {
+public record TelemetrySample(
+        long number, Telemetry telemetry, List<LiveUsage> usage, NodeImages images, List<EnforcedCap> caps) {
     public TelemetrySample(long number, Telemetry telemetry) {
-        this(number, telemetry, List.of(), NodeImages.getDefaultInstance());
+        this(number, telemetry, List.of(), NodeImages.getDefaultInstance(), List.of());
     }
 
     public TelemetrySample with(List<LiveUsage> tasks) {
@@ -22,10 +25,15 @@ public record TelemetrySample(long number, Telemetry telemetry, List<LiveUsage> 
                 number,
                 telemetry,
                 tasks.stream().limit(AgentLimits.LISTED_TASKS_MAX).toList(),
-                images);
+                images,
+                caps);
     }
 
     public TelemetrySample with(NodeImages present) {
-        return new TelemetrySample(number, telemetry, usage, present);
+        return new TelemetrySample(number, telemetry, usage, present, caps);
+    }
+
+    public TelemetrySample withCaps(List<EnforcedCap> enforced) {
+        return new TelemetrySample(number, telemetry, usage, images, enforced);
     }
 }

@@ -34,14 +34,9 @@ public record KnownTask(DesiredTask desired, TaskReport report) {
         return report.getAllocationId();
     }
 
-    /** Whether it waits for its job's prolog, or for the second start. The servers hear nothing of it yet. */
+    /** Whether it waits in a stage, and the driver does not have it yet. The servers hear nothing of it yet. */
     public boolean waits() {
         return TaskStates.waits(report.getState());
-    }
-
-    /** Whether its job's prolog has passed. It must be started again, under the same conditions as at first. */
-    public boolean awaitsStart() {
-        return report.getState() == TaskState.TASK_STATE_PENDING;
     }
 
     /** Its process tree is proven empty; nothing of it will ever run again. */
@@ -49,19 +44,27 @@ public record KnownTask(DesiredTask desired, TaskReport report) {
         return TaskStates.isFinal(report.getState());
     }
 
+    /** Whether it has ended without being stopped or lost. */
+    public boolean endedItself() {
+        return report.getState() == TaskState.TASK_STATE_SUCCEEDED || report.getState() == TaskState.TASK_STATE_FAILED;
+    }
+
     /** An ended task as the servers may see it while its resources must stay allocated. */
     public KnownTask unfinished() {
-        boolean endedItself =
-                report.getState() == TaskState.TASK_STATE_SUCCEEDED || report.getState() == TaskState.TASK_STATE_FAILED;
-        // STOPPING would tell the servers that the task did not end by itself.
-        TaskState running = report.getPid() > 0 ? TaskState.TASK_STATE_RUNNING : TaskState.TASK_STATE_STARTING;
-        return new KnownTask(
-                desired,
-                report.toBuilder()
-                        .setState(endedItself ? running : TaskState.TASK_STATE_STOPPING)
-                        .clearExitCode()
-                        .clearSignal()
-                        .clearReason()
-                        .build());
+        TaskReport.Builder unfinished = report.toBuilder();
+        if (endedItself()) {
+            // STOPPING would tell the servers that the task did not end by itself.
+            unfinished
+                    .setState(report.getPid() > 0 ? TaskState.TASK_STATE_RUNNING : TaskState.TASK_STATE_STARTING)
+                    .setExitState(report.getState());
+        } else {
+            unfinished
+                    .setState(TaskState.TASK_STATE_STOPPING)
+                    .clearExitCode()
+                    .clearSignal()
+                    .clearReason()
+                    .clearEndCode();
+        }
+        return new KnownTask(desired, unfinished.build());
     }
 }

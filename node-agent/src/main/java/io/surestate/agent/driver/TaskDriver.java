@@ -1,7 +1,6 @@
 package io.surestate.agent.driver;
 
 import io.surestate.api.v1.DesiredTask;
-import io.surestate.api.v1.Segment;
 import java.util.List;
 
 /**
@@ -12,20 +11,12 @@ import java.util.List;
  * tree is proven empty. Every call may be repeated.
  */
 public interface TaskDriver {
-    /** Starts it, unless it is known and not {@link KnownTask#awaitsStart}. What keeps it from starting becomes its final state. */
+    /** Starts it, unless it is known. What keeps it from starting, such as its start error, becomes its final state. */
     void start(DesiredTask task);
-
-    /** Sets where the peers of isolated jobs are. Precedes the start of their tasks. */
-    default void setSegments(List<Segment> segments) {}
 
     /** False while earlier starts that are still being prepared take too much memory. */
     default boolean acceptsStarts() {
         return true;
-    }
-
-    /** What a task must wait for before {@link #start}. */
-    default DownloadService downloads() {
-        return DownloadService.NONE;
     }
 
     /** The time between signal and kill that this node gives the task. */
@@ -57,6 +48,6 @@ public interface TaskDriver {
      */
     void poll(long nowMillis);
 
-    /** Every known task, in the order in which the servers should hear of them; otherwise by allocation id. */
+    /** Every known task, by allocation id. */
     List<KnownTask> tasks();
 }

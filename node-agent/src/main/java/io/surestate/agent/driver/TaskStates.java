@@ -1,7 +1,10 @@
 package io.surestate.agent.driver;
 
+import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.DesiredTask;
+import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.LeaseEnd;
+import io.surestate.api.v1.TaskReport;
 import io.surestate.api.v1.TaskState;
 
 /** The rules about tasks that every part of the agent shares. */
@@ -18,7 +21,7 @@ public final class TaskStates {
 
     /** Whether a known task has yet to be launched. */
     public static boolean waits(TaskState state) {
-        return state == TaskState.TASK_STATE_ALLOCATED || state == TaskState.TASK_STATE_PENDING;
+        return state == TaskState.TASK_STATE_ALLOCATED;
     }
 
     /** Whether the task must die when the lease ends: as asked, or else where it has a checkpoint to come back from. */
@@ -26,5 +29,35 @@ public final class TaskStates {
         return task.getOnLeaseEnd() == LeaseEnd.LEASE_END_UNSPECIFIED
                 ? task.hasCheckpoint()
                 : task.getOnLeaseEnd() != LeaseEnd.LEASE_END_KEEP;
+    }
+
+    /** Begins a report on a task. */
+    public static TaskReport.Builder report(DesiredTask task, TaskState state) {
+        return TaskReport.newBuilder()
+                .setAllocationId(task.getAllocation().getId())
+                .setEpoch(task.getAllocation().getEpoch())
+                .setTask(task.getAllocation().getTask())
+                .setState(state);
+    }
+
+    /** The end of a task that was stopped before its launch. */
+    public static TaskReport neverStarted(DesiredTask task) {
+        return report(task, TaskState.TASK_STATE_CANCELLED)
+                .setEndCode(EndCode.END_CODE_STOPPED)
+                .setReason("stopped before it started")
+                .build();
+    }
+
+    /** An end for which the node is to blame. */
+    public static TaskReport lost(DesiredTask task, String reason) {
+        return report(task, TaskState.TASK_STATE_LOST)
+                .setEndCode(EndCode.END_CODE_NODE_FAILED)
+                .setReason(reason)
+                .build();
+    }
+
+    /** Shortens a text to what the servers accept as a reason. */
+    public static String cut(String reason) {
+        return reason.length() <= ApiLimits.REASON_CHARS_MAX ? reason : reason.substring(0, ApiLimits.REASON_CHARS_MAX);
     }
 }

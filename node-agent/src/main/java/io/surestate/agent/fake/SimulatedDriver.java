@@ -58,11 +58,16 @@ public final class SimulatedDriver implements TaskDriver {
         if (tasks.containsKey(id)) {
             return;
         }
-        TaskReport report = TaskReport.newBuilder()
-                .setAllocationId(id)
-                .setEpoch(task.getAllocation().getEpoch())
-                .setTask(task.getAllocation().getTask())
-                .setState(TaskState.TASK_STATE_STARTING)
+        if (!task.getStartError().isEmpty()) {
+            TaskReport failed = TaskStates.report(task, TaskState.TASK_STATE_FAILED)
+                    .setEndCode(task.getStartErrorCode())
+                    .setReason(TaskStates.cut("cannot be started: " + task.getStartError()))
+                    .build();
+            tasks.put(
+                    id, new Virtual(KnownTask.withoutLaunchData(task), new TaskScript.Run(0, 0, 0), nowMillis, failed));
+            return;
+        }
+        TaskReport report = TaskStates.report(task, TaskState.TASK_STATE_STARTING)
                 .setPid(nextPid++)
                 .build();
         tasks.put(id, new Virtual(KnownTask.withoutLaunchData(task), script.run(task), nowMillis, report));

@@ -8,6 +8,8 @@ import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.FabricPoolType;
 import io.surestate.api.v1.PooledAmount;
 import io.surestate.api.v1.TaskGroup;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -49,8 +51,8 @@ final class AttachAnswers {
                 : Optional.empty();
     }
 
-    /** The task with the variables of its amounts, and in a container with their paths mounted. */
-    static DesiredTask applyTo(DesiredTask task, Map<FabricPoolType, JsonNode> answers) {
+    /** The task with the variables of its amounts. */
+    static DesiredTask withVariables(DesiredTask task, Map<FabricPoolType, JsonNode> answers) {
         TaskGroup.Builder group = task.getGroup().toBuilder();
         for (PooledAmount amount : task.getAllocation().getPooledList()) {
             Map<String, String> members = new TreeMap<>();
@@ -63,10 +65,15 @@ final class AttachAnswers {
             members.forEach((member, value) -> group.addEnvBuilder()
                     .setName(PooledVariables.name(amount.getType(), member))
                     .setValue(value));
-            if (members.containsKey(PATH) && !group.getImage().isEmpty()) {
-                group.addMountsBuilder().setSource(members.get(PATH));
-            }
         }
         return task.toBuilder().setGroup(group).build();
+    }
+
+    /** Where the amounts are mounted on the node. */
+    static List<Path> paths(Map<FabricPoolType, JsonNode> answers) {
+        return answers.values().stream()
+                .filter(answer -> answer.has(PATH))
+                .map(answer -> Path.of(answer.get(PATH).asText()))
+                .toList();
     }
 }

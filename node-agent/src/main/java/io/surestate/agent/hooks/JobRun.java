@@ -1,18 +1,13 @@
 package io.surestate.agent.hooks;
 
 import io.surestate.agent.driver.KnownTask;
-import io.surestate.api.v1.Allocation;
+import io.surestate.agent.stage.Peers;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.PrologResult;
-import io.surestate.api.v1.TaskReport;
 import io.surestate.api.v1.TaskState;
 import io.surestate.daemon.Hook;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -37,10 +32,8 @@ final class JobRun {
     /** By allocation id, without launch data. */
     final Map<String, DesiredTask> tasks = new TreeMap<>();
 
-    /** How the tasks ended that were never launched. */
-    final Map<String, TaskReport> unlaunched = new HashMap<>();
-
-    final Set<String> stopped = new HashSet<>();
+    /** Tasks that have ended, and have released their later stages. */
+    final Set<String> ended = new HashSet<>();
 
     /** Tasks that left while the job stayed, and so do not wait for the epilog. */
     final Set<String> left = new HashSet<>();
@@ -49,6 +42,10 @@ final class JobRun {
     CompletableFuture<Hook.Result> hook = CompletableFuture.completedFuture(Hook.Result.of(""));
     PrologResult prolog = PrologResult.PROLOG_RESULT_UNSPECIFIED;
     String prologError = "";
+    /** The health check that kept the prolog from running. */
+    Optional<String> failedCheck = Optional.empty();
+
+    private boolean attemptEnded;
 
     JobRun(String id, String jobUid) {
         this.id = id;
@@ -61,8 +58,7 @@ final class JobRun {
 
     void forget(String allocationId) {
         tasks.remove(allocationId);
-        unlaunched.remove(allocationId);
-        stopped.remove(allocationId);
+        ended.remove(allocationId);
         left.remove(allocationId);
     }
 
@@ -70,31 +66,21 @@ final class JobRun {
         return phase.compareTo(Phase.OPEN) <= 0 && prologError.isEmpty();
     }
 
-    void endUnlaunched(String allocationId, TaskState state, String reason) {
-        unlaunched.putIfAbsent(
-                allocationId, report(allocationId, state).setReason(reason).build());
+    boolean allEnded() {
+        return ended.containsAll(tasks.keySet());
     }
 
-    TaskReport.Builder report(String allocationId, TaskState state) {
-        Allocation allocation = Objects.requireNonNull(tasks.get(allocationId)).getAllocation();
-        return TaskReport.newBuilder()
-                .setAllocationId(allocationId)
-                .setEpoch(allocation.getEpoch())
-                .setTask(allocation.getTask())
-                .setState(state);
-    }
-
-    /** The state of its tasks; {@code launched} has all that the driver knows, by allocation id. */
-    List<KnownTask> actual(Map<String, KnownTask> launched) {
-        TaskState waiting = phase == Phase.OPEN && prologError.isEmpty()
-                ? TaskState.TASK_STATE_PENDING
-                : TaskState.TASK_STATE_ALLOCATED;
-        List<KnownTask> actual = new ArrayList<>();
-        tasks.forEach((task, desired) -> actual.add(Optional.ofNullable(launched.get(task))
-                .orElseGet(() -> new KnownTask(
-                        desired,
-                        Optional.ofNullable(unlaunched.get(task))
-                                .orElseGet(() -> report(task, waiting).build())))));
-        return actual;
+    /** Decides what the end of one task means for the others, on a node with an epilog. */
+    void leave(KnownTask task, Peers peers) {
+        boolean itself = task.endedItself() && !peers.wasStopped(task.allocationId());
+        boolean leader =
+                task.desired().getGroup().getLeader() && task.report().getTask().getIndex() == 0;
+        attemptEnded |= itself && (leader || task.report().getState() == TaskState.TASK_STATE_FAILED);
+        if (attemptEnded) {
+            // The servers would stop the others, but get the final report only after the epilog.
+            tasks.keySet().stream().filter(peers::isActive).forEach(peers::stop);
+        } else if (!itself && tasks.keySet().stream().anyMatch(peers::isActive)) {
+            left.add(task.allocationId());
+        }
     }
 }

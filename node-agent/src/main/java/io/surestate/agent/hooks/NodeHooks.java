@@ -1,47 +1,42 @@
 package io.surestate.agent.hooks;
 
 import io.surestate.agent.core.NodeHealthService;
-import io.surestate.agent.driver.KnownTask;
-import io.surestate.agent.driver.TaskDriver;
+import io.surestate.agent.stage.TaskStage;
 import io.surestate.api.HookFailures;
 import io.surestate.api.v1.HealthReport;
 import io.surestate.api.v1.RepairOrder;
-import java.io.IOException;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.BooleanSupplier;
 
 /** Puts the hooks of a node in order: a repair runs alone, checks follow it, and no job starts before they have. Agent thread only. */
-public final class NodeHooks implements NodeHealthService, JobHooks.Node {
+public final class NodeHooks implements NodeHealthService, PrologStage.Node {
     /** From this feature level on, servers cordon a node for a failed hook. */
     private static final int CORDONS_LEVEL = 8;
 
     private final HealthChecks checks;
     private final Optional<Repairs> repairs;
-    private final JobHooks jobs;
+    private final PrologStage jobs;
     private Optional<RepairOrder> order = Optional.empty();
     private OptionalInt level = OptionalInt.empty();
 
-    public NodeHooks(HealthChecks checks, Optional<Repairs> repairs, JobScripts scripts, TaskDriver tasks)
-            throws IOException {
+    public NodeHooks(HealthChecks checks, Optional<Repairs> repairs, JobScripts scripts) {
         this.checks = checks;
         this.repairs = repairs;
-        this.jobs = new JobHooks(tasks, scripts, this);
+        this.jobs = new PrologStage(scripts, this);
     }
 
-    /** The driver that runs tasks between their prolog and epilog. */
-    public TaskDriver driver() {
+    /** The stage of prolog and epilog. */
+    public TaskStage stage() {
         return jobs;
     }
 
     @Override
-    public void poll(long nowMillis) {
+    public void poll(long nowMillis, BooleanSupplier idle) {
         repairs.ifPresent(repair -> {
             repair.poll(nowMillis);
             // Tasks that the ledger has dropped may still be ending.
-            if (isOrdered()
-                    && !repair.inProgress()
-                    && checks.idle()
-                    && jobs.tasks().stream().allMatch(KnownTask::ended)) {
+            if (isOrdered() && !repair.inProgress() && checks.idle() && idle.getAsBoolean()) {
                 checks.reset();
                 repair.begin(order.orElseThrow());
             }

@@ -9,6 +9,7 @@ import io.surestate.agent.oci.ContainerCgroup;
 import io.surestate.agent.oci.ContainerOptions;
 import io.surestate.agent.oci.ContainerSpec;
 import io.surestate.agent.oci.RootFs;
+import io.surestate.agent.stage.Launch;
 import io.surestate.api.v1.Mount;
 import io.surestate.api.v1.NetworkMode;
 import io.surestate.api.v1.TaskGroup;
@@ -28,9 +29,10 @@ import java.util.function.BiFunction;
 /**
  * The directories and the runtime configuration of one container of a task.
  *
+ * @param position among the containers of its task, in the order in which they run
  * @param upper gets what the container changes of the image's files
  */
-record ContainerBundle(Path path, Path upper, Path overlayWork) {
+record ContainerBundle(int position, Path path, Path upper, Path overlayWork) {
     /**
      * What all containers of a task have in common.
      *
@@ -38,6 +40,7 @@ record ContainerBundle(Path path, Path upper, Path overlayWork) {
      * @param directories of the task's own, at the same paths within; the working directory first
      * @param cgroup empty = the runtime's choice
      * @param pins empty for anonymous jobs
+     * @param launch has what the stages add
      */
     record Start(
             String user,
@@ -47,15 +50,15 @@ record ContainerBundle(Path path, Path upper, Path overlayWork) {
             GrantedDevices devices,
             Optional<ContainerCgroup> cgroup,
             Optional<PinnedSources> pins,
-            ContainerSecrets secrets) {}
+            Launch launch) {}
 
-    static ContainerBundle main(TaskDirectory directory) {
-        return new ContainerBundle(directory.bundle(), directory.upper(), directory.overlayWork());
+    static ContainerBundle main(TaskDirectory directory, int position) {
+        return new ContainerBundle(position, directory.bundle(), directory.upper(), directory.overlayWork());
     }
 
     static ContainerBundle init(TaskDirectory directory, int position) {
         Path path = directory.bundle().resolve("init-" + position);
-        return new ContainerBundle(path, path.resolve("upper"), path.resolve("overlay"));
+        return new ContainerBundle(position, path, path.resolve("upper"), path.resolve("overlay"));
     }
 
     Path rootfs() {
@@ -76,8 +79,9 @@ record ContainerBundle(Path path, Path upper, Path overlayWork) {
                 new ArrayList<>(AccountFiles.write(image.directory(), path, start.user(), start.account(), home));
         all.addAll(mounts);
         Map<String, String> variables = new LinkedHashMap<>(start.environment().apply(group, image.environment()));
-        String name = String.valueOf(path.getFileName());
-        start.secrets().addTo(group, name, variables, all);
+        Launch.Container added = start.launch().container(position);
+        variables.putAll(added.variables());
+        all.addAll(added.mounts());
         ObjectNode spec = new ContainerSpec(
                         group.getCommandList(),
                         variables,
@@ -90,7 +94,12 @@ record ContainerBundle(Path path, Path upper, Path overlayWork) {
                         start.cgroup())
                 .json();
         options.applyTo(spec, start.devices());
-        start.secrets().writeConfiguration(group, name, path.resolve("config.json"), spec.toPrettyString());
+        Path config = path.resolve("config.json");
+        Files.deleteIfExists(config);
+        Files.writeString(added.configFile().orElse(config), spec.toPrettyString());
+        if (added.configFile().isPresent()) {
+            Files.createSymbolicLink(config, added.configFile().get());
+        }
         return group.getCommand(0);
     }
 

@@ -57,7 +57,7 @@ public record Containers(
     List<String> prepare(DesiredTask task, TaskDirectory directory, ContainerBundle.Start start) throws IOException {
         TaskGroup group = task.getGroup();
         ContainerMounts sources = new ContainerMounts(mounts, directory, group, start);
-        ContainerBundle main = ContainerBundle.main(directory);
+        ContainerBundle main = ContainerBundle.main(directory, group.getInitContainersCount());
         RootFs image = image(group.getImage(), directory, start.pins());
         String program = main.write(group, image, sources.ofTask(), start, options);
         List<String> run = run(main, image, directory, start.pins(), canKeepContainers());

@@ -5,14 +5,10 @@ import io.surestate.agent.device.MpsDaemon;
 import io.surestate.agent.host.Accounts;
 import io.surestate.agent.host.Tools;
 import io.surestate.agent.proc.ProcessTable;
-import io.surestate.agent.secret.SecretStore;
-import io.surestate.agent.segment.NetworkSegments;
 import io.surestate.api.PortRange;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.TaskRef;
-import io.surestate.daemon.Program;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -61,16 +57,6 @@ public record DriverSettings(
     public String token(DesiredTask task) {
         return ProcessTable.token(
                 task.getAllocation().getId(), task.getAllocation().getEpoch(), nodeId);
-    }
-
-    public NetworkSegments.Settings segments() {
-        Program nft = new Program("nft", Program.Bounds.ofSystem(Duration.ofMinutes(1)));
-        return new NetworkSegments.Settings(
-                nft, nodeId, dataDir().resolve("segments.nft"), isolation.groups(), servers);
-    }
-
-    public SecretStore secrets() {
-        return new SecretStore(nodeId);
     }
 
     public Optional<CheckpointDirectory> checkpoints(DesiredTask task) {

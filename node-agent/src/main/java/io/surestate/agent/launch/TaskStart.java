@@ -12,10 +12,9 @@ import io.surestate.agent.host.Accounts;
 import io.surestate.agent.host.DurableFiles;
 import io.surestate.agent.host.Tools;
 import io.surestate.agent.proc.ProcessTable;
-import io.surestate.agent.segment.NetworkSegments;
-import io.surestate.agent.staging.StagingDirectory;
+import io.surestate.agent.stage.Launch;
+import io.surestate.agent.stage.Prestart;
 import io.surestate.api.Names;
-import io.surestate.api.StagedFiles;
 import io.surestate.api.v1.CoreShare;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.NetworkMode;
@@ -41,14 +40,14 @@ public final class TaskStart {
     private static final Logger LOG = LoggerFactory.getLogger(TaskStart.class);
 
     private final DriverSettings settings;
-    private final NetworkSegments segments;
+    private final Prestart prestart;
     private final Spawner spawner;
     private final Path mpiLauncher;
 
     /** @param mpiLauncher MPI's remote shell replacement */
-    public TaskStart(DriverSettings settings, NetworkSegments segments, Spawner spawner, Path mpiLauncher) {
+    public TaskStart(DriverSettings settings, Prestart prestart, Spawner spawner, Path mpiLauncher) {
         this.settings = settings;
-        this.segments = segments;
+        this.prestart = prestart;
         this.spawner = spawner;
         this.mpiLauncher = mpiLauncher;
     }
@@ -120,9 +119,6 @@ public final class TaskStart {
         } else {
             prepareAnonymous(task, directory, checkpoints, account);
         }
-        if (StagedFiles.areNeededBy(task.getGroup())) {
-            StagingDirectory.of(settings.tasksDir(), directory.id()).moveInto(directory.work());
-        }
         if (task.getGang().getMasterPort() == 0
                 && task.getGang().getTasks() > 1
                 && task.getRank().getGlobal() == 0) {
@@ -138,6 +134,8 @@ public final class TaskStart {
             deviceFilter = control.get().deviceFilter(bounds.denied());
             writeProcsFiles(directory, control.get().procsFiles());
         }
+        Launch launch = new Launch(task, directory.work());
+        prestart.run(launch);
         String home = sandbox.map(own -> own.account().home()).orElse(account.isPresent() ? "" : settings.home());
         String user = account.orElseGet(() -> System.getProperty("user.name"));
         LaunchPlan plan = task.getGroup().getImage().isEmpty()
@@ -150,18 +148,15 @@ public final class TaskStart {
                         mps.applyTo(
                                 environment(task, directory, home, checkpoints, Map.of("USER", user, "LOGNAME", user))),
                         sandbox.isPresent() ? sandbox.get().hostFields(mps) : List.of())
-                : fromImage(task, directory, checkpoints, mps, sandbox, user)
+                : fromImage(launch, directory, checkpoints, mps, sandbox, user)
                         .with(copierFields(task, directory, account, mps, sandbox));
-        List<LaunchPlan.Field> segment = segments.admit(task).stream()
-                .map(procsFile -> new LaunchPlan.Field("door", procsFile.toString()))
+        List<LaunchPlan.Field> ofStages = launch.instructions().stream()
+                .map(instruction -> new LaunchPlan.Field(instruction.kind(), instruction.value()))
                 .toList();
         Journal.write(
                 directory,
                 new Journal.Start(task.toBuilder().clearGang().build(), settings.incarnation(), settings.bootId()),
-                plan.with(LaunchOptions.of(task, user, settings.retention()))
-                        .with(segment)
-                        .with(HostSecrets.write(settings.secrets(), task, directory)
-                                .fields()));
+                plan.with(LaunchOptions.of(task, user, settings.retention())).with(ofStages));
         DurableFiles.sync(settings.tasksDir());
         spawner.launch(directory, settings.incarnation());
     }
@@ -219,16 +214,18 @@ public final class TaskStart {
 
     /** The runtime itself runs as the agent does, outside of the task's control group, in which it makes one of its own. */
     private LaunchPlan fromImage(
-            DesiredTask task,
+            Launch launch,
             TaskDirectory directory,
             Optional<CheckpointDirectory> checkpoints,
             MpsLimits mps,
             Optional<Sandbox> sandbox,
             String user)
             throws IOException {
+        DesiredTask task = launch.task();
         List<Path> directories = new ArrayList<>(List.of(directory.work()));
         checkpoints.ifPresent(published -> directories.add(published.path()));
         directories.addAll(mps.mounts());
+        directories.addAll(launch.volumes());
         Optional<PinnedSources> pins =
                 sandbox.isPresent() ? Optional.of(sandbox.get().containerSources()) : Optional.empty();
         Accounts.Numbers account = Accounts.Numbers.of(directory.work());
@@ -250,7 +247,7 @@ public final class TaskStart {
                                 settings.isolation().devices(task),
                                 settings.isolation().containerCgroup(task),
                                 pins,
-                                new ContainerSecrets(settings.secrets(), task, account)));
+                                launch));
         return new LaunchPlan(
                 List.of(),
                 "",

@@ -1,7 +1,8 @@
 package io.surestate.agent.power;
 
-import io.surestate.agent.core.PowerService;
+import io.surestate.agent.core.PowerCaps;
 import io.surestate.agent.device.DeviceWatch;
+import io.surestate.agent.stage.Preparation;
 import io.surestate.api.PowerDraw;
 import io.surestate.api.v1.DesiredState;
 import io.surestate.api.v1.DesiredTask;
@@ -20,7 +21,7 @@ import java.util.function.LongSupplier;
  * Keeps the node's limits at what its tasks need, and checks them every few seconds. Until the first desired state it
  * changes none, since the tasks of the last agent may still run. {@link #sync} blocks, and has a thread of its own.
  */
-public final class PowerEnforcer implements PowerService {
+public final class PowerEnforcer implements PowerCaps {
     private static final long CHECK_MILLIS = 5_000;
 
     /** After this long, a check that hangs confirms nothing. */
@@ -92,7 +93,7 @@ public final class PowerEnforcer implements PowerService {
                 tasks.stream()
                         .filter(task -> task.getAllocation().hasPowerCap()
                                 && "".equals(errors.get(task.getAllocation().getId())))
-                        .map(PowerService::confirmation)
+                        .map(PowerCaps::confirmation)
                         .toList(),
                 nowMillis.getAsLong());
         devices.setCondition(
@@ -108,30 +109,22 @@ public final class PowerEnforcer implements PowerService {
     }
 
     @Override
-    public DesiredState follow(DesiredState newest) {
+    public void follow(DesiredState newest) {
         desired = Optional.of(newest);
-        Map<String, String> errors = result.errors();
-        if (errors.values().stream().allMatch(String::isEmpty)) {
-            return newest;
-        }
-        DesiredState.Builder marked = newest.toBuilder();
-        for (DesiredTask.Builder task : marked.getTasksBuilderList()) {
-            String error = errors.getOrDefault(task.getAllocation().getId(), "");
-            if (!error.isEmpty() && !task.getStarted() && task.getAllocation().hasPowerCap()) {
-                task.setStartError("its power cap cannot be set: " + error);
-            }
-        }
-        return marked.build();
     }
 
     @Override
-    public boolean isReady(DesiredTask task) {
+    public Preparation prepare(DesiredTask task) {
+        if (rating.baseWatts() == 0) {
+            return Preparation.READY;
+        }
         String error = result.errors().get(task.getAllocation().getId());
-        return rating.baseWatts() == 0
-                || (error != null
-                        && (error.isEmpty()
-                                || !task.getAllocation().hasPowerCap()
-                                || !task.getStartError().isEmpty()));
+        if (error == null) {
+            return new Preparation.Waiting("the power limits of its devices");
+        }
+        return error.isEmpty() || !task.getAllocation().hasPowerCap()
+                ? Preparation.READY
+                : new Preparation.Failed("its power cap cannot be set: " + error);
     }
 
     @Override

@@ -1,11 +1,16 @@
 package io.surestate.agent.registry;
 
-import io.surestate.agent.driver.DownloadService;
+import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.oci.ImageException;
 import io.surestate.agent.oci.RootFs;
+import io.surestate.agent.stage.Peers;
+import io.surestate.agent.stage.Preparation;
+import io.surestate.agent.stage.Release;
+import io.surestate.agent.stage.TaskStage;
 import io.surestate.api.ImageReference;
 import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.DesiredTask;
+import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.ImagePull;
 import io.surestate.api.v1.ImageResolution;
 import io.surestate.api.v1.NodeImages;
@@ -27,11 +32,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks the images that the tasks of this node need. A tag is resolved here and reported; the pull begins when the servers
+ * The stage that pulls the images of a node's tasks. A tag is resolved here and reported; the pull begins when the servers
  * have sent the job's digest, which another node may have found first. Thread-safe; only {@link #maintain}
  * reads the disk.
  */
-public final class ImagePulls implements DownloadService {
+public final class ImagePulls implements TaskStage {
     private static final Logger LOG = LoggerFactory.getLogger(ImagePulls.class);
 
     private final RegistryImages images;
@@ -123,9 +128,19 @@ public final class ImagePulls implements DownloadService {
     }
 
     @Override
-    public synchronized boolean isReady(DesiredTask task) {
-        if (task.getGroup().getImage().isEmpty() || !task.getStartError().isEmpty()) {
-            return true;
+    public String name() {
+        return "image";
+    }
+
+    @Override
+    public EndCode failureCode() {
+        return EndCode.END_CODE_IMAGE_FAILED;
+    }
+
+    @Override
+    public synchronized Preparation prepare(DesiredTask task) {
+        if (task.getGroup().getImage().isEmpty()) {
+            return Preparation.READY;
         }
         Map<String, Need> own = needs.computeIfAbsent(task.getAllocation().getId(), id -> needsOf(task.getGroup()));
         own.forEach((reference, need) -> {
@@ -141,8 +156,15 @@ public final class ImagePulls implements DownloadService {
                         need.failure);
             }
         });
-        return own.values().stream().noneMatch(Need::waits)
-                || own.values().stream().anyMatch(need -> !need.failure.isEmpty());
+        return own.values().stream()
+                .filter(need -> !need.failure.isEmpty())
+                .<Preparation>map(need -> new Preparation.Failed(need.failure))
+                .findFirst()
+                .or(() -> own.values().stream()
+                        .filter(Need::waits)
+                        .findFirst()
+                        .map(need -> new Preparation.Waiting("the pull of image " + need.image)))
+                .orElse(Preparation.READY);
     }
 
     private Map<String, Need> needsOf(TaskGroup group) {
@@ -156,32 +178,24 @@ public final class ImagePulls implements DownloadService {
     /**
      * An image of a task that was ready.
      *
-     * @throws ImageException if any of its images could not be pulled
+     * @throws ImageException if the task has been released since
      */
     public synchronized RootFs require(String allocationId, String reference) throws ImageException {
         Map<String, Need> own = needs.getOrDefault(allocationId, Map.of());
-        for (Need need : own.values()) {
-            if (!need.failure.isEmpty()) {
-                throw new ImageException(need.failure);
-            }
-        }
         return Optional.ofNullable(own.get(reference))
                 .flatMap(need -> need.root)
                 .orElseThrow(() -> new ImageException("image " + reference + ": its pull was cancelled"));
     }
 
+    /** Cancels the pulls that no other task waits for. */
     @Override
-    public synchronized void retain(Set<String> allocationIds) {
-        needs.entrySet().removeIf(entry -> {
-            boolean gone = !allocationIds.contains(entry.getKey());
-            if (gone) {
-                entry.getValue().values().forEach(Need::leave);
-            }
-            return gone;
-        });
+    public synchronized Release release(KnownTask ended, Peers peers) {
+        Optional.ofNullable(needs.remove(ended.allocationId()))
+                .ifPresent(own -> own.values().forEach(Need::leave));
+        return Release.done(ended);
     }
 
-    @Override
+    /** The tags that were resolved here, and for which the servers have not sent a digest yet. */
     public synchronized List<ImageResolution> resolutions() {
         return List.copyOf(resolutions);
     }

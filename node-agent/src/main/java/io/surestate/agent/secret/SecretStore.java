@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -78,14 +78,13 @@ public record SecretStore(String nodeId) {
         }
     }
 
-    /** Deletes what other tasks than these have. No task may be starting. */
-    public void sweep(Set<String> known) {
+    /** The ids of the allocations that have a directory. */
+    List<String> allocations() {
         String prefix = directoryName("");
-        BASE.map(base -> base.toFile().list()).stream()
+        return BASE.map(base -> base.toFile().list()).stream()
                 .flatMap(Stream::of)
                 .filter(name -> name.startsWith(prefix))
                 .map(name -> name.substring(prefix.length()))
-                .filter(allocationId -> !known.contains(allocationId))
-                .forEach(this::remove);
+                .toList();
     }
 }

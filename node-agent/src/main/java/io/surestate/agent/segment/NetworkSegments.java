@@ -39,7 +39,7 @@ public final class NetworkSegments {
     /** By allocation id. */
     private final Map<String, Member> members = new ConcurrentSkipListMap<>();
 
-    /** Empty until the servers have told. */
+    /** Empty until the first desired state. */
     private volatile Optional<List<Segment>> desired = Optional.empty();
 
     private String lastError = "";
@@ -65,7 +65,7 @@ public final class NetworkSegments {
     }
 
     /** A task without the node's network needs no rules. */
-    private static boolean isIsolated(DesiredTask task) {
+    static boolean isIsolated(DesiredTask task) {
         return task.getNetwork().getIsolate() && task.getGroup().getNetwork() != NetworkMode.NETWORK_MODE_NONE;
     }
 
@@ -145,7 +145,7 @@ public final class NetworkSegments {
             if (members.isEmpty() && desired.orElse(List.of()).isEmpty()) {
                 table.remove();
             } else if (desired.isPresent() || !exists) {
-                // Until the servers have told, the rules of the previous agent process know the peers better.
+                // Until the first desired state, the rules of the previous agent process know the peers better.
                 load();
             }
             lastError = "";

@@ -16,11 +16,11 @@ import java.util.stream.Stream;
  * The files of a task that has not started, where only the agent can reach them. It lies among the tasks' directories,
  * so that its files can be renamed into them.
  */
-public record StagingDirectory(Path path) {
+record StagingDirectory(Path path) {
     /** The agent's own files in a task's directory. */
     private static final String RESERVED = ".surestate";
 
-    public static StagingDirectory of(Path tasksDir, String allocationId) {
+    static StagingDirectory of(Path tasksDir, String allocationId) {
         return new StagingDirectory(parent(tasksDir).resolve(allocationId));
     }
 
@@ -36,11 +36,6 @@ public record StagingDirectory(Path path) {
 
     Path files() {
         return path.resolve("files");
-    }
-
-    /** Says why staging failed; empty if it is complete. */
-    Path result() {
-        return path.resolve("result");
     }
 
     /** Creates directories below {@link #files}. An earlier archive may have put a link in the way. */
@@ -61,14 +56,8 @@ public record StagingDirectory(Path path) {
     /**
      * Gives the files to the owner of a task's directory, and then moves them there. That account can already write to
      * it, so nothing below it is touched.
-     *
-     * @throws IOException with the reason if staging has failed
      */
-    public void moveInto(Path work) throws IOException {
-        String failure = Files.exists(result()) ? Files.readString(result()) : "files: not staged on this node";
-        if (!failure.isEmpty()) {
-            throw new IOException(failure);
-        }
+    void moveInto(Path work) throws IOException {
         Accounts.Numbers owner = Accounts.Numbers.of(work);
         List<Path> all;
         try (Stream<Path> walk = Files.walk(files())) {

@@ -59,8 +59,8 @@ final class TaskDownload {
         this.cancelled = cancelled;
     }
 
-    /** Leaves the result in the directory. */
-    void run() throws IOException {
+    /** Returns why it failed; an empty text if it is complete. */
+    String run() throws IOException {
         directory.create();
         String step = "upload";
         try {
@@ -72,10 +72,10 @@ final class TaskDownload {
                 step = "input " + source.getDirectory();
                 input(source);
             }
-            Files.writeString(directory.result(), "");
+            return "";
         } catch (IOException | SurestateException | TimeoutException | IllegalArgumentException failed) {
             DurableFiles.removeTree(directory.files());
-            Files.writeString(directory.result(), step + " not staged: " + failed.getMessage());
+            return step + " not staged: " + failed.getMessage();
         }
     }
 

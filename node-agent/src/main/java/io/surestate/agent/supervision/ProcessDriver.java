@@ -4,7 +4,6 @@ import io.surestate.agent.cgroup.ControlGroup;
 import io.surestate.agent.checkpoint.CheckpointDirectory;
 import io.surestate.agent.checkpoint.CheckpointPreflight;
 import io.surestate.agent.checkpoint.CheckpointWatch;
-import io.surestate.agent.driver.DownloadService;
 import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.driver.TaskDriver;
 import io.surestate.agent.host.Scripts;
@@ -17,11 +16,12 @@ import io.surestate.agent.launch.TaskStart;
 import io.surestate.agent.oci.ImageException;
 import io.surestate.agent.proc.ProcessScans;
 import io.surestate.agent.proc.ProcessTable;
-import io.surestate.agent.segment.NetworkSegments;
+import io.surestate.agent.stage.Prestart;
+import io.surestate.agent.stage.StageException;
 import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.DesiredTask;
+import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.SecretValues;
-import io.surestate.api.v1.Segment;
 import io.surestate.api.v1.TaskState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -51,8 +51,6 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
     private final TaskRetention retention;
     private final Spawner spawner;
     private final TaskStart starts;
-    private final DownloadService downloads;
-    private final NetworkSegments segments;
     private final TreeMap<String, ProcessTask> tasks = new TreeMap<>();
     /** Tasks that a worker is preparing and that are not forgotten. */
     private final Set<String> preparing = ConcurrentHashMap.newKeySet();
@@ -76,19 +74,16 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
      * @param workers do what may take long
      */
     public ProcessDriver(DriverSettings settings, ProcessScans scans, Workers workers) {
-        this(settings, scans, workers, UnaryOperator.identity(), DownloadService.NONE);
+        this(settings, scans, workers, UnaryOperator.identity(), Prestart.of(List.of()));
     }
 
-    /** As above, with a meter that adds to the tasks what they have used, and what stages their files. */
+    /** As above, with a meter that adds to the tasks what they have used, and with the prestart steps of their stages. */
     public ProcessDriver(
             DriverSettings settings,
             ProcessScans scans,
             Workers workers,
             UnaryOperator<List<KnownTask>> measured,
-            DownloadService staging) {
-        this.downloads = settings.containers()
-                .map(containers -> containers.pulls().and(staging))
-                .orElse(staging);
+            Prestart prestart) {
         this.measured = measured;
         this.settings = settings;
         this.scans = scans;
@@ -107,15 +102,12 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        this.segments = new NetworkSegments(settings.segments(), workers.files());
-        this.starts = new TaskStart(settings, segments, spawner, mpiLauncher);
+        this.starts = new TaskStart(settings, prestart, spawner, mpiLauncher);
         this.retention = new TaskRetention(settings.tasksDir(), settings.retention());
         for (ProcessTask task : new Recovery(settings, table, workers.files()).recover()) {
             tasks.put(task.directory().id(), task);
-            segments.adopt(task.known().desired());
         }
         Set<String> known = Set.copyOf(tasks.keySet());
-        settings.secrets().sweep(known);
         workers.housekeeping().execute(() -> {
             settings.isolation().sweep(known);
             retention.sweep();
@@ -143,7 +135,7 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
                 ProcessTask.Origin.journalled(directory, settings.incarnation(), settings.stopGrace()));
         tasks.put(id, fresh);
         if (!task.getStartError().isEmpty()) {
-            fresh.launchFailed(task.getStartError(), false);
+            fresh.launchFailed(task.getStartError(), task.getStartErrorCode());
             return;
         }
         try {
@@ -170,12 +162,14 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
                 }
                 starts.launch(task, directory, checkpoints);
                 fresh.prepared();
+            } catch (StageException e) {
+                fresh.launchFailed(explain(e.failure()), e.code());
             } catch (IOException | RuntimeException e) {
-                fresh.launchFailed(explain(e), e instanceof TaskDeniedException);
+                fresh.launchFailed(explain(e), codeOf(e));
             } finally {
                 queuedBytes.addAndGet(-bytes);
                 if (!preparing.remove(id)) {
-                    // Its secrets and rules may have been written after its cleanup.
+                    // Its cgroup may have been created after its cleanup.
                     cleanUp(id);
                 }
             }
@@ -183,18 +177,15 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
     }
 
     @Override
-    public DownloadService downloads() {
-        return downloads;
-    }
-
-    @Override
-    public void setSegments(List<Segment> desired) {
-        segments.update(desired);
-    }
-
-    @Override
     public boolean acceptsStarts() {
         return queuedBytes.get() < QUEUED_BYTES_MAX;
+    }
+
+    private static EndCode codeOf(Exception e) {
+        if (e instanceof TaskDeniedException) {
+            return EndCode.END_CODE_DENIED;
+        }
+        return e instanceof ImageException ? EndCode.END_CODE_IMAGE_FAILED : EndCode.END_CODE_LAUNCH_FAILED;
     }
 
     /** Of what only the name says what it is, with its name. */
@@ -249,9 +240,8 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
         }
     }
 
-    /** Deletes the logs and files that have become too old, and checks the network rules. On the housekeeping thread. */
+    /** Deletes the logs and files that have become too old. On the housekeeping thread. */
     public void expire(Instant now) {
-        segments.refresh();
         retention.expire(now);
     }
 
@@ -263,8 +253,6 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
         } catch (IOException e) {
             LOG.warn("Container of allocation {} not deleted: {}", allocationId, e.toString());
         }
-        settings.secrets().remove(allocationId);
-        segments.remove(allocationId);
         settings.isolation().group(allocationId).ifPresent(ControlGroup::remove);
     }
 

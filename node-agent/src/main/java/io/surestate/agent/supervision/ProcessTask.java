@@ -4,6 +4,7 @@ import io.surestate.agent.cgroup.ControlGroup;
 import io.surestate.agent.checkpoint.CheckpointSignal;
 import io.surestate.agent.checkpoint.CheckpointWatch;
 import io.surestate.agent.driver.KnownTask;
+import io.surestate.agent.driver.TaskStates;
 import io.surestate.agent.launch.Exit;
 import io.surestate.agent.launch.LaunchRecord;
 import io.surestate.agent.launch.StopGrace;
@@ -11,9 +12,9 @@ import io.surestate.agent.launch.TaskDirectory;
 import io.surestate.agent.proc.ProcessId;
 import io.surestate.agent.proc.ProcessScans;
 import io.surestate.agent.proc.ProcessTable;
-import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.DesiredTask;
+import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.TaskReport;
 import io.surestate.api.v1.TaskState;
 import io.surestate.api.v1.TaskUsage;
@@ -75,7 +76,7 @@ final class ProcessTask {
     private long retireGraceMillis = -1;
 
     private volatile boolean prepared;
-    private volatile boolean denied;
+    private volatile EndCode launchFailureCode = EndCode.END_CODE_LAUNCH_FAILED;
     private volatile String launchFailure = "";
 
     /**
@@ -111,11 +112,8 @@ final class ProcessTask {
         this.oom = new OomWatch(group, desired.getAllocation().getClaim().getMemoryBytes());
         this.claim = origin.claim().map(Path::toFile);
         this.signal = CheckpointSignal.of(desired);
-        this.report = TaskReport.newBuilder()
-                .setAllocationId(desired.getAllocation().getId())
-                .setEpoch(desired.getAllocation().getEpoch())
-                .setTask(desired.getAllocation().getTask())
-                .setState(origin.journalled() ? TaskState.TASK_STATE_STARTING : TaskState.TASK_STATE_RUNNING)
+        this.report = TaskStates.report(
+                        desired, origin.journalled() ? TaskState.TASK_STATE_STARTING : TaskState.TASK_STATE_RUNNING)
                 .build();
     }
 
@@ -133,7 +131,10 @@ final class ProcessTask {
 
     /** Nothing of it runs or ever will. */
     void end(TaskState state, String reason) {
-        report = report.toBuilder().setState(state).setReason(cut(reason)).build();
+        report = report.toBuilder()
+                .setState(state)
+                .setReason(TaskStates.cut(reason))
+                .build();
     }
 
     /** Preparation is done and the launch requested; may be called from any thread. */
@@ -142,8 +143,10 @@ final class ProcessTask {
     }
 
     /** It could not be launched; may be called from any thread. */
-    void launchFailed(String reason, boolean denied) {
-        this.denied = denied;
+    void launchFailed(String reason, EndCode code) {
+        if (code != EndCode.END_CODE_UNSPECIFIED) {
+            launchFailureCode = code;
+        }
         launchFailure = reason;
     }
 
@@ -289,7 +292,10 @@ final class ProcessTask {
         Optional<String> failure =
                 launchFailure.isEmpty() ? unprepared(nowMillis) : Optional.of("cannot be started: " + launchFailure);
         if (failure.isPresent() && directory.winClaim(origin.incarnation())) {
-            report = report.toBuilder().setDenied(denied).build();
+            report = report.toBuilder()
+                    .setDenied(launchFailureCode == EndCode.END_CODE_DENIED)
+                    .setEndCode(launchFailureCode)
+                    .build();
             end(TaskState.TASK_STATE_FAILED, failure.get());
             return true;
         }
@@ -449,9 +455,5 @@ final class ProcessTask {
     private String explain(Exit exit) {
         return new FailureReason(desired.getGroup(), directory, record).of(exit)
                 + (exit.signal() == KILL ? oom.detail() : "");
-    }
-
-    private static String cut(String reason) {
-        return reason.length() <= ApiLimits.REASON_CHARS_MAX ? reason : reason.substring(0, ApiLimits.REASON_CHARS_MAX);
     }
 }

@@ -7,6 +7,7 @@ import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.driver.Tasks;
 import io.surestate.agent.fake.SimulatedDriver;
 import io.surestate.agent.fake.TaskScript;
+import io.surestate.agent.stage.TaskRunner;
 import io.surestate.agent.watchdog.GuardedTask;
 import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.AgentMessage;
@@ -60,7 +61,13 @@ class AgentCoreTest {
         return new AgentCore(
                 identity,
                 new AgentCore.Parts(
-                        link, driver, watchdog, outputs::add, () -> snapshot, () -> telemetry, new Random(1)),
+                        link,
+                        new TaskRunner(driver, List.of()),
+                        watchdog,
+                        outputs::add,
+                        () -> snapshot,
+                        () -> telemetry,
+                        new Random(1)),
                 0);
     }
 

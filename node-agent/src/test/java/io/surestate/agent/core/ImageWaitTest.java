@@ -2,13 +2,18 @@ package io.surestate.agent.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.surestate.agent.driver.DownloadService;
-import io.surestate.agent.driver.TaskDriver;
+import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.driver.Tasks;
 import io.surestate.agent.fake.SimulatedDriver;
 import io.surestate.agent.fake.TaskScript;
+import io.surestate.agent.stage.Peers;
+import io.surestate.agent.stage.Preparation;
+import io.surestate.agent.stage.Release;
+import io.surestate.agent.stage.TaskRunner;
+import io.surestate.agent.stage.TaskStage;
 import io.surestate.api.v1.DesiredState;
 import io.surestate.api.v1.DesiredTask;
+import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.HeartbeatAck;
 import io.surestate.api.v1.ImageResolution;
 import io.surestate.api.v1.NodeSpec;
@@ -18,7 +23,6 @@ import io.surestate.api.v1.StatusReport;
 import io.surestate.api.v1.TaskReport;
 import io.surestate.api.v1.TaskState;
 import io.surestate.api.v1.Welcome;
-import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -37,20 +41,27 @@ class ImageWaitTest {
     private boolean ready;
     private long now = 1_000_000;
 
-    private final DownloadService images = new DownloadService() {
+    private final TaskStage images = new TaskStage() {
         @Override
-        public boolean isReady(DesiredTask task) {
-            return ready;
+        public String name() {
+            return "image";
         }
 
         @Override
-        public void retain(Set<String> allocationIds) {
-            retained = allocationIds;
+        public EndCode failureCode() {
+            return EndCode.END_CODE_IMAGE_FAILED;
         }
 
         @Override
-        public List<ImageResolution> resolutions() {
-            return retained.isEmpty() ? List.of() : List.of(RESOLVED);
+        public Preparation prepare(DesiredTask task) {
+            retained = Set.of(task.getAllocation().getId());
+            return ready ? Preparation.READY : new Preparation.Waiting("the pull");
+        }
+
+        @Override
+        public Release release(KnownTask ended, Peers peers) {
+            retained = Set.of();
+            return Release.done(ended);
         }
     };
 
@@ -58,16 +69,14 @@ class ImageWaitTest {
             new AgentIdentity("c", "n", "id", "boot", "inc", "v"),
             new AgentCore.Parts(
                     link,
-                    (TaskDriver) Proxy.newProxyInstance(
-                            getClass().getClassLoader(),
-                            new Class<?>[] {TaskDriver.class},
-                            (proxy, method, arguments) ->
-                                    method.getName().equals("downloads") ? images : method.invoke(tasks, arguments)),
+                    new TaskRunner(tasks, List.of(images)),
                     new FakeWatchdog(),
                     request -> {},
                     () -> NodeSnapshot.of(NodeSpec.getDefaultInstance()),
                     Optional::empty,
-                    new Random(1)),
+                    new Random(1),
+                    NodeHealthService.NONE,
+                    () -> retained.isEmpty() ? List.of() : List.of(RESOLVED)),
             0);
 
     private void receive(ServerMessage.Builder message) {

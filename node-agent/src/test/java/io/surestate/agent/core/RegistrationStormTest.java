@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.surestate.agent.core.AgentLink.Events;
 import io.surestate.agent.fake.SimulatedDriver;
 import io.surestate.agent.fake.TaskScript;
+import io.surestate.agent.stage.TaskRunner;
 import io.surestate.api.v1.AgentMessage;
 import io.surestate.api.v1.HeartbeatAck;
 import io.surestate.api.v1.NodeSpec;
@@ -88,7 +89,7 @@ class RegistrationStormTest {
                 new AgentIdentity("c", "n" + number, "id" + number, "boot", "inc", "v"),
                 new AgentCore.Parts(
                         new Link(),
-                        new SimulatedDriver(task -> new TaskScript.Run(0, 0, 0)),
+                        new TaskRunner(new SimulatedDriver(task -> new TaskScript.Run(0, 0, 0)), List.of()),
                         new FakeWatchdog(),
                         request -> {},
                         () -> snapshot,

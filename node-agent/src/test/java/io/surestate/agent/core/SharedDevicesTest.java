@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.surestate.agent.driver.Tasks;
 import io.surestate.agent.fake.SimulatedDriver;
 import io.surestate.agent.fake.TaskScript;
+import io.surestate.agent.stage.TaskRunner;
 import io.surestate.api.v1.DesiredState;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.DevicePeer;
@@ -17,7 +18,8 @@ class SharedDevicesTest {
     private int firstExitCode;
     private final SimulatedDriver driver = new SimulatedDriver(
             task -> isFirst(task) ? new TaskScript.Run(100, firstExitCode, 50) : new TaskScript.Run(10_000, 0, 50));
-    private Reconciler reconciler = new Reconciler(driver);
+    private TaskRunner runner = new TaskRunner(driver, List.of());
+    private Reconciler reconciler = new Reconciler(runner);
 
     private static boolean isFirst(DesiredTask task) {
         return task.getAllocation().getTask().getIndex() == 0;
@@ -39,9 +41,11 @@ class SharedDevicesTest {
     }
 
     private List<String> at(long millis, DesiredTask... tasks) {
-        driver.poll(millis);
+        runner.poll(millis);
         reconciler.reconcile(
-                DesiredState.newBuilder().addAllTasks(List.of(tasks)).build(), task -> true, id -> {});
+                DesiredState.newBuilder().addAllTasks(List.of(tasks)).build(),
+                new Reconciler.StartGate(true, task -> true),
+                id -> {});
         return states();
     }
 
@@ -55,7 +59,8 @@ class SharedDevicesTest {
     void successWaitsForPeersAlsoAfterAnAgentRestart() {
         at(0, peer(0), peer(1));
         assertThat(at(100, peer(0), peer(1))).containsExactly("RUNNING", "RUNNING");
-        reconciler = new Reconciler(driver);
+        runner = new TaskRunner(driver, List.of());
+        reconciler = new Reconciler(runner);
         assertThat(states()).containsExactly("RUNNING", "RUNNING");
         assertThat(at(10_000, peer(0), peer(1))).containsExactly("SUCCEEDED", "SUCCEEDED");
     }
@@ -64,9 +69,9 @@ class SharedDevicesTest {
     void successWaitsForAPeerThatHasNotStarted() {
         reconciler.reconcile(
                 DesiredState.newBuilder().addTasks(peer(0)).addTasks(peer(1)).build(),
-                SharedDevicesTest::isFirst,
+                new Reconciler.StartGate(true, SharedDevicesTest::isFirst),
                 id -> {});
-        driver.poll(100);
+        runner.poll(100);
         assertThat(states()).containsExactly("RUNNING");
         assertThat(at(100, peer(0), peer(1).toBuilder().setStop(true).build()))
                 .containsExactly("SUCCEEDED", "CANCELLED");

@@ -6,7 +6,9 @@ import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.driver.Tasks;
 import io.surestate.agent.fake.SimulatedDriver;
 import io.surestate.agent.fake.TaskScript;
+import io.surestate.agent.stage.TaskRunner;
 import io.surestate.api.v1.DesiredTask;
+import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.RepairOrder;
 import io.surestate.api.v1.TaskState;
@@ -37,6 +39,8 @@ class NodeHooksTest {
     Path dir;
 
     private NodeHooks hooks;
+    private TaskRunner runner;
+    private List<DesiredTask> wanted = List.of();
     private long now;
 
     /** Logs its call, and fails while a file named like it exists. */
@@ -60,16 +64,25 @@ class NodeHooksTest {
                         host,
                         Optional.of(hook("prolog")),
                         Optional.of(hook("epilog")),
-                        new JobFacts(NodeSpec::getDefaultInstance, task -> Optional.empty())),
-                tasks);
+                        new JobFacts(NodeSpec::getDefaultInstance, task -> Optional.empty())));
+        runner = new TaskRunner(tasks, List.of(hooks.stage()));
+        runner.recover();
         hooks.featureLevel(level);
     }
 
     private void poll() {
         for (int i = 0; i < 3; i++) {
-            hooks.poll(++now);
-            hooks.driver().poll(now);
+            hooks.poll(++now, () -> runner.tasks().stream().allMatch(KnownTask::ended));
+            runner.poll(now);
+            wanted.stream().filter(this::waits).forEach(task -> runner.start(task, any -> true));
         }
+    }
+
+    private boolean waits(DesiredTask task) {
+        return runner.tasks().stream()
+                .filter(known ->
+                        known.allocationId().equals(task.getAllocation().getId()))
+                .allMatch(KnownTask::waits);
     }
 
     private void runHooks() {
@@ -81,29 +94,24 @@ class NodeHooksTest {
     }
 
     private List<TaskState> states() {
-        return hooks.driver().tasks().stream()
-                .map(task -> task.report().getState())
-                .toList();
+        return runner.tasks().stream().map(task -> task.report().getState()).toList();
     }
 
     @Test
     void aJobHasOnePrologAndItsTasksEndOnlyAfterItsEpilogEvenAcrossARestart() throws IOException {
         startAgent("b", 8);
-        List<DesiredTask> job = List.of(Tasks.shell(1, "long"), Tasks.shell(2, "fail"));
-        job.forEach(hooks.driver()::start);
+        wanted = List.of(Tasks.shell(1, "long"), Tasks.shell(2, "fail"));
         poll();
-        job.forEach(hooks.driver()::start);
         assertThat(tasks.tasks()).isEmpty();
-        runHooks();
-        job.forEach(hooks.driver()::start);
+        work.remove().run();
         poll();
         poll();
         assertThat(tasks.tasks()).hasSize(2).allMatch(KnownTask::ended);
-        assertThat(hooks.driver().tasks()).noneMatch(KnownTask::ended);
+        assertThat(runner.tasks()).noneMatch(KnownTask::ended);
 
         startAgent("b", 8);
         Files.createFile(dir.resolve("epilog"));
-        assertThat(hooks.driver().tasks()).noneMatch(KnownTask::ended);
+        assertThat(runner.tasks()).noneMatch(KnownTask::ended);
         runHooks();
 
         assertThat(states()).containsExactly(TaskState.TASK_STATE_FAILED, TaskState.TASK_STATE_CANCELLED);
@@ -116,11 +124,12 @@ class NodeHooksTest {
     void aFailedPrologLosesTheTaskOnlyIfTheServersCordonTheNode(int level, TaskState end) throws IOException {
         startAgent("b", level);
         Files.createFile(dir.resolve("prolog"));
-        hooks.driver().start(Tasks.shell(1, "long"));
+        wanted = List.of(Tasks.shell(1, "long"));
         runHooks();
 
         assertThat(states()).containsExactly(end);
-        assertThat(tasks.tasks()).isEmpty();
+        assertThat(runner.tasks().get(0).report().getEndCode()).isEqualTo(EndCode.END_CODE_PROLOG_FAILED);
+        assertThat(runner.tasks().get(0).report().getPid()).isZero();
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.agent.device.DeviceWatch;
 import io.surestate.agent.device.FakeTools;
+import io.surestate.agent.stage.Preparation;
 import io.surestate.api.PowerDraw;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.DesiredState;
@@ -96,21 +97,20 @@ class PowerEnforcerTest {
         return task;
     }
 
-    private DesiredState desire(DesiredTask.Builder... tasks) {
+    private void desire(DesiredTask.Builder... tasks) {
         DesiredState desired = DesiredState.newBuilder()
                 .addAllTasks(Stream.of(tasks).map(DesiredTask.Builder::build).toList())
                 .build();
         enforcer.follow(desired);
         millis.addAndGet(5_000);
         enforcer.sync();
-        return enforcer.follow(desired);
     }
 
     @Test
     void aTaskStartsOnlyUnderItsCapAndTheLimitsReturnAfterIt() throws IOException {
-        assertThat(enforcer.isReady(task(1, 150).build())).isFalse();
+        assertThat(enforcer.prepare(task(1, 150).build())).isInstanceOf(Preparation.Waiting.class);
         desire(task(1, 150));
-        assertThat(enforcer.isReady(task(1, 150).build())).isTrue();
+        assertThat(enforcer.prepare(task(1, 150).build())).isEqualTo(Preparation.READY);
         assertThat(read("watts")).isEqualTo(150);
         assertThat(enforcer.enforced()).extracting(EnforcedCap::getRevision).containsExactly(150L);
         desire();
@@ -179,9 +179,11 @@ class PowerEnforcerTest {
     @CsvSource({"denied, Insufficient Permissions", "deaf, is 300 after it was set to 150", "broken, exit code 9"})
     void aCapThatDoesNotHoldFailsTheStartAndIsNotConfirmed(String fault, String error) throws IOException {
         write(fault, "");
-        DesiredTask task = desire(task(1, 150)).getTasks(0);
-        assertThat(task.getStartError()).contains(error);
-        assertThat(enforcer.isReady(task)).isTrue();
+        desire(task(1, 150));
+        assertThat(enforcer.prepare(task(1, 150).build()))
+                .isInstanceOfSatisfying(
+                        Preparation.Failed.class,
+                        failed -> assertThat(failed.reason()).contains(error));
         assertThat(enforcer.enforced()).isEmpty();
     }
 

@@ -7,12 +7,16 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import io.surestate.agent.driver.Tasks;
+import io.surestate.agent.fake.SimulatedDriver;
+import io.surestate.agent.fake.TaskScript;
 import io.surestate.agent.host.Tools;
 import io.surestate.agent.oci.ImageCache;
 import io.surestate.agent.oci.ImageException;
 import io.surestate.agent.oci.ImageUnpacker;
 import io.surestate.agent.oci.Layouts;
 import io.surestate.agent.oci.RootFs;
+import io.surestate.agent.stage.Preparation;
+import io.surestate.agent.stage.TaskRunner;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.SecretValues;
 import io.surestate.daemon.Program;
@@ -159,7 +163,7 @@ class ImagePullsTest {
                                 .filter(found -> found.getAllocationId()
                                         .equals(task.getAllocation().getId()))
                                 .forEach(found -> task.addImages(found.getImage()));
-                        all &= pulls.isReady(task.build());
+                        all &= !(pulls.prepare(task.build()) instanceof Preparation.Waiting);
                     }
                     return all;
                 });
@@ -167,7 +171,17 @@ class ImagePullsTest {
 
     private RootFs pulled(DesiredTask.Builder task) throws ImageException {
         awaitReady(task);
+        if (pulls.prepare(task.build()) instanceof Preparation.Failed failed) {
+            throw new ImageException(failed.reason());
+        }
         return pulls.require(task.getAllocation().getId(), task.getGroup().getImage());
+    }
+
+    private void release(int number) {
+        TaskRunner runner = new TaskRunner(new SimulatedDriver(task -> new TaskScript.Run(0, 0, 0)), List.of(pulls));
+        runner.start(Tasks.shell(number, "true"), task -> false);
+        runner.stop("a-" + number, 0);
+        runner.poll(0);
     }
 
     private void refused(DesiredTask.Builder task, String reason) {
@@ -316,14 +330,14 @@ class ImagePullsTest {
         try (FaultyRegistry faulty = new FaultyRegistry(directory.resolve("layout-1"), digest, tls)) {
             faulty.fault = FaultyRegistry.Fault.STALLED_LAYER;
             configure(List.of("*"), Map.of(), List.of(faulty.host()), Duration.ofHours(1), 1 << 30);
-            assertThat(pulls.isReady(task(1, faulty.host() + "/x@" + digest).build()))
-                    .isFalse();
+            assertThat(pulls.prepare(task(1, faulty.host() + "/x@" + digest).build()))
+                    .isInstanceOf(Preparation.Waiting.class);
             await().atMost(Duration.ofMinutes(2)).untilAsserted(() -> {
                 pulls.maintain();
                 assertThat(pulls.report().getPulls(0).getDoneBytes()).isBetween(900_000L, 1_100_000L);
             });
             assertThat(pulls.report().getPulls(0).getTotalBytes()).isBetween(2_000_000L, 2_100_000L);
-            pulls.retain(Set.of());
+            release(1);
             await().atMost(Duration.ofMinutes(2)).until(() -> inCache().isEmpty());
         }
     }
@@ -347,7 +361,7 @@ class ImagePullsTest {
         for (String size : List.of("1m", "3m")) {
             new Program("mount", bounds).execute(List.of("-t", "tmpfs", "-o", "size=" + size, "tmpfs", cache));
             try {
-                pulls.retain(Set.of());
+                release(1);
                 refused(task(1, registry.host() + "/full:1"), "o space left on device");
                 assertThat(inCache()).isEmpty();
             } finally {
@@ -369,8 +383,8 @@ class ImagePullsTest {
         try (FaultyRegistry faulty = new FaultyRegistry(directory.resolve("layout-1"), digest, tls)) {
             faulty.fault = FaultyRegistry.Fault.STALLED_LAYER;
             configure(List.of("*"), Map.of(), List.of(faulty.host()), Duration.ofHours(1), 1 << 30);
-            assertThat(pulls.isReady(task(1, faulty.host() + "/x@" + digest).build()))
-                    .isFalse();
+            assertThat(pulls.prepare(task(1, faulty.host() + "/x@" + digest).build()))
+                    .isInstanceOf(Preparation.Waiting.class);
             await().atMost(Duration.ofMinutes(2)).untilAsserted(() -> {
                 pulls.maintain();
                 assertThat(pulls.report().getPulls(0).getDoneBytes()).isPositive();
@@ -393,7 +407,7 @@ class ImagePullsTest {
         RootFs first = pulled(task(1, registry.host() + "/evicted:1"));
         RootFs second = pulled(task(2, registry.host() + "/evicted:2"));
         assertThat(inCache()).hasSize(2);
-        pulls.retain(Set.of("a-1"));
+        release(2);
         pulls.maintain();
         assertThat(first.directory()).exists();
         assertThat(second.directory()).doesNotExist();

@@ -15,6 +15,7 @@ import io.surestate.agent.oci.AllowedDirectories;
 import io.surestate.agent.oci.ContainerOptions;
 import io.surestate.agent.proc.ProcessScans;
 import io.surestate.agent.proc.ProcessTable;
+import io.surestate.agent.stage.TaskRunner;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceShare;
@@ -55,6 +56,7 @@ class ContainerRuntimeTest {
     Path root;
 
     private ProcessDriver driver;
+    private TaskRunner runner;
 
     @BeforeEach
     void open() throws IOException {
@@ -64,7 +66,7 @@ class ContainerRuntimeTest {
         Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwxr-xr-x"));
         AllowedDirectories all = new AllowedDirectories(List.of(Path.of("/")));
         String nodeId = UUID.randomUUID().toString();
-        driver = new ProcessDriver(
+        StagedDriver staged = StagedDriver.start(
                 RealProcesses.settings(
                         root,
                         nodeId,
@@ -75,6 +77,8 @@ class ContainerRuntimeTest {
                         Optional.empty()),
                 new ProcessScans(new ProcessTable(Path.of("/proc")), System::nanoTime),
                 new ProcessDriver.Workers(Runnable::run, Runnable::run, Runnable::run));
+        driver = staged.driver();
+        runner = staged.runner();
     }
 
     @AfterEach
@@ -90,7 +94,7 @@ class ContainerRuntimeTest {
 
     private void await(BooleanSupplier condition) {
         RealProcesses.await("the task", () -> {
-            driver.poll(RealProcesses.nowMillis());
+            runner.poll(RealProcesses.nowMillis());
             return condition.getAsBoolean();
         });
     }
@@ -99,7 +103,7 @@ class ContainerRuntimeTest {
         DesiredTask.Builder task = Tasks.shell(1, script).toBuilder();
         task.getGroupBuilder().setImage("/");
         change.accept(task);
-        driver.start(task.build());
+        runner.start(task.build(), any -> true);
     }
 
     private TaskReport run(String script, Consumer<DesiredTask.Builder> change) {

@@ -6,6 +6,7 @@ import io.surestate.agent.launch.LaunchRecord;
 import io.surestate.agent.launch.TaskDirectory;
 import io.surestate.agent.proc.ProcessScans;
 import io.surestate.agent.proc.ProcessTable;
+import io.surestate.agent.stage.TaskRunner;
 import io.surestate.api.v1.TaskReport;
 import io.surestate.api.v1.TaskState;
 import java.io.IOException;
@@ -23,7 +24,7 @@ final class RealDriver implements AutoCloseable {
     private final String nodeId = UUID.randomUUID().toString();
     private final ProcessScans scans = new ProcessScans(new ProcessTable(Path.of("/proc")), System::nanoTime);
     private final BiFunction<String, String, DriverSettings> settings;
-    private ProcessDriver driver;
+    private StagedDriver staged;
 
     RealDriver(Path root) {
         this(root, (node, incarnation) -> RealProcesses.settings(root, node, incarnation));
@@ -33,11 +34,11 @@ final class RealDriver implements AutoCloseable {
     RealDriver(Path root, BiFunction<String, String, DriverSettings> settings) {
         this.settings = settings;
         this.root = root;
-        this.driver = start("one", new ProcessDriver.Workers(Runnable::run, Runnable::run, Runnable::run));
+        this.staged = start("one", new ProcessDriver.Workers(Runnable::run, Runnable::run, Runnable::run));
     }
 
-    private ProcessDriver start(String incarnation, ProcessDriver.Workers workers) {
-        return new ProcessDriver(settings.apply(nodeId, incarnation), scans, workers);
+    private StagedDriver start(String incarnation, ProcessDriver.Workers workers) {
+        return StagedDriver.start(settings.apply(nodeId, incarnation), scans, workers);
     }
 
     /** The agent ends, and another one starts. */
@@ -46,12 +47,16 @@ final class RealDriver implements AutoCloseable {
     }
 
     void restart(String incarnation, ProcessDriver.Workers workers) {
-        driver.close();
-        driver = start(incarnation, workers);
+        driver().close();
+        staged = start(incarnation, workers);
     }
 
     ProcessDriver driver() {
-        return driver;
+        return staged.driver();
+    }
+
+    TaskRunner runner() {
+        return staged.runner();
     }
 
     String nodeId() {
@@ -61,8 +66,8 @@ final class RealDriver implements AutoCloseable {
     /** Polls until it holds. */
     void await(Predicate<TaskDriver> condition) {
         RealProcesses.await("a state of the driver", () -> {
-            driver.poll(RealProcesses.nowMillis());
-            return condition.test(driver);
+            runner().poll(RealProcesses.nowMillis());
+            return condition.test(driver());
         });
     }
 
@@ -71,7 +76,7 @@ final class RealDriver implements AutoCloseable {
     }
 
     TaskReport report(String allocationId) {
-        return driver.tasks().stream()
+        return driver().tasks().stream()
                 .filter(task -> task.allocationId().equals(allocationId))
                 .findFirst()
                 .orElseThrow()
@@ -107,9 +112,9 @@ final class RealDriver implements AutoCloseable {
     @Override
     public void close() {
         await(d -> d.tasks().stream().noneMatch(task -> task.report().getState() == TaskState.TASK_STATE_STARTING));
-        driver.tasks().forEach(task -> driver.stop(task.allocationId(), 0));
+        driver().tasks().forEach(task -> driver().stop(task.allocationId(), 0));
         await(d -> d.tasks().stream().allMatch(task -> task.ended()));
-        driver.close();
+        driver().close();
         // Launchers still write into the directory that is about to be removed.
         RealProcesses.await("no process left", () -> processes().isEmpty());
     }

@@ -98,9 +98,11 @@ class SecretsTest {
     }
 
     private Path start(String principal) {
-        real.driver()
-                .start(task(principal, SHOW + "; echo ready; exec sleep 600", ByteString.copyFromUtf8(VALUE))
-                        .build());
+        real.runner()
+                .start(
+                        task(principal, SHOW + "; echo ready; exec sleep 600", ByteString.copyFromUtf8(VALUE))
+                                .build(),
+                        any -> true);
         real.await(driver ->
                 driver.tasks().get(0).ended() || real.output("a-1", "stdout").endsWith("ready\n"));
         List<String> lines = real.output("a-1", "stdout").lines().toList();
@@ -119,7 +121,7 @@ class SecretsTest {
         assertThat(Files.readString(directory.journal())).doesNotContain("s3cr3t");
         assertThat(Journal.read(directory).orElseThrow().task().getSecretsList())
                 .isEmpty();
-        Path stray = settings.secrets().open("a-9").privateDirectory();
+        Path stray = new SecretStore(real.nodeId()).open("a-9").privateDirectory();
 
         real.restart("two");
 
@@ -144,7 +146,7 @@ class SecretsTest {
                 .setPrincipal("bob")
                 .setTenant("u");
         other.getAllocationBuilder().getTaskBuilder().setJobUid("other");
-        real.driver().start(other.build());
+        real.runner().start(other.build(), any -> true);
         real.awaitState("a-2", TaskState.TASK_STATE_FAILED);
         assertThat(real.output("a-2", "stderr")).contains("No such file");
     }
@@ -170,7 +172,7 @@ class SecretsTest {
     void aTaskThatIsForgottenBeforeItIsPreparedLeavesNoValues() throws IOException {
         List<Runnable> late = new ArrayList<>();
         real.restart("two", new ProcessDriver.Workers(late::add, late::add, Runnable::run));
-        real.driver().start(task("", "true", ByteString.copyFromUtf8(VALUE)).build());
+        real.runner().start(task("", "true", ByteString.copyFromUtf8(VALUE)).build(), any -> true);
         real.driver().stop("a-1", 0);
         real.awaitState("a-1", TaskState.TASK_STATE_CANCELLED);
         real.driver().forget("a-1");
@@ -183,8 +185,8 @@ class SecretsTest {
 
     @Test
     void binaryValueIsNoVariable() {
-        real.driver()
-                .start(task("", "true", ByteString.copyFromUtf8("s3cr3t\0")).build());
+        real.runner()
+                .start(task("", "true", ByteString.copyFromUtf8("s3cr3t\0")).build(), any -> true);
         real.awaitState("a-1", TaskState.TASK_STATE_FAILED);
         assertThat(real.report("a-1").getReason())
                 .contains("secret s: key value is binary")

@@ -2,12 +2,12 @@ package io.surestate.testkit.sim;
 
 import io.surestate.agent.core.AgentCore;
 import io.surestate.agent.core.AgentIdentity;
-import io.surestate.agent.core.NodeHealthService;
 import io.surestate.agent.core.NodeSnapshot;
 import io.surestate.agent.core.TelemetrySample;
 import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.driver.TaskStates;
 import io.surestate.agent.fake.SimulatedPower;
+import io.surestate.agent.stage.TaskRunner;
 import io.surestate.agent.watchdog.GuardedTask;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.Telemetry;
@@ -144,6 +144,7 @@ final class SimNode {
                 SimWorld.CLUSTER, name, "id-" + name, bootId(now), "agent-" + machine + "-" + agents, "0");
         NodeSnapshot picture = NodeSnapshot.of(hardware.spec());
         long firstOpenMillis = bootMillis() + random(500);
+        SimPower power = new SimPower(new SimulatedPower(), world.invariants().budgets());
         agent = Optional.of(new SimAgent(
                 this,
                 world,
@@ -151,18 +152,16 @@ final class SimNode {
                         identity,
                         new AgentCore.Parts(
                                 link,
-                                now.driver,
+                                new TaskRunner(now.driver, List.of(power)),
                                 now.watchdog,
                                 request -> {},
                                 () -> picture,
                                 () -> world.settings().budgets()
                                         ? Optional.of(new TelemetrySample(
-                                                1 + bootMillis() / 1_000, Telemetry.getDefaultInstance()))
+                                                        1 + bootMillis() / 1_000, Telemetry.getDefaultInstance())
+                                                .withCaps(power.enforced()))
                                         : Optional.empty(),
-                                new Random(world.random().nextLong()),
-                                NodeHealthService.NONE,
-                                new SimPower(
-                                        new SimulatedPower(), world.invariants().budgets())),
+                                new Random(world.random().nextLong())),
                         firstOpenMillis)));
     }
 

@@ -1,6 +1,6 @@
 package io.surestate.testkit.sim;
 
-import io.surestate.agent.core.PowerService;
+import io.surestate.agent.core.PowerCaps;
 import io.surestate.agent.fake.SimulatedPower;
 import io.surestate.api.v1.DesiredState;
 import io.surestate.api.v1.EnforcedCap;
@@ -8,11 +8,11 @@ import io.surestate.testkit.check.BudgetRules;
 import java.util.List;
 
 /** A simulated agent's caps, as the invariants see them. */
-record SimPower(SimulatedPower devices, BudgetRules rules) implements PowerService {
+record SimPower(SimulatedPower devices, BudgetRules rules) implements PowerCaps {
     @Override
-    public DesiredState follow(DesiredState desired) {
+    public void follow(DesiredState desired) {
         rules.agentFollows(desired);
-        return devices.follow(desired);
+        devices.follow(desired);
     }
 
     @Override

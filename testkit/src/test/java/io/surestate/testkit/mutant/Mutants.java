@@ -100,10 +100,7 @@ final class Mutants {
                 new Mutant(
                         "an agent starts tasks without a lease",
                         1,
-                        List.of(agent(
-                                "AgentCore",
-                                "if (!lease.valid(nowMillis)) {\n            return false;",
-                                "if (nowMillis < 0) {\n            return false;"))),
+                        List.of(agent("AgentCore", "StartGate(lease.valid(nowMillis),", "StartGate(true,"))),
                 new Mutant(
                         "a leader begins before it has applied what was committed",
                         29,

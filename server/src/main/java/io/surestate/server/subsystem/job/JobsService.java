@@ -86,6 +86,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
     private final JobLists lists;
     private final JobSubmissions submissions;
     private final PullProgress pulls;
+    private final StageWaits stages;
     private final RemoteJobs remote;
 
     public JobsService(
@@ -99,6 +100,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
             ApiContext api) {
         this.remote = new RemoteJobs(regions);
         this.pulls = new PullProgress(telemetry::pulls);
+        this.stages = new StageWaits(telemetry::waits);
         this.submissions = submissions;
 
         this.mutations = mutations;
@@ -322,9 +324,10 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                         ? GateReason.of(view.state(), found.job())
                         : Optional.empty();
                 gate.ifPresent(reply::setPendingReason);
-                if (leader.leading() && PullProgress.concerns(reply)) {
+                if (leader.leading() && StageWaits.concerns(reply)) {
                     pulls.addTo(reply);
-                } else if (PullProgress.concerns(reply) && canForward(request)) {
+                    stages.addTo(reply);
+                } else if (StageWaits.concerns(reply) && canForward(request)) {
                     return leader.unary(JobsGrpc.getGetJobMethod(), request);
                 }
                 return waits && gate.isEmpty()

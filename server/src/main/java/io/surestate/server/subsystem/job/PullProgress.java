@@ -2,7 +2,6 @@ package io.surestate.server.subsystem.job;
 
 import io.surestate.api.ImageReference;
 import io.surestate.api.v1.GetJobResponse;
-import io.surestate.api.v1.GetJobResponseOrBuilder;
 import io.surestate.api.v1.ImagePull;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskOrBuilder;
@@ -15,13 +14,6 @@ import java.util.function.Function;
 /** Shows how far the nodes of a job's tasks are with their images. Only the leader knows that. */
 record PullProgress(Function<String, List<ImagePull>> pullsOfNode) {
     private static final long MEBIBYTE = 1 << 20;
-
-    /** Whether a task may be waiting for an image. */
-    static boolean concerns(GetJobResponseOrBuilder reply) {
-        return reply.getTasksList().stream().anyMatch(PullProgress::waits)
-                && reply.getJob().getSpec().getGroupsList().stream()
-                        .anyMatch(group -> !ImageReference.of(group).isEmpty());
-    }
 
     private static boolean waits(TaskOrBuilder task) {
         return task.getState() == TaskState.TASK_STATE_ALLOCATED;

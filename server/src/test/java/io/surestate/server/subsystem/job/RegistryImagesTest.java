@@ -203,7 +203,7 @@ class RegistryImagesTest {
                 .orElseThrow();
         GetJobResponse.Builder reply =
                 GetJobResponse.newBuilder().setJob(job.job()).addAllTasks(job.tasks());
-        assertThat(PullProgress.concerns(reply)).isTrue();
+        assertThat(StageWaits.concerns(reply)).isTrue();
         new PullProgress(hub.telemetry()::pulls).addTo(reply);
         assertThat(reply.getTasks(0).getReason()).isEqualTo("pulling " + COMPLETE + ": 3 of 9 MiB");
     }

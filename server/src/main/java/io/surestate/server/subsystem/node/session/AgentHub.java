@@ -297,13 +297,14 @@ public final class AgentHub implements Controller {
         }
         AgentSession session = found.get();
         heard(session.node());
+        try {
+            NodeAdmission.check(heartbeat);
+        } catch (Refused refused) {
+            drop(session, refused);
+            return;
+        }
+        telemetry.waitsHeard(session.node(), heartbeat.getWaitsList());
         if (heartbeat.hasTelemetry()) {
-            try {
-                NodeAdmission.check(heartbeat);
-            } catch (Refused refused) {
-                drop(session, refused);
-                return;
-            }
             telemetry.heard(session.node(), heartbeat.getTelemetry(), heartbeat.getUsageList());
             telemetry.capsHeard(session.node(), heartbeat.getCapsList());
             telemetry.imagesHeard(session.node(), heartbeat.getImages());

@@ -29,6 +29,7 @@ import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NumaNode;
 import io.surestate.api.v1.PcieSwitch;
 import io.surestate.api.v1.PrologResult;
+import io.surestate.api.v1.StageWait;
 import io.surestate.api.v1.StatusReport;
 import io.surestate.api.v1.TaskReport;
 import io.surestate.api.v1.TaskUsage;
@@ -101,6 +102,12 @@ final class NodeAdmission {
     }
 
     static void check(Heartbeat heartbeat) {
+        range("waits", heartbeat.getWaitsCount(), AgentLimits.LISTED_TASKS_MAX);
+        for (StageWait wait : heartbeat.getWaitsList()) {
+            length("waits.allocationId", wait.getAllocationId());
+            token("waits.stage", wait.getStage());
+            length("waits.message", wait.getMessage());
+        }
         range("caps", heartbeat.getCapsCount(), AgentLimits.LISTED_TASKS_MAX);
         heartbeat.getCapsList().forEach(cap -> length("caps.allocationId", cap.getAllocationId()));
         range("usage", heartbeat.getUsageCount(), AgentLimits.LISTED_TASKS_MAX);

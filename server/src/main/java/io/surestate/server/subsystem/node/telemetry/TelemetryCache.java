@@ -5,6 +5,7 @@ import io.surestate.api.v1.ImagePull;
 import io.surestate.api.v1.LiveUsage;
 import io.surestate.api.v1.NodeImages;
 import io.surestate.api.v1.NodeTelemetry;
+import io.surestate.api.v1.StageWait;
 import io.surestate.api.v1.Telemetry;
 import io.surestate.scheduler.rule.Rule;
 import io.surestate.scheduler.view.NodeSignals;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -27,6 +29,9 @@ import java.util.stream.Stream;
  */
 public final class TelemetryCache implements NodeSignals {
     private final ConcurrentSkipListMap<String, ObservedNode> byNode = new ConcurrentSkipListMap<>();
+    /** By node; only of those that have any. */
+    private final Map<String, List<StageWait>> waits = new ConcurrentHashMap<>();
+
     private final Uplinks uplinks = new Uplinks();
     private final LongSupplier monotonicNanos;
 
@@ -58,6 +63,19 @@ public final class TelemetryCache implements NodeSignals {
         return observed == null ? OptionalLong.empty() : observed.enforcedCap(allocationId, monotonicNanos.getAsLong());
     }
 
+    /** Replaces the tasks that wait in a stage on a node. */
+    public void waitsHeard(String node, List<StageWait> reported) {
+        if (reported.isEmpty()) {
+            waits.remove(node);
+        } else {
+            waits.put(node, reported);
+        }
+    }
+
+    public List<StageWait> waits(String node) {
+        return waits.getOrDefault(node, List.of());
+    }
+
     /** The pulls in progress on a node. */
     public List<ImagePull> pulls(String node) {
         return Optional.ofNullable(byNode.get(node))
@@ -80,10 +98,12 @@ public final class TelemetryCache implements NodeSignals {
 
     public void forget() {
         byNode.clear();
+        waits.clear();
     }
 
     public void forget(String node) {
         byNode.remove(node);
+        waits.remove(node);
     }
 
     /** The newest of a node, without its devices, as a decision keeps it; the default instance = unknown. */

@@ -8,6 +8,8 @@ import io.surestate.agent.driver.Tasks;
 import io.surestate.agent.fake.SimulatedDriver;
 import io.surestate.agent.fake.TaskScript;
 import io.surestate.agent.host.DurableFiles;
+import io.surestate.agent.stage.Launch;
+import io.surestate.agent.stage.TaskRunner;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.FabricPoolType;
 import io.surestate.api.v1.NodeSpec;
@@ -34,7 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real scripts, whose fabric is a directory, around simulated tasks. Hooks run only when the test lets them. */
-class PoolHooksTest {
+class AttachStageTest {
     private final Queue<Runnable> work = new ArrayDeque<>();
     private final List<DesiredTask> launches = new ArrayList<>();
     private final SimulatedDriver tasks = new SimulatedDriver(task -> {
@@ -45,7 +47,8 @@ class PoolHooksTest {
     @TempDir
     Path dir;
 
-    private PoolHooks hooks;
+    private AttachStage stage;
+    private TaskRunner runner;
     private long now;
 
     private static DesiredTask pooled() {
@@ -76,24 +79,24 @@ class PoolHooksTest {
                 """.formatted(dir));
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
         Hook hook = new Hook(script, Duration.ofMinutes(2));
-        hooks = new PoolHooks(
-                tasks,
-                new PoolScripts(
-                        new HookHost("n", "boot", dir.resolve("journal"), work::add),
-                        Optional.of(new PoolScripts.Hooks(hook, hook)).filter(any -> configured),
-                        new JobFacts(NodeSpec::getDefaultInstance, task -> Optional.empty())));
+        stage = new AttachStage(new PoolScripts(
+                new HookHost("n", "boot", dir.resolve("journal"), work::add),
+                Optional.of(new PoolScripts.Hooks(hook, hook)).filter(any -> configured),
+                new JobFacts(NodeSpec::getDefaultInstance, task -> Optional.empty())));
+        runner = new TaskRunner(tasks, List.of(stage));
+        runner.recover();
     }
 
     /** What the reconciler, the agent thread or a hook thread would do next. */
     private void step() {
         if (!work.isEmpty()) {
             work.remove().run();
-        } else if (hooks.tasks().stream().allMatch(KnownTask::awaitsStart)) {
-            hooks.start(pooled());
+        } else if (runner.tasks().stream().allMatch(KnownTask::waits)) {
+            runner.start(pooled(), any -> true);
         } else {
-            hooks.poll(++now);
+            runner.poll(++now);
         }
-        if (hooks.tasks().stream().anyMatch(KnownTask::ended)) {
+        if (runner.tasks().stream().anyMatch(KnownTask::ended)) {
             assertThat(lines("fabric")).as("attached although reported ended").isEmpty();
         }
     }
@@ -113,7 +116,7 @@ class PoolHooksTest {
     }
 
     private TaskReport report() {
-        return hooks.tasks().get(0).report();
+        return runner.tasks().get(0).report();
     }
 
     @Test
@@ -130,23 +133,25 @@ class PoolHooksTest {
                         "SURESTATE_POOLED_MEMORY_NUMA_NODE=2",
                         "SURESTATE_POOLED_STORAGE_PATH=/mnt/a",
                         "SURESTATE_POOLED_STORAGE_BYTES=9");
-        assertThat(launches.get(0).getGroup().getMounts(0).getSource()).isEqualTo("/mnt/a");
+        Launch launch = new Launch(launches.get(0), dir);
+        stage.prestart(launch);
+        assertThat(launch.volumes()).containsExactly(Path.of("/mnt/a"));
         assertThat(lines("calls"))
                 .containsExactly("attach-a-1-memory", "attach-a-1-storage", "detach-a-1-storage", "detach-a-1-memory");
         assertThat(lines("input").get(0)).contains("\"attached\":{\"numaNode\":2}", "\"pool\":\"cxl\"", "\"bytes\":7");
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 4, 5, 9, 10, 11, 12, 13, 14})
+    @ValueSource(ints = {2, 3, 4, 5, 8, 9, 10, 11, 12, 13, 14})
     void aCrashAfterAnyStepLeaksNothingAndRepeatsNothing(int stepsBefore) throws IOException {
         startAgent(true);
         steps(stepsBefore);
         startAgent(true);
         steps(30);
 
-        assertThat(hooks.tasks()).hasSize(1).allMatch(KnownTask::ended);
+        assertThat(runner.tasks()).hasSize(1).allMatch(KnownTask::ended);
         assertThat(lines("calls")).hasSize(4).doesNotHaveDuplicates();
-        hooks.forget("a-1");
+        runner.forget("a-1");
         work.forEach(Runnable::run);
         assertThat(lines("journal")).isEmpty();
     }
@@ -191,8 +196,8 @@ class PoolHooksTest {
     void aStopDuringTheAttachWaitsForItAndDetaches() throws IOException {
         startAgent(true);
         step();
-        hooks.stop("a-1", 0);
-        hooks.poll(++now);
+        runner.stop("a-1", 0);
+        runner.poll(++now);
         assertThat(report().getState()).isEqualTo(TaskState.TASK_STATE_STOPPING);
         steps(10);
 
@@ -205,9 +210,9 @@ class PoolHooksTest {
         Path fails = Files.createFile(dir.resolve("detach-nvme-fails"));
         startAgent(true);
         steps(30);
-        hooks.forget("a-1");
+        runner.forget("a-1");
         assertThat(report().getState()).isEqualTo(TaskState.TASK_STATE_RUNNING);
-        assertThat(hooks.problem()).isEqualTo("allocation a-1, pool nvme: exit code 1: busy");
+        assertThat(stage.problem()).isEqualTo("allocation a-1, pool nvme: exit code 1: busy");
         for (int calls : List.of(5, 5, 6)) {
             now += 1_000;
             steps(5);
@@ -216,12 +221,12 @@ class PoolHooksTest {
 
         startAgent(false);
         steps(5);
-        assertThat(hooks.problem()).contains("hooks.detach: not configured");
+        assertThat(stage.problem()).contains("hooks.detach: not configured");
         Files.delete(fails);
         startAgent(true);
         steps(5);
         assertThat(report().getState()).isEqualTo(TaskState.TASK_STATE_SUCCEEDED);
-        assertThat(hooks.problem()).isEmpty();
+        assertThat(stage.problem()).isEmpty();
     }
 
     @Test

@@ -1,0 +1,78 @@
+package io.surestate.agent;
+
+import static io.surestate.agent.AgentConfig.set;
+
+import com.google.protobuf.ByteString;
+import io.surestate.agent.core.AgentCore;
+import io.surestate.agent.core.BootClock;
+import io.surestate.agent.core.NodeSnapshot;
+import io.surestate.agent.fake.FakeNodes;
+import io.surestate.agent.fake.FakeTelemetry;
+import io.surestate.agent.fake.SimulatedDriver;
+import io.surestate.agent.fake.SimulatedPower;
+import io.surestate.agent.fake.TaskScript;
+import io.surestate.agent.net.GrpcAgentLink;
+import io.surestate.agent.net.ProcUptime;
+import io.surestate.agent.output.OutputStreams;
+import io.surestate.agent.output.SimulatedStreams;
+import io.surestate.agent.stage.TaskRunner;
+import io.surestate.client.ClusterClient;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+
+/** Wires an agent process that simulates many nodes. */
+final class FakeNodesAssembly {
+    private static final int STREAMS_PER_CONNECTION = 250;
+    private static final long START_SPREAD_MILLIS = 2_000;
+
+    private FakeNodesAssembly() {}
+
+    /** The process, not started yet. */
+    static AgentProcess of(AgentConfig config, DataDir dataDir, RandomGenerator random) throws IOException {
+        AgentContext agent = AgentContext.of(config, dataDir, random, 1);
+        FakeNodes.Count count = FakeNodes.Count.parse(set(config.fakeNodes()));
+        String prefix = dataDir.nodeId(random).substring(0, 24);
+        BootClock clock = monotonicClock();
+        List<ClusterClient> clients = new ArrayList<>(List.of(agent.newClient()));
+        OutputStreams output =
+                new OutputStreams(clients.get(0), agent.threads().output(), id -> agent.data("no-output"), id -> false);
+        List<AgentCore> cores = new ArrayList<>();
+        for (int number = 0; number < count.nodes(); number++) {
+            if (number % STREAMS_PER_CONNECTION == 0) {
+                clients.add(agent.newClient());
+            }
+            ClusterClient client = clients.get(clients.size() - 1);
+            int fake = number;
+            NodeSnapshot snapshot = NodeSnapshot.of(FakeNodes.spec(number, count.devices()));
+            SimulatedDriver driver = new SimulatedDriver(TaskScript.fromEnvironment());
+            SimulatedPower power = new SimulatedPower();
+            cores.add(new AgentCore(
+                    agent.newIdentity(FakeNodes.name(number), prefix + String.format("%08x", number), ByteString.EMPTY),
+                    new AgentCore.Parts(
+                            new GrpcAgentLink(client, agent.threads().agent(), clock),
+                            new TaskRunner(driver, List.of(power)),
+                            FakeNodes.watchdog(),
+                            new SimulatedStreams(output, client),
+                            () -> snapshot,
+                            () -> Optional.of(FakeTelemetry.of(fake, count.devices(), clock.nowMillis())
+                                    .with(driver.usage())
+                                    .withCaps(power.enforced())),
+                            random),
+                    clock.nowMillis() + random.nextLong(START_SPREAD_MILLIS)));
+        }
+        AgentProcess process = new AgentProcess(agent.threads(), clock, cores, () -> {}, output, List.copyOf(clients));
+        process.switchBy(agent.data("power"));
+        return process;
+    }
+
+    /** No watchdog shares their clock, and thousands of nodes would spend most of their time reading /proc/uptime. */
+    private static BootClock monotonicClock() {
+        long offsetMillis =
+                new ProcUptime(AgentContext.PROC).nowMillis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+        return () -> offsetMillis + TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    }
+}

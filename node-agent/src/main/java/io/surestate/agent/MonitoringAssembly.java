@@ -1,0 +1,140 @@
+package io.surestate.agent;
+
+import static io.surestate.agent.AgentConfig.set;
+
+import io.surestate.agent.checkpoint.CheckpointMounts;
+import io.surestate.agent.core.TelemetrySample;
+import io.surestate.agent.device.DeviceSource;
+import io.surestate.agent.device.DeviceWatch;
+import io.surestate.agent.device.MpsDaemon;
+import io.surestate.agent.device.NvlinkWatch;
+import io.surestate.agent.device.PluginSource;
+import io.surestate.agent.device.VendorSources;
+import io.surestate.agent.device.XidLog;
+import io.surestate.agent.discovery.SysfsDevices;
+import io.surestate.agent.hooks.AttachJournal;
+import io.surestate.agent.launch.Containers;
+import io.surestate.agent.launch.DriverSettings;
+import io.surestate.agent.metrics.MetricsEndpoint;
+import io.surestate.agent.telemetry.CertificateCheck;
+import io.surestate.agent.telemetry.DiskSpaceCheck;
+import io.surestate.agent.telemetry.MachineTelemetry;
+import io.surestate.api.HostPort;
+import io.surestate.api.Names;
+import io.surestate.api.limits.AgentLimits;
+import io.surestate.api.v1.NodeSpec;
+import io.surestate.daemon.Program;
+import io.surestate.tls.TlsStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Wires what watches a real node: its devices, its conditions, its telemetry and its metrics endpoint. */
+final class MonitoringAssembly {
+    private static final long DISK_BYTES_MIN = 16L << 20;
+    private static final long TELEMETRY_MILLIS = 5_000;
+    private static final long NVLINK_POLL_MILLIS = 30_000;
+
+    private final AgentContext agent;
+    private final DeviceWatch devices;
+    private final NvlinkWatch nvlinks;
+
+    /** Discovers the hardware, and keeps polling it. */
+    MonitoringAssembly(
+            AgentContext agent, List<DeviceSource> sources, AttachJournal attached, Optional<Containers> containers)
+            throws IOException {
+        this.agent = agent;
+        this.devices = new DeviceWatch(
+                MachineSpec.discover(
+                        agent.config(), AgentContext.PROC, AgentContext.hostname(), agent.data("own-memory"), attached),
+                sources,
+                agent.data("devices"),
+                ReadinessAssembly.of(agent.config(), AgentContext.programBounds(agent.config()), containers));
+        this.nvlinks = new NvlinkWatch(agent.program("nvidia-smi"), System::nanoTime);
+        DevicePolling.start(devices, sources, agent.threads());
+    }
+
+    static List<DeviceSource> sources(AgentConfig config) {
+        Program.Bounds bounds = AgentContext.programBounds(config);
+        Path sysfs = Path.of(set(config.sysfsRoot()));
+        List<DeviceSource> sources =
+                new ArrayList<>(VendorSources.all(bounds, new SysfsDevices(AgentContext.PROC, sysfs)));
+        for (String plugin : set(set(config.discovery()).plugins())) {
+            Path path = Path.of(plugin);
+            sources.add(new PluginSource("plugin-" + path.getFileName(), path, bounds));
+        }
+        return sources;
+    }
+
+    DeviceWatch devices() {
+        return devices;
+    }
+
+    NodeSpec spec() {
+        return devices.snapshot().spec();
+    }
+
+    /** Starts the checks that raise node conditions. */
+    void watchConditions(DriverSettings settings) {
+        DiskSpaceCheck diskSpace = new DiskSpaceCheck(agent.dataDir().path(), DISK_BYTES_MIN);
+        watch(Names.DISK_CONDITION, diskSpace::shortage);
+        XidLog xids = new XidLog(agent.program("dmesg"));
+        agent.threads()
+                .repeat("kernel-log", () -> devices.setFaults(xids.faults(spec())), AgentLimits.DEVICE_LOOK_MILLIS);
+        poll("nvlink", () -> nvlinks.refresh(spec()), NVLINK_POLL_MILLIS);
+        CheckpointMounts mounts = CheckpointMounts.of(agent.dataDir().path());
+        poll("checkpoints", () -> mounts.problem(settings.checkpointDir()), AgentLimits.DEVICE_LOOK_MILLIS);
+        settings.mps().ifPresent(mps -> poll("mps", mps::problem, AgentLimits.DEVICE_LOOK_MILLIS));
+        agent.tls().ifPresent(store -> watch("certificate", () -> certificateProblem(store)));
+    }
+
+    /** Keeps a condition at the result of a quick check; an empty text clears it. */
+    void watch(String condition, Supplier<String> check) {
+        agent.threads()
+                .repeat(condition, () -> devices.setCondition(condition, check.get()), AgentLimits.DEVICE_LOOK_MILLIS);
+    }
+
+    /** The same for a check that may hang. */
+    private void poll(String condition, Supplier<String> check, long everyMillis) {
+        agent.threads().repeatPoll(condition, () -> devices.setCondition(condition, check.get()), everyMillis);
+    }
+
+    private static String certificateProblem(TlsStore store) {
+        return store.certificate()
+                .map(own -> store.reloadProblem()
+                        .orElseGet(() -> CertificateCheck.problem(
+                                own.getNotBefore().toInstant(),
+                                own.getNotAfter().toInstant(),
+                                Instant.now())))
+                .orElse("");
+    }
+
+    /** Starts sampling the machine, and returns where the newest sample is. */
+    Supplier<Optional<TelemetrySample>> telemetry(Optional<MpsDaemon> mps) {
+        MachineTelemetry machine = new MachineTelemetry(
+                System::nanoTime,
+                () -> nvlinks.with(mps.map(daemon -> daemon.annotate(devices.telemetry(), spec()))
+                        .orElseGet(devices::telemetry)),
+                agent.sysfs());
+        agent.threads().repeat("telemetry", machine::refresh, TELEMETRY_MILLIS);
+        return machine::newest;
+    }
+
+    /** A port that is taken must not cost the node its lease. */
+    Optional<MetricsEndpoint> serveMetrics() {
+        return HostPort.parse(set(agent.config().metrics())).flatMap(address -> {
+            try {
+                return Optional.of(
+                        new MetricsEndpoint(address, this::spec, devices::telemetry, AgentThreads.metrics()));
+            } catch (IOException cannotListen) {
+                devices.setCondition(
+                        "metrics", "cannot listen on " + agent.config().metrics() + ": " + cannotListen.getMessage());
+                return Optional.empty();
+            }
+        });
+    }
+}

@@ -1,0 +1,75 @@
+package io.surestate.agent.stage;
+
+import io.surestate.api.v1.DesiredTask;
+import io.surestate.api.v1.Mount;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** A task whose program is about to start, and what the stages add to it. Not thread-safe. */
+public final class Launch {
+    private final DesiredTask task;
+    private final Path workDirectory;
+    private final List<Path> volumes = new ArrayList<>();
+    private final List<Instruction> instructions = new ArrayList<>();
+    private final Map<Integer, Container> containers = new HashMap<>();
+
+    /** One instruction to {@code launcher.pl}. */
+    public record Instruction(String kind, String value) {}
+
+    /**
+     * What one container gets.
+     *
+     * @param configFile where its runtime configuration must be written, as it holds secrets; empty = in its bundle
+     */
+    public record Container(Map<String, String> variables, List<Mount> mounts, Optional<Path> configFile) {
+        static final Container PLAIN = new Container(Map.of(), List.of(), Optional.empty());
+    }
+
+    public Launch(DesiredTask task, Path workDirectory) {
+        this.task = task;
+        this.workDirectory = workDirectory;
+    }
+
+    public DesiredTask task() {
+        return task;
+    }
+
+    public String allocationId() {
+        return task.getAllocation().getId();
+    }
+
+    /** Belongs to the task's account. */
+    public Path workDirectory() {
+        return workDirectory;
+    }
+
+    /** Mounts a path of the node into the task's containers, at the same path, whatever {@code drivers.mounts} allows. */
+    public void addVolume(Path path) {
+        volumes.add(path);
+    }
+
+    public List<Path> volumes() {
+        return List.copyOf(volumes);
+    }
+
+    public void addInstruction(String kind, String value) {
+        instructions.add(new Instruction(kind, value));
+    }
+
+    public List<Instruction> instructions() {
+        return List.copyOf(instructions);
+    }
+
+    /** Sets what a container gets. The init containers count from 0, and the main one follows them. */
+    public void setContainer(int position, Container container) {
+        containers.put(position, container);
+    }
+
+    public Container container(int position) {
+        return containers.getOrDefault(position, Container.PLAIN);
+    }
+}
