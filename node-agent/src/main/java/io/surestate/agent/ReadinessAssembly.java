@@ -31,7 +31,7 @@ final class ReadinessAssembly {
                 () -> drivers.map(ContainerDrivers::nvidiaProblem).orElse(""));
         Readiness ascend = (devices, finding) -> Map.of(
                 DeviceCondition.ASCEND_DRIVER,
-                drivers.map(own -> own.ascendProblem(devices)).orElse(""));
+                () -> drivers.map(own -> own.ascendProblem(devices)).orElse(""));
         return VendorSources.readiness(nvidia.ignoring(ignored), ascend.ignoring(ignored));
     }
 }

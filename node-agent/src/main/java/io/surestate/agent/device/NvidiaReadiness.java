@@ -38,19 +38,19 @@ public final class NvidiaReadiness implements Readiness {
     }
 
     @Override
-    public Map<DeviceCondition, String> check(NodeSpec devices, DeviceSource.Finding finding) {
+    public Map<DeviceCondition, Supplier<String>> checks(NodeSpec devices, DeviceSource.Finding finding) {
         // Under WSL, for one, nvidia-smi lists GPUs that have none of the Linux driver's files.
         boolean driver = devices.getDevicesList().stream()
                 .anyMatch(gpu -> gpu.getFilesList().contains(UVM));
         if (!(finding instanceof DeviceSource.Found found)) {
-            return Map.of(DeviceCondition.NVIDIA_DRIVER, driver ? notListed(finding) : "");
+            return Map.of(DeviceCondition.NVIDIA_DRIVER, () -> driver ? notListed(finding) : "");
         }
         return Map.of(
-                DeviceCondition.NVIDIA_DRIVER, "",
-                DeviceCondition.NVLINK_FABRIC, fabric(found),
-                DeviceCondition.NVIDIA_UVM, driver ? uvm() : "",
-                DeviceCondition.IMEX, driver && devices.getDomainsCount() > 0 ? imex() : "",
-                DeviceCondition.CDI, driver ? containerProblem.get() : "");
+                DeviceCondition.NVIDIA_DRIVER, () -> "",
+                DeviceCondition.NVLINK_FABRIC, () -> fabric(found),
+                DeviceCondition.NVIDIA_UVM, () -> driver ? uvm() : "",
+                DeviceCondition.IMEX, () -> driver && devices.getDomainsCount() > 0 ? imex() : "",
+                DeviceCondition.CDI, () -> driver ? containerProblem.get() : "");
     }
 
     /** If the tool blames single GPUs, those are quarantined and the others work. */

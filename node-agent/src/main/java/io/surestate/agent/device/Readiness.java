@@ -5,22 +5,30 @@ import io.surestate.api.v1.NodeSpec;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /** Checks whether tasks could use the devices of one source. Called by one thread at a time; may block. */
 public interface Readiness {
     /**
-     * Returns the reason and remedy of each condition that it could check; an empty text means that it does not hold.
+     * Returns a check for each condition that it can check now. A check gives reason and remedy, or an empty text if the condition does not hold.
      *
      * @param devices those that the source has listed now, or else those known from before
      */
-    Map<DeviceCondition, String> check(NodeSpec devices, DeviceSource.Finding finding);
+    Map<DeviceCondition, Supplier<String>> checks(NodeSpec devices, DeviceSource.Finding finding);
 
-    /** The same without these conditions. */
+    /** Runs all checks. */
+    default Map<DeviceCondition, String> check(NodeSpec devices, DeviceSource.Finding finding) {
+        Map<DeviceCondition, String> problems = new TreeMap<>();
+        checks(devices, finding).forEach((condition, check) -> problems.put(condition, check.get()));
+        return problems;
+    }
+
+    /** The same without these conditions, whose checks never run. */
     default Readiness ignoring(Set<DeviceCondition> ignored) {
         return (devices, finding) -> {
-            Map<DeviceCondition, String> problems = new TreeMap<>(check(devices, finding));
-            problems.keySet().removeAll(ignored);
-            return problems;
+            Map<DeviceCondition, Supplier<String>> checks = new TreeMap<>(checks(devices, finding));
+            checks.keySet().removeAll(ignored);
+            return checks;
         };
     }
 }

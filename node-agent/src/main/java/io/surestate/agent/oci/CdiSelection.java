@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Chooses the entries of CDI specs that a task gets. Pure. */
+/** Chooses the entries of CDI specs that a task gets. */
 final class CdiSelection {
     private static final String NVIDIA_GPU = "nvidia.com/gpu";
 
@@ -45,6 +45,15 @@ final class CdiSelection {
                 .filter(entry ->
                         entry.kind().endsWith(NVIDIA_GPU) && entry.common().hasMounts())
                 .sorted(Comparator.comparing(entry -> entry.kind().equals(NVIDIA_MANAGEMENT)))
+                .toList();
+    }
+
+    /** The entries that bring NVIDIA's driver for their own GPU only, as some hand-written specs do. */
+    static List<CdiSpecs.Entry> withOwnNvidiaDriver(List<CdiSpecs.Entry> entries) {
+        return entries.stream()
+                .filter(entry ->
+                        entry.kind().endsWith(NVIDIA_GPU) && !entry.kind().equals(NVIDIA_MANAGEMENT))
+                .filter(entry -> entry.own().hasMounts())
                 .toList();
     }
 

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,7 +69,10 @@ public record ContainerDrivers(CdiSpecs cdi, Path root) {
     public String nvidiaProblem() {
         try {
             CdiSpecs.Content specs = cdi.read();
-            List<CdiSpecs.Entry> drivers = CdiSelection.withNvidiaDriver(specs.entries());
+            List<CdiSpecs.Entry> drivers = Stream.concat(
+                            CdiSelection.withNvidiaDriver(specs.entries()).stream(),
+                            CdiSelection.withOwnNvidiaDriver(specs.entries()).stream())
+                    .toList();
             if (drivers.isEmpty()) {
                 return "no CDI spec in " + cdi.directories() + " has NVIDIA's driver"
                         + specs.ignored().stream()

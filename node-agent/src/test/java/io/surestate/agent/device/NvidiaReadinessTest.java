@@ -144,6 +144,21 @@ class NvidiaReadinessTest {
     }
 
     @Test
+    void anIgnoredConditionRunsNoProgram() throws IOException {
+        Files.delete(root.resolve("dev/nvidia-uvm"));
+        FakeTools.write(root, "nvidia-modprobe", "touch " + root.resolve("ran"));
+        ignored = Set.of(DeviceCondition.NVIDIA_UVM);
+        startAgent();
+        assertThat(poll(1)).isEmpty();
+        assertThat(root.resolve("ran")).doesNotExist();
+
+        ignored = Set.of();
+        startAgent();
+        assertThat(poll(1)).containsOnlyKeys("nvidia-uvm");
+        assertThat(root.resolve("ran")).exists();
+    }
+
+    @Test
     void storedGpusAreWithheldUntilTheToolAnswers() {
         assertThat(poll(1)).isEmpty();
         startAgent();

@@ -44,6 +44,23 @@ class ContainerDriversTest {
     }
 
     @Test
+    void theDriverMayBeInTheEntryOfEachGpu() throws IOException {
+        Path library = Files.createFile(root.resolve("libcuda.so.570"));
+        Files.writeString(root.resolve("own.yaml"), """
+                kind: nvidia.com/gpu
+                devices:
+                - name: "0"
+                  containerEdits:
+                    deviceNodes: [{path: /dev/nvidia0}]
+                    mounts: [{hostPath: %s, containerPath: /usr/lib/libcuda.so.1}]
+                """.formatted(library));
+        assertThat(drivers().nvidiaProblem()).isEmpty();
+
+        Files.delete(library);
+        assertThat(drivers().nvidiaProblem()).contains("which is missing");
+    }
+
+    @Test
     void ascendNeedsItsLibrariesWhereTheKernelHasTheDriver() throws IOException {
         NodeSpec.Builder node = NodeSpec.newBuilder();
         node.addDevicesBuilder().setVendor("Huawei").addFiles("/dev/davinci0");
