@@ -16,6 +16,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,16 +28,19 @@ import org.slf4j.LoggerFactory;
 final class WebhookController implements Controller, ApplyListeners {
     static final long RECENT_MILLIS = 60_000;
     static final int ATTEMPTS_MAX = 8;
+    /** An event that is this old is given up, whatever its receiver has asked for. */
+    static final long AGE_MILLIS_MAX = 3_600_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(WebhookController.class);
     private static final int NOTED_MAX = 10_000;
     private static final int IN_FLIGHT_PER_ORIGIN_MAX = 8;
     private static final long SCAN_MILLIS = 100;
     private static final long FIRST_BACKOFF_MILLIS = 1_000;
+    private static final double JITTER = 0.2;
 
-    /** Posts a body; completes with the HTTP status. */
+    /** Posts a body; completes with the answer. */
     interface Sender {
-        CompletableFuture<Integer> post(URI url, String body);
+        CompletableFuture<Answer> post(URI url, String body);
     }
 
     private static final class Progress {
@@ -44,6 +49,7 @@ final class WebhookController implements Controller, ApplyListeners {
         final String origin;
         int attempts;
         long dueMillis;
+        boolean sending;
         boolean done;
 
         Progress(Delivery delivery, URI url) {
@@ -60,12 +66,22 @@ final class WebhookController implements Controller, ApplyListeners {
     private final Consumer<String> results;
     private final Map<String, Progress> noted = new LinkedHashMap<>();
     private final Map<String, Integer> inFlight = new HashMap<>();
+    /** When each rate-limited URL takes its next call. It gets one at a time, until it has no more waiting. */
+    private final Map<URI, Long> pausedUntil = new HashMap<>();
+
+    private final RandomGenerator random;
     private boolean leading;
     private long scannedMillis;
 
-    /** @param results told "delivered", "failed" or "dropped" once for each call */
+    /** @param results gets "delivered", "failed" or "dropped" once for each call */
     WebhookController(
-            String cluster, WebhookConfig config, LongSupplier wallMillis, Sender sender, Consumer<String> results) {
+            String cluster,
+            WebhookConfig config,
+            LongSupplier wallMillis,
+            Sender sender,
+            Consumer<String> results,
+            RandomGenerator random) {
+        this.random = random;
         this.cluster = cluster;
         this.config = config;
         this.wallMillis = wallMillis;
@@ -135,33 +151,59 @@ final class WebhookController implements Controller, ApplyListeners {
         scannedMillis = now;
         expire();
         Set<String> sequences = new HashSet<>();
-        for (Progress call : List.copyOf(noted.values())) {
-            if (!call.done
-                    && sequences.add(call.delivery.sequence())
-                    && call.dueMillis <= now
-                    && inFlight.getOrDefault(call.origin, 0) < IN_FLIGHT_PER_ORIGIN_MAX) {
-                call.dueMillis = Long.MAX_VALUE;
-                inFlight.merge(call.origin, 1, Integer::sum);
-                sender.post(call.url, call.delivery.body())
-                        .whenComplete((status, failure) -> answered(
-                                call,
-                                status == null ? 0 : status,
-                                failure == null ? "HTTP " + status : failure.toString()));
+        Set<URI> busy = new HashSet<>();
+        List<Progress> open = noted.values().stream().filter(call -> !call.done).toList();
+        open.stream().filter(call -> call.sending).forEach(call -> busy.add(call.url));
+        pausedUntil.keySet().retainAll(open.stream().map(call -> call.url).collect(Collectors.toSet()));
+        for (Progress call : open) {
+            if (!call.sending && now - call.delivery.timeMillis() >= AGE_MILLIS_MAX) {
+                fail(call, "not delivered within an hour");
+            } else if (sequences.add(call.delivery.sequence()) && isDue(call, now, busy)) {
+                busy.add(call.url);
+                send(call);
             }
         }
     }
 
-    /** @param status 0 = no answer */
-    private synchronized void answered(Progress call, int status, String description) {
+    private boolean isDue(Progress call, long now, Set<URI> busy) {
+        Long pause = pausedUntil.get(call.url);
+        return !call.sending
+                && call.dueMillis <= now
+                && (pause == null || (pause <= now && !busy.contains(call.url)))
+                && inFlight.getOrDefault(call.origin, 0) < IN_FLIGHT_PER_ORIGIN_MAX;
+    }
+
+    private void send(Progress call) {
+        call.sending = true;
+        inFlight.merge(call.origin, 1, Integer::sum);
+        sender.post(call.url, call.delivery.body())
+                .whenComplete((answer, failure) -> answered(
+                        call,
+                        answer == null ? Answer.NONE : answer,
+                        answer == null ? String.valueOf(failure) : "HTTP " + answer.status()));
+    }
+
+    private synchronized void answered(Progress call, Answer answer, String description) {
         inFlight.merge(call.origin, -1, Integer::sum);
-        boolean retryable = status == 0 || status == 408 || status == 429 || status >= 500;
-        call.dueMillis = wallMillis.getAsLong() + (FIRST_BACKOFF_MILLIS << call.attempts++);
-        call.done = !retryable || call.attempts == ATTEMPTS_MAX;
-        if (status / 100 == 2) {
-            results.accept("delivered");
-        } else if (call.done) {
-            results.accept("failed");
-            LOG.warn("Webhook failed: job={} origin={} {}", call.delivery.jobUid(), call.origin, description);
+        call.sending = false;
+        long now = wallMillis.getAsLong();
+        long backoff = FIRST_BACKOFF_MILLIS << call.attempts++;
+        long wait = Math.max(FIRST_BACKOFF_MILLIS, answer.retryAfterMillis(now).orElse(backoff));
+        call.dueMillis = now + wait + (long) (wait * JITTER * random.nextDouble());
+        if (answer.asksForPause()) {
+            pausedUntil.merge(call.url, call.dueMillis, Math::max);
         }
+        if (answer.isDelivered()) {
+            call.done = true;
+            results.accept("delivered");
+        } else if (!answer.isRetryable() || call.attempts == ATTEMPTS_MAX) {
+            fail(call, description);
+        }
+    }
+
+    private void fail(Progress call, String description) {
+        call.done = true;
+        results.accept("failed");
+        LOG.warn("Webhook failed: job={} origin={} {}", call.delivery.jobUid(), call.origin, description);
     }
 }

@@ -20,6 +20,7 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -52,12 +53,13 @@ public final class WebhookSubsystem implements Subsystem {
                 config,
                 server.controllers().clock()::wallMillis,
                 (url, body) -> CompletableFuture.completedFuture(url).thenComposeAsync(to -> post(to, body), starter),
-                result -> server.meters().counter(Metric.WEBHOOK_CALLS, result).run());
+                result -> server.meters().counter(Metric.WEBHOOK_CALLS, result).run(),
+                new SplittableRandom());
         listen.accept(controller);
         controllers = List.of(controller);
     }
 
-    private CompletableFuture<Integer> post(URI url, String body) {
+    private CompletableFuture<Answer> post(URI url, String body) {
         CompletableFuture<HttpResponse<Void>> call = http.get()
                 .sendAsync(
                         HttpRequest.newBuilder(url)
@@ -65,9 +67,11 @@ public final class WebhookSubsystem implements Subsystem {
                                 .POST(HttpRequest.BodyPublishers.ofString(body))
                                 .build(),
                         HttpResponse.BodyHandlers.discarding());
-        return call.thenApply(HttpResponse::statusCode)
+        return call.thenApply(response -> new Answer(
+                        response.statusCode(),
+                        response.headers().firstValue("Retry-After").orElse("")))
                 .orTimeout(TIME_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
-                .whenComplete((status, failure) -> call.cancel(true));
+                .whenComplete((answer, failure) -> call.cancel(true));
     }
 
     @Override

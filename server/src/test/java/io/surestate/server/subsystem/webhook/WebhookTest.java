@@ -8,7 +8,11 @@ import io.surestate.api.v1.NotifyOn;
 import java.net.URL;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,15 +25,17 @@ class WebhookTest {
     private final List<String> results = new ArrayList<>();
     private long now = 1_000_000;
     private int status = 200;
+    private Supplier<Answer> receiver = () -> new Answer(status, "");
     private final WebhookController controller = new WebhookController(
             "lab",
             config,
             () -> now,
             (url, body) -> {
                 bodies.add(body);
-                return CompletableFuture.completedFuture(status);
+                return CompletableFuture.completedFuture(receiver.get());
             },
-            results::add);
+            results::add,
+            new Random(1));
 
     private Job job(String uid, JobPhase phase, NotifyOn... events) {
         Job.Builder job = Job.newBuilder().setUid(uid).setName("train").setTenant("vision");
@@ -103,6 +109,48 @@ class WebhookTest {
         }
         assertThat(bodies).hasSize(2 + WebhookController.ATTEMPTS_MAX);
         assertThat(results).containsExactly("failed", "failed", "failed");
+    }
+
+    @Test
+    void aReceiverThatTakesOneCallASecondGetsThemAll() {
+        AtomicLong nextFree = new AtomicLong();
+        receiver = () -> {
+            boolean free = now >= nextFree.get();
+            nextFree.set(free ? now + 1_000 : nextFree.get());
+            return new Answer(free ? 200 : 429, "1");
+        };
+        controller.begin(1);
+        IntStream.range(0, 50)
+                .forEach(job -> controller.note(job(job + "-0", JobPhase.JOB_PHASE_FAILED, NotifyOn.NOTIFY_ON_END)));
+        for (int step = 0; step < 750; step++) {
+            now += 100;
+            controller.poll();
+        }
+        assertThat(results).hasSize(50).containsOnly("delivered");
+        assertThat(bodies).hasSizeLessThanOrEqualTo(100);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"100", " 100 ", "Thu, 01 Jan 1970 00:18:21 GMT"})
+    void waitsAsLongAsRetryAfterSaysAndLittleLonger(String header) {
+        receiver = () -> new Answer(503, header);
+        controller.begin(1);
+        controller.note(job("1-0", JobPhase.JOB_PHASE_FAILED, NotifyOn.NOTIFY_ON_END));
+        pass(100);
+        assertThat(bodies).hasSize(1);
+        receiver = () -> new Answer(200, "");
+        pass(22);
+        assertThat(results).containsExactly("delivered");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"999999999", "soon", "-1", "99999999999999999999"})
+    void noRetryAfterKeepsACallForEver(String header) {
+        receiver = () -> new Answer(429, header);
+        controller.begin(1);
+        controller.note(job("1-0", JobPhase.JOB_PHASE_FAILED, NotifyOn.NOTIFY_ON_END));
+        pass((int) (WebhookController.AGE_MILLIS_MAX / 1_000));
+        assertThat(results).containsExactly("failed");
     }
 
     @Test

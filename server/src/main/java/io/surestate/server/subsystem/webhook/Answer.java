@@ -1,0 +1,45 @@
+package io.surestate.server.subsystem.webhook;
+
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.util.OptionalLong;
+
+/**
+ * What a webhook's receiver has answered.
+ *
+ * @param status 0 = nothing
+ * @param retryAfter the value of that header; empty = none
+ */
+record Answer(int status, String retryAfter) {
+    static final Answer NONE = new Answer(0, "");
+
+    boolean isDelivered() {
+        return status / 100 == 2;
+    }
+
+    boolean isRetryable() {
+        return status == 0 || status == 408 || status == 429 || status >= 500;
+    }
+
+    /** Whether the receiver wants no call at all for a while. */
+    boolean asksForPause() {
+        return status == 429 || (isRetryable() && !retryAfter.isEmpty());
+    }
+
+    /** The wait that it asks for, given in seconds or as a date (RFC 9110, 10.2.3); empty if it names none. */
+    OptionalLong retryAfterMillis(long nowMillis) {
+        String text = retryAfter.strip();
+        if (text.matches("[0-9]{1,9}")) {
+            return OptionalLong.of(Long.parseLong(text) * 1_000);
+        }
+        try {
+            long until = ZonedDateTime.parse(text, DateTimeFormatter.RFC_1123_DATE_TIME)
+                    .toInstant()
+                    .toEpochMilli();
+            return OptionalLong.of(Math.max(0, until - nowMillis));
+        } catch (DateTimeParseException neither) {
+            return OptionalLong.empty();
+        }
+    }
+}
