@@ -41,6 +41,7 @@
 
     <archunit.version>1.5.0</archunit.version>
     <commons-compress.version>1.28.0</commons-compress.version>
+    <jgit.version>7.8.0.202609011348-r</jgit.version>
     <zstd-jni.version>1.5.7-28</zstd-jni.version>
     <commons-io.version>2.20.0</commons-io.version>
     <assertj.version>3.27.7</assertj.version>
@@ -112,6 +113,22 @@
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-compress</artifactId>
         <version>${commons-compress.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.eclipse.jgit</groupId>
+        <artifactId>org.eclipse.jgit</artifactId>
+        <version>${jgit.version}</version>
+        <exclusions>
+          <!-- Only its rules for .gitignore files are used. -->
+          <exclusion>
+            <groupId>com.googlecode.javaewah</groupId>
+            <artifactId>JavaEWAH</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>commons-codec</groupId>
+            <artifactId>commons-codec</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>com.github.luben</groupId>

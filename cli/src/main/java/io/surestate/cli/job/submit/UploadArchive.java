@@ -2,19 +2,18 @@ package io.surestate.cli.job.submit;
 
 import io.surestate.api.Names;
 import io.surestate.api.limits.StagingLimits;
+import io.surestate.cli.job.submit.UploadFiles.Entry;
 import io.surestate.manifest.Quantity;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.util.ArrayList;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
@@ -24,22 +23,17 @@ import org.apache.commons.compress.archivers.tar.TarConstants;
 final class UploadArchive {
     static final long BYTES_MAX = (long) StagingLimits.PARTS_MAX * StagingLimits.PART_BYTES - 1;
 
-    private static final Set<String> SKIPPED = Set.of(".git", ".hg", ".svn");
-    private static final int EXECUTABLE = 0755;
-    private static final int PLAIN = 0644;
-
-    private record Entry(Path file, String name, BasicFileAttributes attributes) {}
+    /** The agent must be able to fill and move a directory. */
+    private static final int OWNER_ALL = 0700;
 
     private UploadArchive() {}
 
     /** Writes a compressed tar archive of at most {@code bytesMax} bytes. Links are stored, not followed. */
-    static void write(Path directory, Path archive, long bytesMax, Consumer<String> warnings) throws IOException {
-        List<Entry> entries = new ArrayList<>();
-        collect(directory, "", entries);
+    static void write(List<Entry> entries, Path archive, long bytesMax, Consumer<String> warnings) throws IOException {
         long bytes =
                 entries.stream().mapToLong(entry -> entry.attributes().size()).sum();
         if (bytes > StagingLimits.UNPACKED_BYTES_MAX) {
-            throw tooLarge(Quantity.formatBytes(StagingLimits.UNPACKED_BYTES_MAX) + " of files");
+            throw UploadFiles.tooLarge(Quantity.formatBytes(StagingLimits.UNPACKED_BYTES_MAX) + " of files", entries);
         }
         try (OutputStream file = Files.newOutputStream(archive);
                 TarArchiveOutputStream tar =
@@ -48,32 +42,10 @@ final class UploadArchive {
             tar.setAddPaxHeadersForNonAsciiNames(true);
             for (Entry entry : entries) {
                 add(tar, entry, warnings);
-                requireSize(archive, bytesMax);
+                requireSize(archive, bytesMax, entries);
             }
         }
-        requireSize(archive, bytesMax);
-    }
-
-    private static void collect(Path directory, String prefix, List<Entry> entries) throws IOException {
-        List<Path> files;
-        try (Stream<Path> listed = Files.list(directory)) {
-            files = listed.filter(file -> !SKIPPED.contains(String.valueOf(file.getFileName())))
-                    .sorted()
-                    .toList();
-        }
-        for (Path file : files) {
-            if (entries.size() == StagingLimits.ENTRIES_MAX) {
-                throw tooLarge(StagingLimits.ENTRIES_MAX + " files");
-            }
-            Entry entry = new Entry(
-                    file,
-                    prefix + file.getFileName(),
-                    Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS));
-            entries.add(entry);
-            if (entry.attributes().isDirectory()) {
-                collect(file, entry.name() + "/", entries);
-            }
-        }
+        requireSize(archive, bytesMax, entries);
     }
 
     private static void add(TarArchiveOutputStream tar, Entry entry, Consumer<String> warnings) throws IOException {
@@ -85,7 +57,7 @@ final class UploadArchive {
         TarArchiveEntry header = attributes.isSymbolicLink()
                 ? new TarArchiveEntry(entry.name(), TarConstants.LF_SYMLINK)
                 : new TarArchiveEntry(entry.name() + (attributes.isDirectory() ? "/" : ""));
-        header.setMode(Files.isExecutable(entry.file()) ? EXECUTABLE : PLAIN);
+        header.setMode(mode(entry.attributes()));
         header.setModTime(attributes.lastModifiedTime().toMillis() / 1_000 * 1_000);
         header.setSize(attributes.isRegularFile() ? attributes.size() : 0);
         if (attributes.isSymbolicLink()) {
@@ -98,13 +70,16 @@ final class UploadArchive {
         tar.closeArchiveEntry();
     }
 
-    private static void requireSize(Path archive, long bytesMax) throws IOException {
+    private static void requireSize(Path archive, long bytesMax, List<Entry> entries) throws IOException {
         if (Files.size(archive) > bytesMax) {
-            throw tooLarge(Quantity.formatBytes(bytesMax + 1) + " after compression");
+            throw UploadFiles.tooLarge(Quantity.formatBytes(bytesMax + 1) + " after compression", entries);
         }
     }
 
-    private static IOException tooLarge(String limit) {
-        return new IOException("too large (expected: at most " + limit + "; keep data sets on shared storage)");
+    private static int mode(PosixFileAttributes attributes) {
+        String bits = PosixFilePermissions.toString(attributes.permissions())
+                .replaceAll("[rwx]", "1")
+                .replace('-', '0');
+        return Integer.parseInt(bits, 2) | (attributes.isDirectory() ? OWNER_ALL : 0);
     }
 }

@@ -20,10 +20,11 @@ import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** The option {@code --upload}. */
+/** The option {@code --upload}, and those that select its files. */
 final class UploadOption {
     private static final Duration PART_TIMEOUT = Duration.ofMinutes(2);
 
@@ -31,14 +32,28 @@ final class UploadOption {
             names = "--upload",
             paramLabel = "DIR",
             description =
-                    "Send this directory with the job; each task starts in a copy of it. At most 256Mi after compression; .git is left out.")
+                    "Send this directory with the job; each task starts in a copy of it. At most 256Mi after compression; .git and what its .gitignore files name are left out.")
     private Optional<Path> directory = Optional.empty();
+
+    @Option(
+            names = "--exclude",
+            paramLabel = "PATTERN",
+            description =
+                    "With --upload: also leave out these files, as a line of .gitignore does; !PATTERN sends ignored ones. Repeatable.")
+    private List<String> excluded = List.of();
+
+    @Option(names = "--no-gitignore", description = "With --upload: send the files that .gitignore names too.")
+    private boolean noGitignore;
 
     private Optional<String> digest = Optional.empty();
 
     /** Returns the job with the upload, which is sent once, and not for a job that is only checked. */
     Submission addTo(Submission submission, Session session, boolean checkOnly, Submitter submitter) {
         if (directory.isEmpty()) {
+            if (noGitignore || !excluded.isEmpty()) {
+                throw CliException.usage(
+                        "--exclude, --no-gitignore: without --upload (expected: --upload DIR beside them)");
+            }
             return submission;
         }
         Job.Builder job = submission.job().toBuilder();
@@ -49,15 +64,18 @@ final class UploadOption {
         return new Submission(job.build(), submission.defaultMemory());
     }
 
-    private static String packAndSend(
-            Path directory, Session session, String tenant, boolean checkOnly, Submitter submitter) {
+    private String packAndSend(Path directory, Session session, String tenant, boolean checkOnly, Submitter submitter) {
         if (directory.toString().isEmpty() || !Files.isDirectory(directory)) {
             throw Values.bad("--upload", directory.toString(), "a directory");
         }
         try {
             Path archive = Files.createTempFile("ssctl-upload", ".tar.gz");
             try {
-                UploadArchive.write(directory, archive, UploadArchive.BYTES_MAX, submitter::warn);
+                UploadArchive.write(
+                        new UploadFiles(!noGitignore, excluded).list(directory),
+                        archive,
+                        UploadArchive.BYTES_MAX,
+                        submitter::warn);
                 MessageDigest sha256 = Checksums.sha256();
                 try (InputStream in = new DigestInputStream(Files.newInputStream(archive), sha256)) {
                     in.transferTo(OutputStream.nullOutputStream());
