@@ -32,11 +32,16 @@ import java.util.List;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.zip.GZIPInputStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Fills the staging directory of one task. Single use; blocks. */
 final class TaskDownload {
     /** Long enough for an election, or for the restart of an agent that has an input. */
     private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    private static final int FETCH_ATTEMPTS_MAX = 8;
+    private static final Logger LOG = LoggerFactory.getLogger(TaskDownload.class);
 
     private final ClusterClient client;
     private final StagedAllocation allocation;
@@ -122,17 +127,9 @@ final class TaskDownload {
                 .setAllocation(allocation)
                 .setSource(source)
                 .build();
-        try (OutputStream out = Files.newOutputStream(archive);
-                AnswerStream<FetchFilesResponse> answers =
-                        client.stream(StagingGrpc.getFetchInputMethod(), request, PATIENCE)) {
-            long received = 0;
-            while (answers.hasNext(PATIENCE)) {
-                requireWanted();
-                ByteString data = answers.next().getData();
-                received += data.size();
-                requireWithinLimits(bytes + received, entries);
-                data.writeTo(out);
-            }
+        int attempt = 1;
+        while (!fetch(request, archive, attempt == FETCH_ATTEMPTS_MAX)) {
+            attempt++;
         }
         if (Files.size(archive) == 0) {
             throw new IOException(Names.message(
@@ -144,6 +141,38 @@ final class TaskDownload {
             unpack(in, directory.directory("inputs/" + source.getDirectory()));
         }
         Files.delete(archive);
+    }
+
+    /**
+     * Writes the archive of an input. Returns false if a server or agent failed during the transfer, which must then begin again. The
+     * client itself repeats a call that does not begin, with backoff.
+     */
+    private boolean fetch(FetchInputRequest request, Path archive, boolean lastAttempt)
+            throws IOException, TimeoutException {
+        long received = 0;
+        try (OutputStream out = Files.newOutputStream(archive);
+                AnswerStream<FetchFilesResponse> answers =
+                        client.stream(StagingGrpc.getFetchInputMethod(), request, PATIENCE)) {
+            while (answers.hasNext(PATIENCE)) {
+                requireWanted();
+                ByteString data = answers.next().getData();
+                received += data.size();
+                requireWithinLimits(bytes + received, entries);
+                data.writeTo(out);
+            }
+            return true;
+        } catch (SurestateException | TimeoutException broken) {
+            boolean refused = broken instanceof SurestateException failed
+                    && !failed.detail().getRetryable();
+            if (refused || received == 0 || lastAttempt) {
+                throw broken;
+            }
+            LOG.warn(
+                    "Transfer of an input interrupted, starting again: allocation={} {}",
+                    allocation.getId(),
+                    broken.getMessage());
+            return false;
+        }
     }
 
     private void unpack(InputStream tar, Path target) throws IOException {
