@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The unpacked images of a node, each in a directory of its own that appears atomically. Beyond the size limit, the least
+ * The unpacked images of a node, each in a directory of its own that appears atomically. Beyond the size limit, and when the disk is nearly full, the least
  * recently used are evicted, unless a task uses them. Thread-safe.
  */
 public final class ImageCache {
@@ -34,6 +34,9 @@ public final class ImageCache {
     /** Its age is that of the image's last use. */
     private static final String LAST_USE = "used";
 
+    private static final int RESERVE_DIVISOR = 20;
+    private static final long RESERVE_BYTES_MIN = 32L << 20;
+    private static final long RESERVE_BYTES_MAX = 10L << 30;
     private static final String SIZE = "size";
     private static final String INCOMPLETE = ".new";
 
@@ -142,13 +145,20 @@ public final class ImageCache {
         int count = homes.size();
         for (Path home : homes) {
             boolean full = total + neededBytes > bytesMax
-                    || neededBytes > directory.toFile().getUsableSpace()
+                    || neededBytes + reserveBytes() > directory.toFile().getUsableSpace()
                     || count > AgentLimits.IMAGES_PER_MESSAGE_MAX;
             if (full && remove(home)) {
                 total -= sizes.getOrDefault(home, 0L);
                 count--;
             }
         }
+    }
+
+    /** The space that tasks should find free on the disk. */
+    private long reserveBytes() {
+        return Math.max(
+                RESERVE_BYTES_MIN,
+                Math.min(RESERVE_BYTES_MAX, directory.toFile().getTotalSpace() / RESERVE_DIVISOR));
     }
 
     /** Removes what an earlier agent left incomplete. */

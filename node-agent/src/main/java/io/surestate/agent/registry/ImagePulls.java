@@ -75,6 +75,12 @@ public final class ImagePulls implements TaskStage {
             return root.isEmpty() && failure.isEmpty();
         }
 
+        String describe() {
+            return pull.filter(call -> call.progress().isQueued()).isPresent()
+                    ? "the pull of another image from " + image.registry()
+                    : "the pull of image " + image;
+        }
+
         void advance(DesiredTask task, String reference) throws ImageException {
             Optional<String> digest = Optional.of(image.digest())
                     .filter(given -> !given.isEmpty())
@@ -163,7 +169,7 @@ public final class ImagePulls implements TaskStage {
                 .or(() -> own.values().stream()
                         .filter(Need::waits)
                         .findFirst()
-                        .map(need -> new Preparation.Waiting("the pull of image " + need.image)))
+                        .map(need -> new Preparation.Waiting(need.describe())))
                 .orElse(Preparation.READY);
     }
 

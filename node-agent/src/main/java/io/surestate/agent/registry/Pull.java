@@ -14,6 +14,7 @@ final class Pull {
     private volatile long totalBytes;
     private volatile Optional<Path> downloadingTo = Optional.empty();
     private volatile boolean unpacking;
+    private volatile boolean queued;
     private final AtomicLong doneBytes = new AtomicLong();
     private Optional<Thread> downloader = Optional.empty();
     private long advancedNanos;
@@ -37,6 +38,15 @@ final class Pull {
             var unused = Thread.interrupted();
         }
         return stalled;
+    }
+
+    /** Sets whether it waits for another pull from the same registry. */
+    void setQueued(boolean waits) {
+        queued = waits;
+    }
+
+    boolean isQueued() {
+        return queued;
     }
 
     void unpacking() {

@@ -23,9 +23,9 @@ public record PullLeftovers(Path cache) {
         return Files.createTempFile(MEMORY, prefix(), "");
     }
 
-    /** Ends all transfers into the cache and deletes their credentials. Call it before the agent's first pull. */
+    /** Ends all lookups and transfers for the cache, and deletes their credentials. Call it before the agent's first pull. */
     public void remove() throws IOException {
-        ProcessHandle.allProcesses().filter(this::writesToCache).forEach(ProcessHandle::destroyForcibly);
+        ProcessHandle.allProcesses().filter(this::isOwnSkopeo).forEach(ProcessHandle::destroyForcibly);
         if (!Files.isDirectory(MEMORY)) {
             return;
         }
@@ -37,15 +37,19 @@ public record PullLeftovers(Path cache) {
         }
     }
 
-    /** The destination is skopeo's last argument. */
-    private boolean writesToCache(ProcessHandle process) {
+    /** The global option that makes a skopeo recognizable as this agent's. */
+    String marker() {
+        return "--tmpdir=" + cache;
+    }
+
+    /** That of an agent before 0.4.0 has no marker, but its destination is its last argument. */
+    private boolean isOwnSkopeo(ProcessHandle process) {
         ProcessHandle.Info info = process.info();
         return info.command().filter(program -> program.endsWith("/skopeo")).isPresent()
                 && info.arguments().stream()
                         .flatMap(Stream::of)
-                        .reduce((before, last) -> last)
-                        .filter(last -> last.startsWith("oci:" + cache + "/") && last.endsWith(".new/layout:image"))
-                        .isPresent();
+                        .anyMatch(word -> word.equals(marker())
+                                || (word.startsWith("oci:" + cache + "/") && word.endsWith(".new/layout:image")));
     }
 
     private String prefix() {

@@ -150,8 +150,10 @@ public final class RegistryImages {
                     + ")");
         }
         ReentrantLock lock = registries.computeIfAbsent(request.image().registry(), first -> new ReentrantLock(true));
+        progress.setQueued(lock.isLocked());
         try {
             lock.lockInterruptibly();
+            progress.setQueued(false);
         } catch (InterruptedException cancelled) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("the pull was cancelled");

@@ -59,6 +59,7 @@ record Skopeo(RegistryPolicy policy, PullLeftovers leftovers) {
             Duration limit)
             throws IOException {
         List<String> words = new ArrayList<>(command);
+        words.add(0, leftovers.marker());
         if (policy.insecure().contains(source.registry())) {
             words.add(optionPrefix + "tls-verify=false");
         }
