@@ -66,13 +66,14 @@ record ContainerBundle(int position, Path path, Path upper, Path overlayWork) {
     }
 
     /** Returns the program that the container runs. */
-    String write(TaskGroup requested, RootFs image, List<Mount> mounts, Start start, ContainerOptions options)
+    String write(TaskGroup requested, RootFs unpacked, List<Mount> mounts, Start start, ContainerOptions options)
             throws IOException {
         for (Path made : List.of(upper, overlayWork, rootfs())) {
             Files.createDirectories(made);
         }
         // It is the container's root directory.
         Files.setPosixFilePermissions(upper, PosixFilePermissions.fromString("rwxr-xr-x"));
+        RootFs image = unpacked.forAccount(start.account());
         TaskGroup group = withImageEnv(image.process().applyTo(requested), image);
         String home = start.directories().get(0).toString();
         List<Mount> all =
