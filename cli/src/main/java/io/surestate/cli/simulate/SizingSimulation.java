@@ -49,15 +49,17 @@ final class SizingSimulation {
         json.writeNumberField("tasks", result.tasks());
         json.writeNumberField("wasteGibibyteHours", result.wasteGibibyteHours());
         json.writeNumberField("retried", result.retried());
+        json.writeNumberField("retriedMax", result.retriedMax());
     }
 
     private static Table table(List<SizingReplay.Result> results, double requests) {
-        Table table = new Table("POLICY", "WASTE (GiB h)", "OF REQUESTS", "RETRIED");
+        Table table = new Table("POLICY", "WASTE (GiB h)", "OF REQUESTS", "RETRIED", "WORST KIND");
         results.forEach(result -> table.row(
                 result.policy(),
                 String.format(Locale.ROOT, "%.1f", result.wasteGibibyteHours()),
                 requests == 0 ? "" : percent(result.wasteGibibyteHours() / requests),
-                percent(result.retried())));
+                percent(result.retried()),
+                percent(result.retriedMax())));
         return table;
     }
 

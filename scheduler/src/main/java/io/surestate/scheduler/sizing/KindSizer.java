@@ -31,7 +31,7 @@ public final class KindSizer {
         long request = sample.requestedBytes();
         comparable(request)
                 .ifPresent(window ->
-                        policy.learn(rule -> rule.steps(window, request).waste(sample)));
+                        policy.learn(rule -> rule.steps(window, request).outcome(sample)));
         if (samples.size() == SAMPLES_MAX) {
             samples.removeFirst();
         }

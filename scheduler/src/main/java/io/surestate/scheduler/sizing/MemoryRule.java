@@ -2,7 +2,7 @@ package io.surestate.scheduler.sizing;
 
 import java.util.function.ToLongFunction;
 
-/** A way to size the first attempt from the latest samples. The first rule is the one that a new kind starts with. */
+/** A way to size the first attempt from the latest samples. */
 public enum MemoryRule {
     LEAST_WASTE("least-waste", 1, SampleWindow::leastWaste),
     LEAST_WASTE_2("least-waste", 1.02, SampleWindow::leastWaste),
@@ -13,7 +13,8 @@ public enum MemoryRule {
     P90_2("p90", 1.02, window -> window.memory(0.9)),
     P90_15("p90", 1.15, window -> window.memory(0.9)),
     MEDIAN_15("median", 1.15, window -> window.memory(0.5)),
-    RECENT_5("last4", 1.05, window -> window.largestOfLast(4));
+    RECENT_5("last4", 1.05, window -> window.largestOfLast(4)),
+    CAUTIOUS("cautious", 1, SampleWindow::cautious);
 
     /** So that a task which needs a few pages more than any before does not run twice. */
     private static final long SLACK_BYTES = 16L << 20;

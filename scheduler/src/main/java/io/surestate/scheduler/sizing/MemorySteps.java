@@ -77,6 +77,10 @@ public record MemorySteps(List<Long> bytes) {
         return bytes.size() > 1 && first() < neededBytes;
     }
 
+    RulePolicy.Outcome outcome(SizeSample task) {
+        return new RulePolicy.Outcome(waste(task), retries(task.memoryBytes()));
+    }
+
     /** In byte-milliseconds: unused memory of the attempt that succeeds, and all memory of those before, for the whole time. */
     public double waste(SizeSample task) {
         double wasted = 0;

@@ -11,6 +11,7 @@ final class SampleWindow {
     private static final int OUTLIER = 4;
 
     private static final double NEARLY_ALL = 0.95;
+    private static final double FEW_SAMPLES = 8;
 
     private final List<SizeSample> inOrder;
     private final List<SizeSample> byMemory;
@@ -56,6 +57,15 @@ final class SampleWindow {
     /** By nearest rank. */
     long memory(double quantile) {
         return byMemory.get(rank(quantile, size())).memoryBytes();
+    }
+
+    /** The largest sample but for a single outlier, plus a margin that grows with their spread and shrinks with their number. */
+    long cautious() {
+        long top = memory(1);
+        if (size() > 2 && top > OUTLIER * byMemory.get(size() - 2).memoryBytes()) {
+            top = byMemory.get(size() - 2).memoryBytes();
+        }
+        return top + (long) (Math.min(1, FEW_SAMPLES / size()) * (top - memory(0.5)));
     }
 
     long largestOfLast(int count) {

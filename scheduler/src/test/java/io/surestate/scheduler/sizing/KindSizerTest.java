@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.surestate.scheduler.learning.JobKind;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.LongRange;
@@ -71,6 +72,28 @@ class KindSizerTest {
         run(200, 10 * GI);
         assertThat(run(15, GI)).isZero();
         assertThat(first()).isLessThan(2 * GI);
+    }
+
+    /** Retries of the short tasks waste next to nothing, and must be rare all the same. */
+    @ParameterizedTest
+    @ValueSource(ints = {60, 300, 2_000})
+    void retriesFewerThanOneInTwentyEvenIfTheLargeTasksAreShort(int tasks) {
+        Random random = new Random(tasks);
+        int retried = 0;
+        for (int kind = 0; kind < 10; kind++) {
+            KindSizer fresh = new KindSizer(new FollowTheLeader());
+            for (int i = 0; i < tasks; i++) {
+                boolean large = random.nextInt(100) < 15;
+                long bytes = large ? 3 * GI + random.nextLong(GI) : GI + random.nextLong(GI / 16);
+                retried += fresh.memory(REQUEST)
+                                .filter(steps -> steps.retries(bytes))
+                                .isPresent()
+                        ? 1
+                        : 0;
+                fresh.learn(SizeSample.ofMemory(bytes, REQUEST, large ? 500 : 600_000));
+            }
+        }
+        assertThat(retried).isLessThan(10 * tasks / 20);
     }
 
     @Property(tries = 200)

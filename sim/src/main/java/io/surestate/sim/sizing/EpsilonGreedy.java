@@ -1,9 +1,10 @@
 package io.surestate.sim.sizing;
 
+import io.surestate.log.v1.Outcome;
 import io.surestate.scheduler.sizing.MemoryRule;
 import io.surestate.scheduler.sizing.RulePolicy;
 import java.util.List;
-import java.util.function.ToDoubleFunction;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /** A bandit: learns only the waste of the rule that it chose, tries each rule once, and then a random one for a tenth of the tasks. */
@@ -26,9 +27,9 @@ final class EpsilonGreedy implements RulePolicy {
     }
 
     @Override
-    public void learn(ToDoubleFunction<MemoryRule> waste) {
+    public void learn(Function<MemoryRule, Outcome> outcomes) {
         tries[chosen]++;
-        meanWaste[chosen] += (waste.applyAsDouble(rule()) - meanWaste[chosen]) / tries[chosen];
+        meanWaste[chosen] += (outcomes.apply(rule()).waste() - meanWaste[chosen]) / tries[chosen];
         chosen = random.nextDouble() < EPSILON ? random.nextInt(RULES.size()) : best();
     }
 

@@ -1,5 +1,6 @@
 package io.surestate.sim.sizing;
 
+import io.surestate.log.v1.Outcome;
 import io.surestate.scheduler.sizing.FollowTheLeader;
 import io.surestate.scheduler.sizing.KindSizer;
 import io.surestate.scheduler.sizing.MemoryRule;
@@ -8,9 +9,12 @@ import io.surestate.scheduler.sizing.RulePolicy;
 import io.surestate.scheduler.sizing.SizeSample;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.IntSummaryStatistics;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
-import java.util.function.ToDoubleFunction;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -39,19 +43,21 @@ public final class SizingReplay {
      * Means over the seeds.
      *
      * @param retried the share of the scored tasks that ran more than once
+     * @param retriedMax the same for the process in which it is largest
      */
-    public record Result(String policy, int tasks, double wasteGibibyteHours, double retried) {}
+    public record Result(String policy, int tasks, double wasteGibibyteHours, double retried, double retriedMax) {}
 
     /** Replays one of {@link #POLICIES}. */
     public static Result run(NextflowTrace trace, String policy, List<Long> seeds) {
         double waste = 0;
         long retried = 0;
         long scored = 0;
+        Map<String, IntSummaryStatistics> byProcess = new HashMap<>();
         for (long seed : seeds) {
             Random order = new Random(seed);
             Random choices = new Random(seed);
-            for (List<SizeSample> process : trace.processes().values()) {
-                List<SizeSample> tasks = new ArrayList<>(process);
+            for (Map.Entry<String, List<SizeSample>> process : trace.processes().entrySet()) {
+                List<SizeSample> tasks = new ArrayList<>(process.getValue());
                 Collections.shuffle(tasks, order);
                 KindSizer sizer = new KindSizer(policy(policy, choices));
                 for (int i = 0; i < tasks.size(); i++) {
@@ -60,7 +66,11 @@ public final class SizingReplay {
                         MemorySteps steps = sizer.memory(task.requestedBytes())
                                 .orElseGet(() -> new MemorySteps(List.of(task.requestedBytes())));
                         waste += steps.waste(task);
-                        retried += steps.retries(task.memoryBytes()) ? 1 : 0;
+                        int retry = steps.retries(task.memoryBytes()) ? 1 : 0;
+                        byProcess
+                                .computeIfAbsent(process.getKey(), name -> new IntSummaryStatistics())
+                                .accept(retry);
+                        retried += retry;
                         scored++;
                     }
                     if (!policy.equals(REQUESTS)) {
@@ -70,7 +80,14 @@ public final class SizingReplay {
             }
         }
         return new Result(
-                policy, (int) (scored / seeds.size()), waste / seeds.size() / GIBIBYTE_HOUR, (double) retried / scored);
+                policy,
+                (int) (scored / seeds.size()),
+                waste / seeds.size() / GIBIBYTE_HOUR,
+                (double) retried / scored,
+                byProcess.values().stream()
+                        .mapToDouble(IntSummaryStatistics::getAverage)
+                        .max()
+                        .orElse(0));
     }
 
     private static RulePolicy policy(String name, Random random) {
@@ -83,6 +100,6 @@ public final class SizingReplay {
 
     private record Fixed(MemoryRule rule) implements RulePolicy {
         @Override
-        public void learn(ToDoubleFunction<MemoryRule> waste) {}
+        public void learn(Function<MemoryRule, Outcome> outcomes) {}
     }
 }

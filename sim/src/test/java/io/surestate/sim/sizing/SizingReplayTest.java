@@ -69,7 +69,7 @@ class SizingReplayTest {
     void scoresWhatFollowsTheHistory() throws IOException {
         NextflowTrace trace = read(HEADING + "a,4 GB,1 GB,1h\n".repeat(100));
         assertThat(SizingReplay.run(trace, SizingReplay.REQUESTS, List.of(1L, 2L)))
-                .isEqualTo(new SizingReplay.Result("requests", 70, 70 * 3, 0));
+                .isEqualTo(new SizingReplay.Result("requests", 70, 70 * 3, 0, 0));
         assertThat(SizingReplay.run(trace, SizingReplay.LEARNED, List.of(1L)).wasteGibibyteHours())
                 .isEqualTo(70 / 64.0);
         // 1.15 GiB and the slack, rounded up to 75 times 16 MiB.
