@@ -13,19 +13,25 @@ import io.surestate.agent.hooks.NodeHooks;
 import io.surestate.agent.hooks.PoolScripts;
 import io.surestate.agent.hooks.Repairs;
 import io.surestate.agent.host.Account;
+import io.surestate.agent.host.AccountMapping;
 import io.surestate.agent.host.DurableFiles;
 import io.surestate.agent.launch.DriverSettings;
 import io.surestate.agent.stage.TaskStage;
+import io.surestate.api.NodeAccounts;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.daemon.Hook;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Wires a node's hooks.
@@ -34,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  * @param attach follows its journal even without hooks
  */
 record HooksAssembly(Optional<TaskStage> prolog, AttachStage attach, NodeHealthService health) {
+    private static final Logger LOG = LoggerFactory.getLogger(HooksAssembly.class);
     /** Prologs and epilogs that run at one time; further ones wait. */
     private static final int JOB_HOOKS_MAX = 16;
 
@@ -43,10 +50,16 @@ record HooksAssembly(Optional<TaskStage> prolog, AttachStage attach, NodeHealthS
         HooksConfig config = set(agent.config().hooks());
         String nodeName = set(agent.config().nodeName());
         Path directory = agent.data("hooks");
+        Map<String, String> environment =
+                config.equals(HooksConfig.NONE) ? Map.of() : publishAccounts(settings, agent.data("accounts"));
         JobFacts facts = new JobFacts(node, task -> account(settings, task));
         AttachStage attach = new AttachStage(new PoolScripts(
                 new HookHost(
-                        nodeName, settings.bootId(), attached.root(), AgentThreads.hooks("pool-hooks", JOB_HOOKS_MAX)),
+                        nodeName,
+                        settings.bootId(),
+                        attached.root(),
+                        AgentThreads.hooks("pool-hooks", JOB_HOOKS_MAX),
+                        environment),
                 hook(config.attach())
                         .flatMap(first -> hook(config.detach()).map(second -> new PoolScripts.Hooks(first, second))),
                 facts));
@@ -62,10 +75,10 @@ record HooksAssembly(Optional<TaskStage> prolog, AttachStage attach, NodeHealthS
                         set(check.interval()),
                         set(check.drain())))
                 .toList();
-        HookHost health =
-                new HookHost(nodeName, settings.bootId(), directory, AgentThreads.hooks("health", checks.size() + 1));
-        HookHost jobs =
-                new HookHost(nodeName, settings.bootId(), directory, AgentThreads.hooks("job-hooks", JOB_HOOKS_MAX));
+        HookHost health = new HookHost(
+                nodeName, settings.bootId(), directory, AgentThreads.hooks("health", checks.size() + 1), environment);
+        HookHost jobs = new HookHost(
+                nodeName, settings.bootId(), directory, AgentThreads.hooks("job-hooks", JOB_HOOKS_MAX), environment);
         HooksConfig.Repair repair = config.repair();
         NodeHooks hooks = new NodeHooks(
                 new HealthChecks(health, checks),
@@ -79,6 +92,21 @@ record HooksAssembly(Optional<TaskStage> prolog, AttachStage attach, NodeHealthS
                                         set(repair.reboots())))),
                 new JobScripts(jobs, hook(config.prolog()), hook(config.epilog()), facts));
         return new HooksAssembly(Optional.of(hooks.stage()), attach, hooks);
+    }
+
+    /** Returns the variable that names the file. Hooks must also run on a full disk, where the file of the previous agent stays. */
+    private static Map<String, String> publishAccounts(DriverSettings settings, Path file) {
+        AccountMapping mapping = settings.sandbox().accounts();
+        NodeAccounts accounts = new NodeAccounts(
+                mapping.byPrincipal(),
+                mapping.byTenant(),
+                settings.accounts().of("").orElse(System.getProperty("user.name")));
+        try {
+            DurableFiles.replace(file, accounts.format().getBytes(StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            LOG.warn("Account mapping {} not written: {}", file, e.toString());
+        }
+        return Map.of(NodeAccounts.VARIABLE, file.toAbsolutePath().toString());
     }
 
     private static Optional<Hook> hook(HooksConfig.@Nullable JobHook config) {

@@ -17,9 +17,14 @@ import org.slf4j.LoggerFactory;
  *
  * @param root of their locks and journals
  * @param threads on which they may block
+ * @param environment the variables that all of them get
  */
-public record HookHost(String node, String bootId, Path root, Executor threads) {
+public record HookHost(String node, String bootId, Path root, Executor threads, Map<String, String> environment) {
     private static final Logger LOG = LoggerFactory.getLogger(HookHost.class);
+
+    public HookHost(String node, String bootId, Path root, Executor threads) {
+        this(node, bootId, root, threads, Map.of());
+    }
 
     /** Work that fails, fails its hook: a node must not look healthy because its check could not be run. */
     CompletableFuture<Hook.Result> submit(Callable<Hook.Result> work) {
@@ -47,10 +52,11 @@ public record HookHost(String node, String bootId, Path root, Executor threads) 
     }
 
     /** Adds what every hook of a node gets. */
-    Hook.Call call(String event, String id, Path lock, Map<String, ?> input, Map<String, String> environment) {
+    Hook.Call call(String event, String id, Path lock, Map<String, ?> input, Map<String, String> own) {
         Map<String, Object> json = new TreeMap<>(input);
         json.put("node", node);
-        Map<String, String> variables = new TreeMap<>(environment);
+        Map<String, String> variables = new TreeMap<>(own);
+        variables.putAll(environment);
         variables.put("SURESTATE_NODE", node);
         variables.put("SLURMD_NODENAME", node);
         return new Hook.Call(event, event + "-" + id, lock, json, variables);
