@@ -167,7 +167,8 @@ final class AgentAssembly {
                 settings.tasksDir(),
                 settings::token,
                 node.devices()::telemetry,
-                new PackageEnergy(agent.sysfs()));
+                new PackageEnergy(agent.sysfs()),
+                settings.isolation()::group);
         threads.repeatPoll("usage", () -> usage.sample(clock.nowMillis()), AgentLimits.USAGE_SAMPLE_MILLIS);
         return usage;
     }

@@ -14,6 +14,9 @@ import java.util.stream.Stream;
 public final class TaskSizes {
     public static final int WHOLE_DEVICE_MILLI = 1_000;
 
+    private static final int THROTTLED_MILLI_MIN = 100;
+    private static final int THROTTLED_MILLIS_MIN = 1_000;
+
     private TaskSizes() {}
 
     /** The share is 0 unless the group asks for exactly one unpartitioned device per task. */
@@ -94,6 +97,19 @@ public final class TaskSizes {
     /** The most that a measured task of the group has used; empty if none was measured. */
     public static Optional<TaskSize> used(String group, List<Task> tasks) {
         return measured(group, tasks).map(TaskSizes::used).reduce(TaskSizes::larger);
+    }
+
+    /** The largest share of its run time, in thousandths, in which a task of the group was throttled; 0 = too little to matter. */
+    public static int throttledMilli(String group, List<Task> tasks) {
+        long milli = tasks.stream()
+                .filter(task -> task.getGroup().equals(group) && task.getStartedMillis() > 0)
+                .filter(task -> task.getUsage().getCpuThrottledMillis() >= THROTTLED_MILLIS_MIN)
+                .mapToLong(task -> Math.round(1_000.0
+                        * task.getUsage().getCpuThrottledMillis()
+                        / Math.max(1, task.getFinishedMillis() - task.getStartedMillis())))
+                .max()
+                .orElse(0);
+        return milli < THROTTLED_MILLI_MIN ? 0 : (int) Math.min(1_000, milli);
     }
 
     /** The tasks of the group whose memory was sampled. */

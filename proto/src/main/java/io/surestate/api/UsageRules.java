@@ -23,7 +23,8 @@ public final class UsageRules {
                                 usage.getDeviceUseMilli(),
                                 usage.getDeviceMemoryPeakBytes(),
                                 usage.getEnergyJoules(),
-                                usage.getCpuEnergyJoules())
+                                usage.getCpuEnergyJoules(),
+                                usage.getCpuThrottledMillis())
                         .allMatch(figure -> figure >= 0);
     }
 }

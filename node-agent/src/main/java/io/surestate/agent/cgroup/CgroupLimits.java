@@ -14,6 +14,7 @@ import java.util.TreeSet;
  * @param memoryBytes 0 = unbounded
  * @param processes and threads at a time; 0 = unbounded
  * @param denied device nodes that it may not open
+ * @param cpuWeightMilli its weight when tasks compete for a core, in thousandths of the default; 0 = the default
  */
 public record CgroupLimits(
         NavigableSet<Integer> cores,
@@ -21,10 +22,22 @@ public record CgroupLimits(
         long cpuMilli,
         long memoryBytes,
         long processes,
-        List<DeviceNode> denied) {
+        List<DeviceNode> denied,
+        long cpuWeightMilli) {
     public CgroupLimits {
         cores = Collections.unmodifiableNavigableSet(new TreeSet<>(cores));
         numaNodes = Collections.unmodifiableNavigableSet(new TreeSet<>(numaNodes));
         denied = List.copyOf(denied);
+    }
+
+    /** With the default weight. */
+    public CgroupLimits(
+            NavigableSet<Integer> cores,
+            NavigableSet<Integer> numaNodes,
+            long cpuMilli,
+            long memoryBytes,
+            long processes,
+            List<DeviceNode> denied) {
+        this(cores, numaNodes, cpuMilli, memoryBytes, processes, denied, 0);
     }
 }

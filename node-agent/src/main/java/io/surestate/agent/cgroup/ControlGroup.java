@@ -43,6 +43,12 @@ public interface ControlGroup {
     /** The most memory that it has used; 0 if the kernel does not say. */
     long peakMemoryBytes();
 
+    /** The memory that it has now and that the kernel cannot reclaim: anonymous pages, and files on a tmpfs. */
+    long unreclaimableBytes();
+
+    /** The time in which its CPU limit has kept it from running. */
+    long throttledMillis();
+
     /** Removes it if nothing is inside. True = it is not there any more. */
     boolean remove();
 }

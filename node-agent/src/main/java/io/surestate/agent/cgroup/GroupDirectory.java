@@ -2,6 +2,7 @@ package io.surestate.agent.cgroup;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -104,6 +105,19 @@ final class GroupDirectory {
         } catch (IOException notThere) {
             return 0;
         }
+    }
+
+    /** The largest {@link #count} of a cgroup and its children. A container repeats its task's limits, and either may be the one that applies. */
+    static long largestCount(Path directory, String file, String word) {
+        long largest = count(directory, file, word);
+        try {
+            for (Path child : children(directory)) {
+                largest = Math.max(largest, count(child, file, word));
+            }
+        } catch (IOException | DirectoryIteratorException removed) {
+            // A container's cgroup goes with its container.
+        }
+        return largest;
     }
 
     static List<Path> children(Path directory) throws IOException {

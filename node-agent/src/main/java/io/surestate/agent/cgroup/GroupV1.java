@@ -16,6 +16,9 @@ final class GroupV1 implements ControlGroup {
     /** What a new group has. */
     private static final long KERNELS_PERIOD_MICROS = 100_000;
 
+    private static final long SHARES_MIN = 2;
+    private static final long SHARES_DEFAULT = 1_024;
+
     private final NodeCgroup nodeCgroup;
     private final NavigableMap<String, Path> directories;
     private final List<Path> cgroupPaths;
@@ -46,6 +49,12 @@ final class GroupV1 implements ControlGroup {
                 set("cpu", "cpu.cfs_period_us", Long.toString(time.periodMicros()));
             }
             set("cpu", "cpu.cfs_quota_us", Long.toString(time.quotaMicros()));
+        }
+        if (bounds.cpuWeightMilli() > 0) {
+            set(
+                    "cpu",
+                    "cpu.shares",
+                    Long.toString(Math.max(SHARES_MIN, bounds.cpuWeightMilli() * SHARES_DEFAULT / 1_000)));
         }
         Path memory = directories.get("memory");
         if (memory != null) {
@@ -140,5 +149,20 @@ final class GroupV1 implements ControlGroup {
     public long peakMemoryBytes() {
         Path directory = directories.get("memory");
         return directory == null ? 0 : GroupDirectory.number(directory, "memory.max_usage_in_bytes");
+    }
+
+    @Override
+    public long unreclaimableBytes() {
+        Path directory = directories.get("memory");
+        return directory == null
+                ? 0
+                : GroupDirectory.count(directory, "memory.stat", "total_rss")
+                        + GroupDirectory.count(directory, "memory.stat", "total_shmem");
+    }
+
+    @Override
+    public long throttledMillis() {
+        Path directory = directories.get("cpu");
+        return directory == null ? 0 : GroupDirectory.largestCount(directory, "cpu.stat", "throttled_time") / 1_000_000;
     }
 }

@@ -9,6 +9,12 @@ import java.util.List;
 
 /** A cgroup v2: one directory for all controllers. */
 final class GroupV2 implements ControlGroup {
+    private static final long WEIGHT_DEFAULT = 100;
+    private static final long WEIGHT_MAX = 10_000;
+    /** The keys of {@code memory.stat} that reclaim cannot lower without swap. */
+    private static final List<String> UNRECLAIMABLE =
+            List.of("anon", "shmem", "kernel_stack", "pagetables", "slab_unreclaimable", "sock");
+
     private final NodeCgroup nodeCgroup;
     private final Path directory;
 
@@ -33,6 +39,12 @@ final class GroupV2 implements ControlGroup {
         if (bounds.cpuMilli() > 0) {
             CpuTime time = CpuTime.of(bounds.cpuMilli());
             GroupDirectory.set(directory, "cpu.max", time.quotaMicros() + " " + time.periodMicros());
+        }
+        if (bounds.cpuWeightMilli() > 0) {
+            GroupDirectory.set(
+                    directory,
+                    "cpu.weight",
+                    Long.toString(Math.min(WEIGHT_MAX, Math.max(1, bounds.cpuWeightMilli() * WEIGHT_DEFAULT / 1_000))));
         }
         // The OOM killer kills all processes or none (Linux, Documentation/admin-guide/cgroup-v2.rst).
         GroupDirectory.setIfSupported(directory, "memory.oom.group", "1");
@@ -88,5 +100,17 @@ final class GroupV2 implements ControlGroup {
     @Override
     public long peakMemoryBytes() {
         return GroupDirectory.number(directory, "memory.peak");
+    }
+
+    @Override
+    public long unreclaimableBytes() {
+        return UNRECLAIMABLE.stream()
+                .mapToLong(key -> GroupDirectory.count(directory, "memory.stat", key))
+                .sum();
+    }
+
+    @Override
+    public long throttledMillis() {
+        return GroupDirectory.largestCount(directory, "cpu.stat", "throttled_usec") / 1_000;
     }
 }

@@ -121,13 +121,15 @@ public record Isolation(
             cpuMilli += core.getMilli();
         }
         boolean wholeCores = cpuMilli == (long) cores.size() * WHOLE_CORE_MILLI;
+        boolean burst = !wholeCores && task.getGroup().getResources().getCpuBurst();
         return new CgroupLimits(
                 cores,
                 task.getGroup().getResources().getNumaAligned() ? memoryNodes(task, cores) : new TreeSet<>(),
-                wholeCores ? 0 : cpuMilli,
+                wholeCores || burst ? 0 : cpuMilli,
                 claim.getMemoryBytes() == 0 ? 0 : claim.getMemoryBytes() + pooledMemoryBytes(task),
                 processesMax,
-                denied(task));
+                denied(task),
+                burst ? cpuMilli : 0);
     }
 
     /** To tasks with an image their runtime denies all but a few, and cannot do so in a group that denies some. */

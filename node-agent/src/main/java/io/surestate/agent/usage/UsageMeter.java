@@ -1,5 +1,6 @@
 package io.surestate.agent.usage;
 
+import io.surestate.agent.cgroup.ControlGroup;
 import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.proc.ProcessTable;
 import io.surestate.api.UsageRules;
@@ -37,6 +38,7 @@ public final class UsageMeter {
     private final Function<DesiredTask, String> token;
     private final Supplier<List<DeviceTelemetry>> devices;
     private final PackageEnergy energy;
+    private final Function<String, Optional<ControlGroup>> groups;
     private final Map<String, UsageSum> sums = new HashMap<>();
     private final Map<String, TaskUsage> totals = new ConcurrentHashMap<>();
     private final Map<String, KnownTask> ended = new HashMap<>();
@@ -51,7 +53,9 @@ public final class UsageMeter {
             Path tasksDir,
             Function<DesiredTask, String> token,
             Supplier<List<DeviceTelemetry>> devices,
-            PackageEnergy energy) {
+            PackageEnergy energy,
+            Function<String, Optional<ControlGroup>> groups) {
+        this.groups = groups;
         this.proc = proc;
         this.tasksDir = tasksDir;
         this.token = token;
@@ -80,6 +84,9 @@ public final class UsageMeter {
         TaskUsage total = sampled.toBuilder()
                 .setCpuMillis(sampled.getCpuMillis() + unsampled)
                 .setCpuEnergyJoules(sampled.getCpuEnergyJoules() + Math.round(energy.joules(unsampled)))
+                .setCpuThrottledMillis(groups.apply(task.allocationId())
+                        .map(ControlGroup::throttledMillis)
+                        .orElse(0L))
                 .build();
         return total.equals(TaskUsage.getDefaultInstance())
                 ? task
@@ -114,7 +121,10 @@ public final class UsageMeter {
             if (now != null) {
                 UsageSum sum = sums.computeIfAbsent(id, any -> new UsageSum(stored(id)));
                 sum.addCpuEnergy(energy.joules(now.cpuMillis() - sum.total().getCpuMillis()));
-                sum.addProcesses(millis, now.cpuMillis(), now.memoryBytes());
+                // The limit also counts files on a tmpfs, which no process maps.
+                long charged =
+                        groups.apply(id).map(ControlGroup::unreclaimableBytes).orElse(0L);
+                sum.addProcesses(millis, now.cpuMillis(), Math.max(now.memoryBytes(), charged));
                 sum.addDevices(millis, task.desired().getAllocation().getClaim().getDevicesList(), readings);
                 totals.put(id, sum.total());
                 store(id, sum.total());

@@ -11,6 +11,8 @@ import io.surestate.agent.host.Accounts;
 import io.surestate.agent.launch.Isolation;
 import io.surestate.agent.proc.ProcessScans;
 import io.surestate.agent.proc.ProcessTable;
+import io.surestate.agent.usage.PackageEnergy;
+import io.surestate.agent.usage.UsageMeter;
 import io.surestate.api.v1.CoreShare;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.Device;
@@ -18,6 +20,7 @@ import io.surestate.api.v1.DeviceShare;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.TaskReport;
 import io.surestate.api.v1.TaskState;
+import io.surestate.api.v1.TaskUsage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -144,6 +147,52 @@ class IsolationTest {
         TaskReport report = ended(holding(Tasks.shell(1, script), 1, 64 * MEBI, 1));
         assertThat(report.getState()).isEqualTo(TaskState.TASK_STATE_SUCCEEDED);
         assertThat(output("a-1").lines()).containsExactly("Cpus_allowed_list:\t1", "GPU-b", "3", "0");
+    }
+
+    private UsageMeter meter() {
+        return new UsageMeter(
+                Path.of("/proc"),
+                root.resolve("tasks"),
+                task -> "none",
+                List::of,
+                new PackageEnergy(root),
+                id -> Optional.of(groups.of(id)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFractionOfACoreIsThrottledUnlessItMayBurst(boolean burst) {
+        DesiredTask.Builder task =
+                Tasks.command(1, List.of("perl", "-e", "1 until (times)[0] + (times)[1] >= 0.1")).toBuilder();
+        task.getAllocationBuilder().getClaimBuilder().addCoresBuilder().setMilli(100);
+        task.getGroupBuilder().getResourcesBuilder().setCpuBurst(burst);
+
+        assertThat(ended(task.build()).getState()).isEqualTo(TaskState.TASK_STATE_SUCCEEDED);
+
+        TaskUsage usage = meter().measured(driver.tasks()).get(0).report().getUsage();
+        assertThat(usage.getCpuThrottledMillis() > 0).isEqualTo(!burst);
+    }
+
+    @Test
+    void filesOnATmpfsCountAsUsedMemory() throws IOException {
+        Path file = Path.of("/dev/shm", nodeId);
+        try {
+            driver.start(holding(
+                    Tasks.shell(1, "head -c 48m /dev/zero >" + file + "; touch " + root + "/written; sleep 1000"),
+                    0,
+                    256 * MEBI,
+                    1));
+            await(
+                    "the file",
+                    () -> Files.exists(root.resolve("written"))
+                            && driver.tasks().get(0).report().getPid() > 0);
+            UsageMeter meter = meter();
+            meter.measured(driver.tasks());
+            meter.sample(0);
+            assertThat(meter.live(0).get(0).getMemoryBytes()).isBetween(46 * MEBI, 64 * MEBI);
+        } finally {
+            Files.deleteIfExists(file);
+        }
     }
 
     @Test

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,7 +37,12 @@ class MeasuredUseTest {
 
     private UsageMeter meter() {
         return new UsageMeter(
-                Path.of("/proc"), root.resolve("tasks"), task -> "none", () -> readings, new PackageEnergy(root));
+                Path.of("/proc"),
+                root.resolve("tasks"),
+                task -> "none",
+                () -> readings,
+                new PackageEnergy(root),
+                id -> Optional.empty());
     }
 
     @Test

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -50,8 +51,8 @@ class PackageEnergyTest {
     @Test
     void jobEnergiesPlusIdleMatchTheCounters() throws IOException {
         write("devices/system/cpu/online", "0-3");
-        UsageMeter meter =
-                new UsageMeter(root.resolve("proc"), root, task -> "none", List::of, new PackageEnergy(root));
+        UsageMeter meter = new UsageMeter(
+                root.resolve("proc"), root, task -> "none", List::of, new PackageEnergy(root), id -> Optional.empty());
         meter.measured(List.of(task(1, TaskState.TASK_STATE_RUNNING, 0), task(2, TaskState.TASK_STATE_RUNNING, 0)));
         long joules = 0;
         double idle = 0;

@@ -111,7 +111,10 @@ public final class AutoSizer {
         history.comparable().ifPresent(window -> {
             TaskSize learned = SizeAdvice.recommended(group, limits, window::nearlyAll);
             if (amounts.contains(AutoSize.AUTO_SIZE_CPU) && learned.getCpuMillicores() > 0) {
-                granted.setCpuMillicores(learned.getCpuMillicores());
+                granted.setCpuMillicores(
+                        requested.getCpuMillicores() == 0
+                                ? learned.getCpuMillicores()
+                                : Math.min(requested.getCpuMillicores(), learned.getCpuMillicores()));
             }
             if (amounts.contains(AutoSize.AUTO_SIZE_SHARE) && learned.getShareMilli() > 0) {
                 granted.setShareMilli(Math.min(requested.getShareMilli(), learned.getShareMilli()));

@@ -39,7 +39,8 @@ public final class SizeAdvice {
             SizeReport.Builder report = SizeReport.newBuilder()
                     .setGroup(group.getName())
                     .setRequested(requested)
-                    .setGranted(TaskSizes.of(group.getResources()));
+                    .setGranted(TaskSizes.of(group.getResources()))
+                    .setThrottledMilli(TaskSizes.throttledMilli(group.getName(), own));
             TaskSizes.used(group.getName(), own).ifPresent(report::setUsed);
             SizeModel.History history = model.history(kind, group.getName(), requested.getMemoryBytes());
             Optional<SampleWindow> earlier = history.comparable()
@@ -89,10 +90,13 @@ public final class SizeAdvice {
         return size.build();
     }
 
-    /** Whole cores, which are pinned. A task cannot use more than it requests, so nothing is known above that. */
-    private static long cores(long usedMillicores, long requested) {
-        long whole = multiple(CPU_HEADROOM * usedMillicores, CORE_MILLI);
-        return Math.min(whole, requested == 0 ? JobLimits.CPU_MILLICORES_MAX : requested);
+    /** Whole cores, which are pinned. A task cannot use more than the cores that it runs on, so nothing is known above those. */
+    private static long cores(long neededMillicores, long requested) {
+        long whole = multiple(CPU_HEADROOM * neededMillicores, CORE_MILLI);
+        if (requested == 0) {
+            return Math.min(whole, JobLimits.CPU_MILLICORES_MAX);
+        }
+        return Math.min(whole, neededMillicores > requested ? multiple((double) requested, CORE_MILLI) : requested);
     }
 
     private static long multiple(double value, int step) {

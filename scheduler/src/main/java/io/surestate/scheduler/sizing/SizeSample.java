@@ -52,14 +52,16 @@ public record SizeSample(
         // Samples do not say why the learned size failed, so the job counts as having needed its request.
         TaskSize least = group.getSizing().getRestored() ? requested : TaskSize.getDefaultInstance();
         memory = Math.max(memory, least.getMemoryBytes());
+        // A task that was throttled needs more than it got, and how much more is not known.
+        long cpu = TaskSizes.throttledMilli(group.getName(), tasks) > 0
+                ? group.getResources().getCpuMillicores() + 1
+                : used.getCpuMillicores();
         List<Task> measured = TaskSizes.measured(group.getName(), tasks).toList();
         return new SizeSample(
                 requested.getMemoryBytes() == 0 ? memory : Math.min(memory, requested.getMemoryBytes()),
                 requested.getMemoryBytes(),
                 measured.stream().mapToLong(SizeSample::runMillis).max().orElse(1),
-                (int) Math.min(
-                        JobLimits.CPU_MILLICORES_MAX,
-                        Math.max(1, Math.max(used.getCpuMillicores(), least.getCpuMillicores()))),
+                (int) Math.min(JobLimits.CPU_MILLICORES_MAX, Math.max(1, Math.max(cpu, least.getCpuMillicores()))),
                 Math.max(used.getShareMilli(), least.getShareMilli()),
                 measured.stream()
                         .mapToLong(task -> task.getUsage().getDeviceMemoryPeakBytes())

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 
 /** Reads and formats what a job requested, used and should request. */
 public final class SizeReports {
@@ -50,6 +51,7 @@ public final class SizeReports {
 
     private static boolean informs(SizeReport report) {
         return report.hasUsed()
+                || report.getThrottledMilli() > 0
                 || report.hasRecommended()
                 || !report.getGranted().equals(report.getRequested());
     }
@@ -71,7 +73,17 @@ public final class SizeReports {
         return shown.isEmpty()
                 ? ""
                 : "\n" + table
-                        + (samples == 0 ? "" : "  (from " + Words.counted(samples, "finished job") + " of its kind)\n");
+                        + (samples == 0 ? "" : "  (from " + Words.counted(samples, "finished job") + " of its kind)\n")
+                        + throttling(shown);
+    }
+
+    private static String throttling(List<SizeReport> reports) {
+        return reports.stream()
+                .filter(report -> report.getThrottledMilli() > 0)
+                .map(report -> (reports.size() > 1 ? "Group " + report.getGroup() : "The job") + " was throttled for "
+                        + report.getThrottledMilli() / 10 + " % of its run time by its CPU limit of "
+                        + Quantity.formatMilli(report.getGranted().getCpuMillicores()) + "; request more CPU.\n")
+                .collect(Collectors.joining());
     }
 
     private static void row(

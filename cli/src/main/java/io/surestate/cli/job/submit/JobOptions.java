@@ -94,7 +94,8 @@ final class JobOptions {
                 .addAllCommand(command)
                 .setTopology(Topology.getDefaultInstance())
                 .getResourcesBuilder()
-                .setCpuMillicores(ResourceOptions.MILLICORES_DEFAULT);
+                .setCpuMillicores(ResourceOptions.MILLICORES_DEFAULT)
+                .setCpuBurst(true);
         return job;
     }
 

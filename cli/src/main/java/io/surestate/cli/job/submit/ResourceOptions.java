@@ -30,7 +30,8 @@ final class ResourceOptions {
     @Option(
             names = "--cpu",
             paramLabel = "CORES",
-            description = "Per task, such as 2 or 500m, or auto to learn it. Default: 100m.")
+            description =
+                    "Per task, such as 2 or 500m, or auto to learn it. Default: 100m, and the idle time of that core.")
     private Optional<String> cpu = Optional.empty();
 
     @Option(
@@ -140,6 +141,7 @@ final class ResourceOptions {
 
     /** Applies cores, memory and the number of devices. */
     void applySize(TaskGroup.Builder group) {
+        cpu.ifPresent(any -> group.getResourcesBuilder().clearCpuBurst());
         millicores().ifPresent(amount -> group.getResourcesBuilder().setCpuMillicores(amount));
         memoryBytes().ifPresent(amount -> group.getResourcesBuilder().setMemoryBytes(amount));
         List<Gres> generic = gres.map(text -> Gres.parse("--gres", text)).orElse(List.of());
