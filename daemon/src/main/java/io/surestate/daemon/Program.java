@@ -62,9 +62,9 @@ public final class Program {
     public record Missing() implements Result {}
 
     /** Failure; the reason names the program. The output is empty unless it exited by itself. */
-    public record Failed(String reason, Output printed) implements Result {
+    public record Failed(String reason, Output printed, boolean timedOut) implements Result {
         public Failed(String reason) {
-            this(reason, new Output(""));
+            this(reason, new Output(""), false);
         }
     }
 
@@ -209,12 +209,13 @@ public final class Program {
         // timeout signals its whole process group, including itself.
         return code == 137 || code == 124
                 ? hung(what, tree)
-                : new Failed(what + ": exit code " + code + said(printed.text() + "\n" + printed.errors()), printed);
+                : new Failed(
+                        what + ": exit code " + code + said(printed.text() + "\n" + printed.errors()), printed, false);
     }
 
     private Result hung(String what, List<ProcessHandle> tree) {
         stuck = tree.stream().filter(ProcessHandle::isAlive).toList();
-        return new Failed(what + ": timed out after " + bounds.timeLimit().toMillis() + " ms");
+        return new Failed(what + ": timed out after " + bounds.timeLimit().toMillis() + " ms", new Output(""), true);
     }
 
     private static void kill(Process process) {

@@ -42,7 +42,7 @@ class ProgramTest {
     void aProgramThatHangsIsKilledWithAllThatItStarted() throws IOException {
         Program.Result result = run("sleep 1000 & echo $! >" + root + "/child; wait", Duration.ofMillis(700), 100);
 
-        assertThat(result).isEqualTo(new Program.Failed("tool: timed out after 700 ms"));
+        assertThat(result).isEqualTo(new Program.Failed("tool: timed out after 700 ms", new Program.Output(""), true));
         long child = Long.parseLong(Files.readString(root.resolve("child")).strip());
         ProcessHandle.of(child).ifPresent(handle -> handle.onExit().join());
     }
