@@ -1,7 +1,7 @@
 package io.surestate.client;
 
 import io.grpc.Status;
-import io.netty.handler.ssl.NotSslRecordException;
+import io.surestate.api.ProtocolMismatch;
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ErrorDetail;
@@ -19,18 +19,11 @@ import javax.net.ssl.SSLHandshakeException;
  */
 final class BareStatus {
     private static final String CLIENT_PORT = "the port for clients, 7300 unless configured otherwise";
-    /** Netty's message for a peer that does not speak HTTP/2. */
-    private static final String NOT_HTTP2 = "not SETTINGS";
-
-    private static final String HTTP1_IN_HEX = "485454502f";
-    private static final String TLS_ALERT_IN_HEX = "bytes: 1503";
     /** gRPC's message for a frame over the receiver's size limit. */
     private static final String TOO_LARGE = "exceeds maximum size";
 
     /** gRPC's message, with code UNKNOWN, for a call in flight when the connection closed. */
     private static final String CLOSED = "channel closed";
-    /** gRPC's message for a TLS peer that does not offer HTTP/2. */
-    private static final String NO_ALPN = "Failed ALPN negotiation";
 
     private final Status status;
     private final Endpoint server;
@@ -48,16 +41,9 @@ final class BareStatus {
         String text = causes().map(Throwable::getMessage)
                 .filter(Objects::nonNull)
                 .reduce(description(), (a, b) -> a + "\n" + b);
-        Optional<ErrorDetail> security = securityProblem(text);
-        if (security.isPresent()) {
-            return security.get();
-        }
-        if (text.contains(NOT_HTTP2)) {
-            boolean http = text.contains(HTTP1_IN_HEX);
-            return failure(
-                    ErrorCode.ERROR_CODE_UNSUPPORTED,
-                    http ? "speaks HTTP, not gRPC" : "does not speak gRPC",
-                    CLIENT_PORT + (http ? "; 7302 is for metrics" : ""));
+        Optional<ErrorDetail> connection = connectionProblem();
+        if (connection.isPresent()) {
+            return connection.get();
         }
         if (text.contains(TOO_LARGE)) {
             return failure(
@@ -95,27 +81,36 @@ final class BareStatus {
         };
     }
 
-    private Optional<ErrorDetail> securityProblem(String text) {
+    private Optional<ErrorDetail> connectionProblem() {
         if (status.getCause() instanceof BearerToken.Unavailable noToken) {
             return Optional.of(
                     ErrorDetails.local(ErrorCode.ERROR_CODE_UNAUTHENTICATED, String.valueOf(noToken.getMessage())));
         }
-        if (text.contains(NOT_HTTP2) && text.contains(TLS_ALERT_IN_HEX)) {
-            return Optional.of(handshakeFailed(
-                    "requires TLS (expected: the cluster's CA certificate, as in ssctl --ca or tls.ca)"));
-        }
-        if (causes().anyMatch(NotSslRecordException.class::isInstance)) {
-            return Optional.of(
-                    handshakeFailed(
-                            "does not use TLS (expected: a server with a tls section; or no CA certificate here, as in ssctl --plaintext)"));
-        }
-        if (text.contains(NO_ALPN)) {
-            return Optional.of(failure(ErrorCode.ERROR_CODE_UNSUPPORTED, "speaks TLS, but not gRPC", CLIENT_PORT));
+        Optional<ProtocolMismatch> mismatch = ProtocolMismatch.of(status);
+        if (mismatch.isPresent()) {
+            return mismatch.map(this::wrongPort);
         }
         // Netty's subclasses stand for timeouts and closed connections.
         return causes().filter(cause -> cause.getClass() == SSLHandshakeException.class)
                 .findFirst()
                 .map(cause -> handshakeFailed("failed the TLS handshake: " + cause.getMessage()));
+    }
+
+    private ErrorDetail wrongPort(ProtocolMismatch mismatch) {
+        return switch (mismatch) {
+            case TLS_REQUIRED ->
+                handshakeFailed("requires TLS (expected: the cluster's CA certificate, as in ssctl --ca or tls.ca)");
+            case NO_TLS ->
+                handshakeFailed(
+                        "does not use TLS (expected: a server with a tls section; or no CA certificate here, as in ssctl --plaintext)");
+            case NO_ALPN -> failure(ErrorCode.ERROR_CODE_UNSUPPORTED, "speaks TLS, but not gRPC", CLIENT_PORT);
+            case HTTP1 ->
+                failure(
+                        ErrorCode.ERROR_CODE_UNSUPPORTED,
+                        "speaks HTTP, not gRPC",
+                        CLIENT_PORT + "; 7302 is for metrics");
+            case NOT_HTTP2 -> failure(ErrorCode.ERROR_CODE_UNSUPPORTED, "does not speak gRPC", CLIENT_PORT);
+        };
     }
 
     /** Retryable, because the fault may lie with this server's certificate or clock alone. */

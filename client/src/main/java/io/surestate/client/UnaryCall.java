@@ -44,7 +44,9 @@ final class UnaryCall<Q, R> {
     /** The last error returned by a server. */
     private Optional<ErrorDetail> reported = Optional.empty();
     /** The last transport error other than a timeout. */
-    private Optional<ErrorDetail> seen = Optional.empty();
+    private Optional<Unanswered> seen = Optional.empty();
+
+    private record Unanswered(Endpoint server, ErrorDetail detail) {}
 
     UnaryCall(ClusterClient client, MethodDescriptor<Q, R> method, Q request, Duration timeout) {
         this.client = client;
@@ -125,7 +127,7 @@ final class UnaryCall<Q, R> {
             silent.remove(endpoint);
         } else {
             silent.add(endpoint);
-            seen = isLate(detail) ? seen : Optional.of(detail);
+            seen = isLate(detail) ? seen : Optional.of(new Unanswered(endpoint, detail));
         }
     }
 
@@ -137,11 +139,12 @@ final class UnaryCall<Q, R> {
         boolean unknown = detail.getOutcomeUnknown() || (mayHaveTakenEffect && !settles(detail));
         // Prefer a server's error over a transport error, and either over a timeout.
         boolean bare = silent.contains(last);
-        ErrorDetail reason = bare && detail.getRetryable()
-                ? reported.or(() -> isLate(detail) ? seen : Optional.empty()).orElse(detail)
-                : detail;
+        boolean earlier = bare && detail.getRetryable();
+        Optional<ErrorDetail> answered = reported.filter(any -> earlier);
+        Unanswered named = seen.filter(any -> earlier && isLate(detail)).orElse(new Unanswered(last, detail));
+        ErrorDetail reason = answered.orElse(named.detail());
         String others = silent.stream()
-                .filter(endpoint -> !reason.getMessage().startsWith("server " + endpoint + " "))
+                .filter(endpoint -> answered.isPresent() || !endpoint.equals(named.server()))
                 .map(Endpoint::toString)
                 .collect(Collectors.joining(", "));
         return new SurestateException(
