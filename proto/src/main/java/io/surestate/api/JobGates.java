@@ -49,11 +49,13 @@ public final class JobGates {
 
     /** Whether the job is held, or waits for its start time or its dependencies. */
     public static boolean isWaiting(Job job) {
+        return job.getSpec().getHeld() || job.getStatus().getDeferred() || hasOpenDependencies(job);
+    }
+
+    static boolean hasOpenDependencies(Job job) {
         Dependencies open = job.getStatus().getWaitingFor();
         // afterCorresponding gates the elements, not their array.
-        int dependencies =
-                open.getAfterCount() + open.getAfterOkCount() + open.getAfterAnyCount() + open.getAfterNotOkCount();
-        return job.getSpec().getHeld() || job.getStatus().getDeferred() || dependencies > 0;
+        return open.getAfterCount() + open.getAfterOkCount() + open.getAfterAnyCount() + open.getAfterNotOkCount() > 0;
     }
 
     /** The gang is being stopped, for whatever reason. */

@@ -112,6 +112,9 @@ public final class FeatureLevels {
     /** SEV-SNP policies can require launch versions, the alias check and mitigations. */
     public static final int SNP_LAUNCH_RULES = 9;
 
+    /** Tasks, jobs and their events record an end code. */
+    public static final int END_CODES = 9;
+
     /** Highest level whose entries this build applies; of new clusters. */
     public static final int NEWEST = 9;
 

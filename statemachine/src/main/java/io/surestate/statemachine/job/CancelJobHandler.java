@@ -2,6 +2,8 @@ package io.surestate.statemachine.job;
 
 import io.surestate.api.ElementName;
 import io.surestate.api.JobGates;
+import io.surestate.api.v1.EndCause;
+import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEventKind;
 import io.surestate.api.v1.JobPhase;
@@ -46,6 +48,10 @@ public final class CancelJobHandler {
                 .setPhase(JobPhase.JOB_PHASE_CANCELLING)
                 .setPlannedStop(false)
                 .setReason(reason.isEmpty() ? "cancelled" : reason);
+        edit.terminate(
+                job.getStatus().getEndCause() == EndCause.END_CAUSE_DEPENDENCY
+                        ? EndCode.END_CODE_DEPENDENCY
+                        : EndCode.END_CODE_CANCELLED);
         edit.event(JobEventKind.JOB_EVENT_KIND_CANCEL_REQUESTED, reason);
         Job done = edit.commit();
         if (job.getStatus().hasArray()) {

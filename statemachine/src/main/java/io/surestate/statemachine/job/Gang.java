@@ -1,7 +1,9 @@
 package io.surestate.statemachine.job;
 
+import io.surestate.api.Terminations;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.Checkpoint;
+import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEventKind;
 import io.surestate.api.v1.JobPhase;
@@ -83,7 +85,7 @@ public final class Gang {
         JobAllocations.release(txn, uid, reason);
         for (Task task : entry(txn, uid).tasks()) {
             if (task.getState() == TaskState.TASK_STATE_PENDING) {
-                txn.put(Tasks.move(task, TaskState.TASK_STATE_CANCELLED).setFinishedMillis(txn.timestampMillis()));
+                txn.put(Tasks.cancelled(txn, task));
             }
         }
         stop(txn, uid, reason);
@@ -96,9 +98,7 @@ public final class Gang {
         for (Task task : entry(txn, uid).tasks()) {
             if (!TaskTransitions.isFinal(task.getState())) {
                 Tasks.releasing(txn, task, "job removed by force; its tasks may still run");
-                txn.put(Tasks.move(task, TaskState.TASK_STATE_CANCELLED)
-                        .setFinishedMillis(txn.timestampMillis())
-                        .setReason("removed by force; it may still run"));
+                txn.put(Tasks.cancelled(txn, task).setReason("removed by force; it may still run"));
             }
         }
         settle(txn, uid, true);
@@ -126,6 +126,7 @@ public final class Gang {
                 .setPlannedStop(true)
                 .setNotBeforeMillis(0)
                 .setReason(Tasks.cut("preempted: " + reason));
+        edit.terminate(EndCode.END_CODE_PREEMPTED);
         edit.event(JobEventKind.JOB_EVENT_KIND_PREEMPTED, Tasks.cut(reason));
         edit.commit();
         stop(txn, job.getUid(), "preempted: " + reason);
@@ -140,6 +141,7 @@ public final class Gang {
                 .setPlannedStop(true)
                 .setNotBeforeMillis(0)
                 .setReason(Tasks.cut("moves: " + reason));
+        edit.terminate(EndCode.END_CODE_MOVED);
         edit.event(JobEventKind.JOB_EVENT_KIND_MOVED, Tasks.cut(reason));
         edit.commit();
         stop(txn, job.getUid(), "moves: " + reason);
@@ -150,6 +152,7 @@ public final class Gang {
         RetryPolicy retry = job.getSpec().getRetry();
         FailureClass failure = denied ? FailureClass.DENIED : FailureClass.of(retry, task);
         JobEdit edit = new JobEdit(txn, job);
+        edit.terminate(Terminations.of(task));
         Optional<String> larger = SizingRetries.afterFailure(txn, edit, task, failure);
         if (larger.isPresent()) {
             edit.event(JobEventKind.JOB_EVENT_KIND_TASK_FAILED, task, Tasks.cut(ending(task) + "; " + larger.get()));
@@ -205,6 +208,7 @@ public final class Gang {
         int losses = job.getStatus().getNodeLosses() + 1;
         JobEdit edit = new JobEdit(txn, job);
         edit.status().setNodeLosses(losses);
+        edit.terminate(EndCode.END_CODE_NODE_FAILED);
         edit.event(JobEventKind.JOB_EVENT_KIND_NODE_LOST, task, task.getReason());
         placeAgain(txn, edit, task, "lost", losses <= JobLimits.NODE_LOSSES_MAX ? "" : "; too many losses");
     }
@@ -213,6 +217,7 @@ public final class Gang {
         int ignored = job.getStatus().getIgnoredFailures() + 1;
         JobEdit edit = new JobEdit(txn, job);
         edit.status().setIgnoredFailures(ignored);
+        edit.terminate(EndCode.END_CODE_PROLOG_FAILED);
         edit.event(JobEventKind.JOB_EVENT_KIND_TASK_FAILED, task, task.getReason());
         String end = ignored <= JobLimits.IGNORED_FAILURES_MAX ? "" : "; too many failures that were ignored";
         placeAgain(txn, edit, task, "did not start", end);

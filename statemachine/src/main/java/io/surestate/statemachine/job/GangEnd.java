@@ -1,6 +1,8 @@
 package io.surestate.statemachine.job;
 
+import io.surestate.api.Terminations;
 import io.surestate.api.v1.ClusterMeta;
+import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEventKind;
 import io.surestate.api.v1.JobPhase;
@@ -19,8 +21,7 @@ final class GangEnd {
         JobAllocations.release(txn, entry.job().getUid(), "job is over");
         for (Task task : entry.tasks()) {
             if (task.getState() == TaskState.TASK_STATE_PENDING) {
-                txn.put(Tasks.move(task, TaskState.TASK_STATE_CANCELLED)
-                        .setFinishedMillis(txn.timestampMillis())
+                txn.put(Tasks.cancelled(txn, task)
                         .setReason(task.getReason().isEmpty() ? "never joined" : task.getReason()));
             }
         }
@@ -33,6 +34,10 @@ final class GangEnd {
                 .setFinishedMillis(txn.timestampMillis());
         if (phase == JobPhase.JOB_PHASE_SUCCEEDED) {
             edit.status().setReason("");
+            edit.terminate(EndCode.END_CODE_COMPLETED);
+        } else {
+            // An array has no code yet, nor has a job that began to end below the level or in an older region.
+            edit.terminate(Terminations.of(edit.status().build()));
         }
         edit.event(eventOf(phase), edit.status().getReason());
         Job done = edit.job().setRevision(txn.index()).build();

@@ -65,7 +65,11 @@ public final class JobAllocations {
                 .ifPresentOrElse(task -> bind(txn, task, allocation), () -> keepSpare(txn, allocation)));
         boolean grows = entry.job().getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING;
         JobEdit edit = new JobEdit(txn, entry.job());
-        edit.status().setPhase(JobPhase.JOB_PHASE_RUNNING).setNotBeforeMillis(0).setReason("");
+        edit.status()
+                .setPhase(JobPhase.JOB_PHASE_RUNNING)
+                .setNotBeforeMillis(0)
+                .setReason("")
+                .clearTermination();
         String uid = entry.job().getUid();
         edit.status().setMasterPort(grows ? MasterPorts.atJoin(txn, uid) : MasterPorts.atStart(txn, uid));
         if (grows) {

@@ -3,10 +3,13 @@ package io.surestate.statemachine.job;
 import io.surestate.api.ElementName;
 import io.surestate.api.IndexSet;
 import io.surestate.api.JobGates;
+import io.surestate.api.Terminations;
 import io.surestate.api.Words;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.ArrayElement;
 import io.surestate.api.v1.ArrayStatus;
+import io.surestate.api.v1.ClusterMeta;
+import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEventKind;
 import io.surestate.api.v1.JobPhase;
@@ -103,10 +106,19 @@ public final class JobArrays {
                 .build();
     }
 
+    /** Describes an element that was cancelled before it had a job. */
+    public static Job cancelledPlaceholder(ClusterMeta meta, Job array, int index, String reason) {
+        Job.Builder element = placeholder(array, index, JobPhase.JOB_PHASE_CANCELLED, reason).toBuilder();
+        if (meta.getFeatureLevel() >= FeatureLevels.END_CODES) {
+            element.getStatusBuilder().setTermination(Terminations.of(EndCode.END_CODE_CANCELLED));
+        }
+        return element.build();
+    }
+
     /** Cancels one queued element and returns its placeholder. */
     static Job cancelQueued(StateTransaction txn, Job array, int index) {
         cancel(txn, array, IndexSet.of(IntStream.of(index)));
-        return placeholder(array, index, JobPhase.JOB_PHASE_CANCELLED, "cancelled");
+        return cancelledPlaceholder(txn.state().meta(), array, index, "cancelled");
     }
 
     /** Cancels all queued elements. */

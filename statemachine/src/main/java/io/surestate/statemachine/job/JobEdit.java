@@ -1,12 +1,16 @@
 package io.surestate.statemachine.job;
 
 import io.surestate.api.Dependency;
+import io.surestate.api.Terminations;
 import io.surestate.api.limits.JobLimits;
+import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEvent;
 import io.surestate.api.v1.JobEventKind;
 import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.Task;
+import io.surestate.api.v1.Termination;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.Change;
 import java.util.List;
@@ -41,6 +45,17 @@ public final class JobEdit {
         }
     }
 
+    /** Records how the attempt ends, and with it the job unless that is retried. */
+    void terminate(Termination end) {
+        if (txn.hasLevel(FeatureLevels.END_CODES)) {
+            status().setTermination(end);
+        }
+    }
+
+    void terminate(EndCode code) {
+        terminate(Terminations.of(code));
+    }
+
     /** Adds a job event. */
     public void event(JobEventKind kind, String message) {
         event(kind, Task.getDefaultInstance(), message);
@@ -52,7 +67,7 @@ public final class JobEdit {
         if (ordinal >= most(kind)) {
             return;
         }
-        JobEvent event = JobEvent.newBuilder()
+        JobEvent.Builder event = JobEvent.newBuilder()
                 .setJobUid(job.getUid())
                 .setRevision(txn.index())
                 .setTimeMillis(txn.wallMillis())
@@ -60,9 +75,11 @@ public final class JobEdit {
                 .setAttempt(status().getAttempt())
                 .setTask(task.getGroup().isEmpty() ? "" : Tasks.label(task))
                 .setNode(task.getNode())
-                .setMessage(message)
-                .build();
-        txn.add(new Change.JobEventAppended(event, ordinal));
+                .setMessage(message);
+        if (status().hasTermination() && followsAttempt(kind)) {
+            event.setTermination(status().getTermination());
+        }
+        txn.add(new Change.JobEventAppended(event.build(), ordinal));
         status().setEvents(ordinal + 1);
     }
 
@@ -71,6 +88,14 @@ public final class JobEdit {
         Job done = job.setRevision(txn.index()).build();
         txn.add(new Change.JobPut(done));
         return done;
+    }
+
+    private static boolean followsAttempt(JobEventKind kind) {
+        return switch (kind) {
+            case JOB_EVENT_KIND_RESTARTING, JOB_EVENT_KIND_SUCCEEDED, JOB_EVENT_KIND_FAILED, JOB_EVENT_KIND_CANCELLED ->
+                true;
+            default -> false;
+        };
     }
 
     private static int most(JobEventKind kind) {

@@ -35,7 +35,7 @@ public final class JobImports {
 
     static DispatchReport describe(Job job, DispatchState state) {
         JobStatus status = job.getStatus();
-        return DispatchReport.newBuilder()
+        DispatchReport.Builder report = DispatchReport.newBuilder()
                 .setDispatchId(job.getOrigin().getDispatchId())
                 .setState(state)
                 .setJobUid(job.getUid())
@@ -43,8 +43,11 @@ public final class JobImports {
                 .setReason(status.getReason())
                 .setStartedMillis(status.getStartedMillis())
                 .setFinishedMillis(status.getFinishedMillis())
-                .setEndCause(status.getEndCause())
-                .build();
+                .setEndCause(status.getEndCause());
+        if (status.hasTermination()) {
+            report.setTermination(status.getTermination());
+        }
+        return report.build();
     }
 
     /** Keeps the result of a copy, which history may drop before its origin asks. */

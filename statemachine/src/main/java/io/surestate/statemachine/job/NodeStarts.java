@@ -1,6 +1,7 @@
 package io.surestate.statemachine.job;
 
 import io.surestate.api.Names;
+import io.surestate.api.Terminations;
 import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
@@ -23,8 +24,6 @@ import java.util.stream.Stream;
  * informs the operator and makes the node the last choice; it never closes the node. Stateless.
  */
 public final class NodeStarts {
-    /** How agents of all releases begin the reason of a task whose program never ran. */
-    private static final List<String> NOT_STARTED = List.of("cannot be started", "start: not prepared");
 
     private static final int NOT_RUNNABLE = 126;
     private static final int NOT_FOUND = 127;
@@ -33,7 +32,7 @@ public final class NodeStarts {
 
     /** Whether a failed task's program never ran. */
     static boolean launchFailed(Task failed) {
-        return NOT_STARTED.stream().anyMatch(failed.getReason()::startsWith)
+        return Terminations.isStartFailure(Terminations.of(failed))
                 || (endedEarly(failed) && (failed.getExitCode() == NOT_RUNNABLE || failed.getExitCode() == NOT_FOUND));
     }
 

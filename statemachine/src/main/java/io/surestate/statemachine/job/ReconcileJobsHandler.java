@@ -2,6 +2,7 @@ package io.surestate.statemachine.job;
 
 import io.surestate.api.Dependency;
 import io.surestate.api.v1.EndCause;
+import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEventKind;
 import io.surestate.api.v1.JobPhase;
@@ -75,6 +76,7 @@ public final class ReconcileJobsHandler {
             return;
         }
         edit.status().setPlannedStop(true);
+        edit.terminate(EndCode.END_CODE_TIME_LIMIT);
         edit.event(JobEventKind.JOB_EVENT_KIND_EXPIRED, larger.get());
         Gang.retryLarger(txn, edit, larger.get());
     }
@@ -86,6 +88,7 @@ public final class ReconcileJobsHandler {
                 .setPlannedStop(false)
                 .setEndCause(cause)
                 .setReason(reason);
+        edit.terminate(cause == EndCause.END_CAUSE_DEADLINE ? EndCode.END_CODE_DEADLINE : EndCode.END_CODE_TIME_LIMIT);
         edit.event(JobEventKind.JOB_EVENT_KIND_EXPIRED, reason);
         Job failing = edit.commit();
         if (job.getStatus().hasArray()) {

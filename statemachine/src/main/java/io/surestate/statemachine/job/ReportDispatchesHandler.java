@@ -1,5 +1,6 @@
 package io.surestate.statemachine.job;
 
+import com.google.protobuf.UnknownFieldSet;
 import io.surestate.api.JobGates;
 import io.surestate.api.v1.DispatchReport;
 import io.surestate.api.v1.DispatchState;
@@ -79,7 +80,12 @@ public final class ReportDispatchesHandler {
             edit.commit();
             return;
         }
-        edit.status().setEndCauseValue(report.getEndCauseValue());
+        edit.status().setEndCauseValue(report.getEndCauseValue()).clearTermination();
+        if (report.hasTermination()) {
+            edit.terminate(report.getTermination().toBuilder()
+                    .setUnknownFields(UnknownFieldSet.getDefaultInstance())
+                    .build());
+        }
         edit.status().getRoutingBuilder().setFinishedMillis(report.getFinishedMillis());
         edit.commit();
         finish(

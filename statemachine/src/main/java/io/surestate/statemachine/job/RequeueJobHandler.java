@@ -3,6 +3,7 @@ package io.surestate.statemachine.job;
 import io.surestate.api.BatchSupervisor;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.EndCause;
+import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEventKind;
 import io.surestate.api.v1.JobPhase;
@@ -71,6 +72,7 @@ public final class RequeueJobHandler {
                 .setNotBeforeMillis(0)
                 .clearEndCause()
                 .setReason(REASON);
+        edit.terminate(EndCode.END_CODE_REQUEUED);
         edit.event(JobEventKind.JOB_EVENT_KIND_REQUEUED, "");
         edit.commit();
         Gang.stop(txn, job.getUid(), REASON);

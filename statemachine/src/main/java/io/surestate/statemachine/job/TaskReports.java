@@ -1,5 +1,6 @@
 package io.surestate.statemachine.job;
 
+import io.surestate.api.Terminations;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.Task;
@@ -93,6 +94,9 @@ public final class TaskReports {
             }
             if (txn.hasLevel(FeatureLevels.NODE_HEALTH)) {
                 PrologFailures.reported(txn, jobOf(txn, allocation).orElseThrow(), after, report);
+            }
+            if (txn.hasLevel(FeatureLevels.END_CODES)) {
+                after.setEndCodeValue(Terminations.of(report).getCodeValue());
             }
             Task ended = Tasks.end(txn, after, allocation);
             if (!denied && txn.hasLevel(FeatureLevels.FAILED_NODES)) {

@@ -1,10 +1,12 @@
 package io.surestate.statemachine.job;
 
+import io.surestate.api.Terminations;
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskState;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.Invariants;
 
@@ -63,9 +65,21 @@ public final class Tasks {
                 .ifPresent(allocation -> txn.move(allocation, AllocationState.ALLOCATION_STATE_RELEASING, cut(reason)));
     }
 
+    /** Ends a task without its agent's report. An allocation stays as it is. */
+    static Task.Builder cancelled(StateTransaction txn, Task task) {
+        return finished(txn, move(task, TaskState.TASK_STATE_CANCELLED));
+    }
+
+    private static Task.Builder finished(StateTransaction txn, Task.Builder task) {
+        if (txn.hasLevel(FeatureLevels.END_CODES)) {
+            task.setEndCodeValue(Terminations.of(task.build()).getCodeValue());
+        }
+        return task.setFinishedMillis(txn.timestampMillis());
+    }
+
     /** Ends a placed task and frees its allocation. */
     public static Task end(StateTransaction txn, Task.Builder ended, Allocation allocation) {
-        Task done = txn.put(ended.setFinishedMillis(txn.timestampMillis()));
+        Task done = txn.put(finished(txn, ended));
         txn.release(allocation, done.getReason());
         return done;
     }
