@@ -17,6 +17,7 @@ import io.surestate.scheduler.view.FutureViews;
 import io.surestate.scheduler.view.PlacementViews;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.DomainAmount;
+import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.PoolMembers;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -53,11 +54,24 @@ final class BackfillPlanner {
 
     /** Whether the job would fit if all registered nodes were empty and ready. */
     boolean isFeasible(PendingJobs.Entry job) {
+        return fitsEmpty(job, NodeScope.ALL);
+    }
+
+    /** Whether the job would fit if the schedulable nodes were empty, and all their devices in service. */
+    boolean fitsSchedulableNodes(PendingJobs.Entry job) {
+        ClusterState state = tracker.state();
+        return fitsEmpty(
+                job,
+                NodeScope.ALL.filter(
+                        name -> state.node(name).filter(NodeEntry::schedulable).isPresent()));
+    }
+
+    private boolean fitsEmpty(PendingJobs.Entry job, NodeScope scope) {
         if (emptyShownAt != tracker.inventory()) {
             emptyShownAt = tracker.inventory();
             empty.show(PlacementViews.empty(tracker.state()));
         }
-        boolean fits = empty.take(job.gang(tracker).smallest(), NodeScope.ALL).isPresent();
+        boolean fits = empty.take(job.gang(tracker).smallest(), scope).isPresent();
         empty.undo();
         return fits;
     }

@@ -2,6 +2,7 @@ package io.surestate.scheduler.cluster;
 
 import io.surestate.api.JobGates;
 import io.surestate.api.Names;
+import io.surestate.api.WaitReasons;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
@@ -9,6 +10,8 @@ import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.JobType;
 import io.surestate.api.v1.Plan;
 import io.surestate.api.v1.PlanMode;
+import io.surestate.api.v1.WaitCode;
+import io.surestate.api.v1.WaitReason;
 import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.PoolScheduler;
 import io.surestate.scheduler.calendar.PreallocatedNodes;
@@ -37,7 +40,7 @@ import java.util.random.RandomGenerator;
 /**
  * The built-in scheduler of a cluster: runs a {@link JobQueue} over its nodes, then preempts, then grows running gangs.
  * The caller shows it each new state and each changed job, commits the plans and reports their results. Times are
- * cluster time. Not thread-safe, except {@link #reason} and {@link #predict}.
+ * cluster time. Not thread-safe, except {@link #reason}, {@link #waitReason} and {@link #predict}.
  */
 public final class ClusterQueue {
     /** While jobs keep starting, preemption gets a turn this often; it never gets one more often without success. */
@@ -69,7 +72,7 @@ public final class ClusterQueue {
     private final Map<String, String> conflicts = new ConcurrentHashMap<>();
     private volatile Optional<BackfillReservation> head = Optional.empty();
     /** Why the head did not fit; its class also records the failures of jobs behind it. */
-    private volatile String headReason = "";
+    private volatile Optional<RequestClass.Failure> headFailure = Optional.empty();
 
     private long now;
     private boolean changed;
@@ -98,7 +101,8 @@ public final class ClusterQueue {
                 scheduler,
                 planner,
                 new HeadReservations(tracker, planner, expiries),
-                new SearchBudget());
+                new SearchBudget(),
+                new WaitClassifier(tracker, planner));
         this.preemptor = new Preemptor(tracker, pending);
         this.growth = new Growth(tracker, scheduler, backoff);
         this.preallocator = new Preallocator(tracker, pending);
@@ -275,7 +279,7 @@ public final class ClusterQueue {
         SchedulingPass pass = new SchedulingPass(parts, calendar, signals);
         List<PlannedGang> started = pass.run();
         if (!pass.isFull() || pass.head().isPresent()) {
-            headReason = pass.headReason();
+            headFailure = pass.headFailure();
             head = pass.head();
         }
         if (!started.isEmpty()) {
@@ -375,21 +379,32 @@ public final class ClusterQueue {
 
     /** Why a job did not fit when its request was last tried; empty if it is not queued or was not tried yet. */
     public Optional<String> reason(String uid) {
-        Optional<BackfillReservation> reservation = head;
-        if (reservation.filter(own -> own.job().getUid().equals(uid)).isPresent()
-                && pending.named(uid).isPresent()) {
-            return Optional.of(headReason);
-        }
         return pending.named(uid)
-                .flatMap(entry -> Optional.ofNullable(entry.requests().lastFailure)
+                .flatMap(entry -> failure(entry)
                         .map(failure -> failure.reason()
-                                + reservation
-                                        .filter(other -> failure.behindHead()
+                                + head.filter(other -> failure.behindHead()
                                                 && failure.violation().isEmpty())
                                         .map(other -> "; "
                                                 + other.filterFor(entry.job()).reason() + ": " + other.describe())
                                         .orElse("")))
                 .or(() -> Optional.ofNullable(conflicts.get(uid)));
+    }
+
+    /** The code of {@link #reason}, for a job that is pending and not gated. */
+    public WaitReason waitReason(Job job) {
+        Optional<PendingJobs.Entry> queued = pending.named(job.getUid());
+        boolean backsOff = queued.isEmpty() && job.getStatus().getNotBeforeMillis() != 0;
+        return queued.flatMap(this::failure)
+                .map(RequestClass.Failure::code)
+                .orElseGet(
+                        () -> WaitReasons.of(backsOff ? WaitCode.WAIT_CODE_RETRY_BACKOFF : WaitCode.WAIT_CODE_QUEUED));
+    }
+
+    private Optional<RequestClass.Failure> failure(PendingJobs.Entry entry) {
+        return head.filter(own -> own.job().getUid().equals(entry.job().getUid()))
+                        .isPresent()
+                ? headFailure
+                : Optional.ofNullable(entry.requests().lastFailure);
     }
 
     /** A job's expected run time in milliseconds; empty = unknown. */

@@ -1,6 +1,7 @@
 package io.surestate.scheduler.cluster;
 
 import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.WaitReason;
 import io.surestate.scheduler.tenant.Quantities;
 import io.surestate.scheduler.tenant.TenantUsage;
 import java.util.LinkedHashMap;
@@ -27,7 +28,7 @@ final class RequestClass {
      *
      * @param behindHead whether the backfill reservation was excluded
      */
-    record Failure(String reason, Optional<TenantUsage.Violation> violation, boolean behindHead) {}
+    record Failure(String reason, WaitReason code, Optional<TenantUsage.Violation> violation, boolean behindHead) {}
 
     final Key key;
     /** Classes are numbered as they are created. */

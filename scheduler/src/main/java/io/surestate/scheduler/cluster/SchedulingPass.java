@@ -1,9 +1,12 @@
 package io.surestate.scheduler.cluster;
 
 import io.surestate.api.GroupSize;
+import io.surestate.api.WaitReasons;
 import io.surestate.api.limits.LedgerLimits;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.WaitCode;
+import io.surestate.api.v1.WaitReason;
 import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView.Reserved;
@@ -41,7 +44,8 @@ final class SchedulingPass implements Capacity, Reservation {
             PoolScheduler scheduler,
             BackfillPlanner planner,
             HeadReservations heads,
-            SearchBudget budget) {}
+            SearchBudget budget,
+            WaitClassifier waits) {}
 
     /**
      * What a job may not use, as the key of remembered failures.
@@ -69,7 +73,7 @@ final class SchedulingPass implements Capacity, Reservation {
     private final Set<RequestClass> open = new LinkedHashSet<>();
 
     private Optional<BackfillReservation> head = Optional.empty();
-    private String headReason = "";
+    private Optional<RequestClass.Failure> headFailure = Optional.empty();
     private long headKey;
     private long quotaKey;
     private Optional<GangPlacement> found = Optional.empty();
@@ -107,8 +111,8 @@ final class SchedulingPass implements Capacity, Reservation {
         return head;
     }
 
-    String headReason() {
-        return headReason;
+    Optional<RequestClass.Failure> headFailure() {
+        return headFailure;
     }
 
     /** Whether nodes or quota were kept for a job, so that the order of the queue decided who starts. */
@@ -271,10 +275,13 @@ final class SchedulingPass implements Capacity, Reservation {
                                 : ", counting jobs ahead of it"))
                 .orElseGet(() -> reason(entry, scope));
 
+        boolean behindHead = restrictions.backfill() != 0;
+        WaitReason code = violation
+                .map(exceeded -> WaitReasons.of(WaitCode.WAIT_CODE_QUOTA, exceeded.resource()))
+                .orElseGet(() ->
+                        parts.waits().classify(entry, closedTo(requests, JobFacts.limit(entry.job())), behindHead));
         requests.failed(
-                tracker.releases(),
-                restrictions,
-                new RequestClass.Failure(reason, violation, restrictions.backfill() != 0));
+                tracker.releases(), restrictions, new RequestClass.Failure(reason, code, violation, behindHead));
     }
 
     private String reason(PendingJobs.Entry entry, NodeScope scope) {
@@ -339,7 +346,7 @@ final class SchedulingPass implements Capacity, Reservation {
         if (head.isEmpty()) {
             return Optional.empty();
         }
-        headReason = failure.get().reason();
+        headFailure = failure;
         headKey = head.get().reserved().hashCode() | 1L << Integer.SIZE;
         if (tracker.tree().ancestry(job.tenant()).stream()
                 .anyMatch(member -> !member.max().isEmpty())) {

@@ -1,13 +1,14 @@
 package io.surestate.scheduler.sizing;
 
 import io.surestate.api.TaskSizes;
+import io.surestate.api.Terminations;
 import io.surestate.api.limits.JobLimits;
+import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.TaskSize;
-import io.surestate.api.v1.TaskState;
 import java.util.List;
 import java.util.Optional;
 
@@ -30,8 +31,6 @@ public record SizeSample(
 
     /** For a task that was killed at its limit and not retried. */
     private static final double AFTER_KILL = 1.5;
-
-    private static final int SIGKILL = 9;
 
     public static SizeSample ofMemory(long memoryBytes, long requestedBytes, long millis) {
         return new SizeSample(memoryBytes, requestedBytes, millis, 0, 0, 0);
@@ -75,9 +74,8 @@ public record SizeSample(
             return Optional.empty();
         }
         return tasks.stream()
-                .filter(task ->
-                        task.getGroup().equals(group.getName()) && task.getState() == TaskState.TASK_STATE_FAILED)
-                .filter(task -> task.getSignal() == SIGKILL && task.getReason().contains("memory"))
+                .filter(task -> task.getGroup().equals(group.getName()))
+                .filter(task -> Terminations.of(task).getCode() == EndCode.END_CODE_OUT_OF_MEMORY)
                 .findFirst()
                 .map(task -> ofMemory(
                         (long) (limit * AFTER_KILL), TaskSizes.requested(group).getMemoryBytes(), runMillis(task)));

@@ -58,6 +58,7 @@ class FailedNodesTest {
         cluster.run(retried(1));
         String bad = fail(NO_LAUNCH);
         assertThat(cluster.reason("train")).contains("it avoids " + bad + ", where it failed");
+        assertThat(cluster.waitReason("train")).isEqualTo("FAILED_NODES");
         JobExplanation why = Explainer.explain(cluster.snapshot("train"), cluster.live("train"));
         assertThat(why.getBindingConstraint()).isEqualTo("failedNodes");
         cluster.pass(6 * MINUTE);

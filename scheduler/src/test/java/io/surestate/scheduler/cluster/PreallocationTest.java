@@ -68,6 +68,7 @@ class PreallocationTest {
         assertThat(why.getBindingConstraint()).isEqualTo("preallocation");
         assertThat(why.toString()).contains(name).doesNotContain("cron");
         assertThat(cluster.reason("long")).contains(name);
+        assertThat(cluster.waitReason("long")).isEqualTo("PREALLOCATION");
         cluster.run(job("other", "short", 1, 8, 25 * MINUTE));
         assertThat(cluster.runningNames()).containsExactlyInAnyOrder("first", "short");
     }

@@ -25,6 +25,7 @@ import io.surestate.api.v1.StatusReport;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskState;
 import io.surestate.api.v1.TenantUpdate;
+import io.surestate.api.v1.WaitReason;
 import io.surestate.log.v1.CreateReservation;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.PutTenant;
@@ -269,6 +270,12 @@ public final class TestCluster {
 
     public String reason(String name) {
         return queue.reason(live(name).getUid()).orElseThrow();
+    }
+
+    /** The code without its prefix, and its subject. */
+    public String waitReason(String name) {
+        WaitReason reason = queue.waitReason(live(name));
+        return (reason.getCode().name().replace("WAIT_CODE_", "") + " " + reason.getSubject()).strip();
     }
 
     /** Devices of a tenant and its descendants, counted from the ledger. */

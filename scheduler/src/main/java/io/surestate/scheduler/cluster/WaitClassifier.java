@@ -1,0 +1,112 @@
+package io.surestate.scheduler.cluster;
+
+import io.surestate.api.WaitReasons;
+import io.surestate.api.v1.WaitCode;
+import io.surestate.api.v1.WaitReason;
+import io.surestate.scheduler.AvoidedNodes;
+import io.surestate.scheduler.NodeScope;
+import io.surestate.scheduler.PendingGang;
+import io.surestate.scheduler.PlacementView.Reserved;
+import io.surestate.scheduler.PoolScheduler;
+import io.surestate.scheduler.calendar.Window;
+import io.surestate.scheduler.view.NodeSignals;
+import io.surestate.scheduler.view.PlacementViews;
+import io.surestate.statemachine.state.NodeEntry;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Finds the code for a job that did not fit. It blames a constraint only if the job would fit without it, and searches
+ * only if the cluster has such a constraint. Not thread-safe.
+ */
+final class WaitClassifier {
+    /** Reservations that are tried one by one. */
+    private static final int WINDOWS_MAX = 4;
+
+    private final UsageTracker tracker;
+    private final BackfillPlanner planner;
+    private final PoolScheduler present = PoolScheduler.probing();
+    private long shownAt = -1;
+    private long impairedAt = -1;
+    private boolean impaired;
+
+    WaitClassifier(UsageTracker tracker, BackfillPlanner planner) {
+        this.tracker = tracker;
+        this.planner = planner;
+    }
+
+    /**
+     * Classifies a failure that no quota has caused.
+     *
+     * @param closed the reservation windows that do not admit the job
+     * @param behindHead whether it may not use the backfill reservation
+     */
+    WaitReason classify(PendingJobs.Entry job, List<Window> closed, boolean behindHead) {
+        if (job.requests().infeasibleAt == tracker.inventory()) {
+            return WaitReasons.of(WaitCode.WAIT_CODE_INFEASIBLE);
+        }
+        if (isHardwareImpaired() && !planner.fitsUsableHardware(job)) {
+            return WaitReasons.of(
+                    planner.fitsSchedulableNodes(job)
+                            ? WaitCode.WAIT_CODE_DEVICES_UNAVAILABLE
+                            : WaitCode.WAIT_CODE_NODES_UNAVAILABLE);
+        }
+        return filtered(job.gang(tracker).smallest(), closed)
+                .orElseGet(
+                        () -> WaitReasons.of(behindHead ? WaitCode.WAIT_CODE_PRIORITY : WaitCode.WAIT_CODE_RESOURCES));
+    }
+
+    private boolean isHardwareImpaired() {
+        if (impairedAt != tracker.inventory()) {
+            impairedAt = tracker.inventory();
+            impaired = tracker.state().nodes().stream()
+                    .filter(NodeEntry::registered)
+                    .anyMatch(node -> !node.schedulable()
+                            || !node.deviceConditions().isEmpty()
+                            || node.node().getStatus().getQuarantinedCount() > 0);
+        }
+        return impaired;
+    }
+
+    private Optional<WaitReason> filtered(PendingGang gang, List<Window> closed) {
+        PendingGang anywhere = gang.avoiding(AvoidedNodes.NONE);
+        boolean avoids = !gang.avoided().excluded().isEmpty();
+        if ((closed.isEmpty() && !avoids) || !fitsOutside(anywhere, List.of())) {
+            return Optional.empty();
+        }
+        if (!closed.isEmpty() && !fitsOutside(anywhere, closed)) {
+            Window window = blocking(anywhere, closed);
+            return Optional.of(
+                    window.preallocated()
+                            ? WaitReasons.of(WaitCode.WAIT_CODE_PREALLOCATION)
+                            : WaitReasons.of(WaitCode.WAIT_CODE_RESERVATION, window.name()));
+        }
+        return avoids && !fitsOutside(gang, closed)
+                ? Optional.of(WaitReasons.of(WaitCode.WAIT_CODE_FAILED_NODES))
+                : Optional.empty();
+    }
+
+    /** A window without which the gang would fit, or else the first. */
+    private Window blocking(PendingGang gang, List<Window> closed) {
+        return closed.stream()
+                .limit(WINDOWS_MAX)
+                .filter(window -> closed.size() == 1
+                        || fitsOutside(
+                                gang,
+                                closed.stream()
+                                        .filter(other -> !other.equals(window))
+                                        .toList()))
+                .findFirst()
+                .orElse(closed.get(0));
+    }
+
+    private boolean fitsOutside(PendingGang gang, List<Window> closed) {
+        if (shownAt != tracker.state().revision()) {
+            shownAt = tracker.state().revision();
+            present.show(PlacementViews.of(tracker.state(), NodeSignals.NONE, Reserved.NOTHING));
+        }
+        boolean fits = present.take(gang, NodeScope.outside(closed)).isPresent();
+        present.undo();
+        return fits;
+    }
+}
