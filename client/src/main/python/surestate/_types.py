@@ -33,6 +33,7 @@ class Job(TypedDict, total=False):
     groups: list[Json]
     status: JobStatus
     pendingReason: str
+    waitReason: Json
     tasks: list[Task]
 
 

@@ -37,7 +37,7 @@ public final class JobLookup {
     }
 
     /** The last attempt of each task, in the order of the spec; an elastic gang's members may have joined at different ones. */
-    private static List<Task> lastTasks(StateView view, Job job) {
+    static List<Task> lastTasks(StateView view, Job job) {
         boolean elastic = job.getSpec().getGroupsList().stream().anyMatch(GroupSize::elastic);
         int count = job.getSpec().getGroupsList().stream()
                 .mapToInt(TaskGroup::getCount)

@@ -8,6 +8,7 @@ import io.grpc.stub.StreamObserver;
 import io.surestate.api.JobGates;
 import io.surestate.api.LabelSelector;
 import io.surestate.api.Names;
+import io.surestate.api.WaitReasons;
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.CancelJobRequest;
@@ -43,6 +44,7 @@ import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskRef;
 import io.surestate.api.v1.UpdateJobRequest;
 import io.surestate.api.v1.UpdateJobResponse;
+import io.surestate.api.v1.WaitReason;
 import io.surestate.log.v1.CancelJob;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.ResizeJob;
@@ -84,6 +86,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
     private final OutputRelay outputs;
     private final ExecRelay execs;
     private final JobLists lists;
+    private final JobWaits waits;
     private final JobSubmissions submissions;
     private final PullProgress pulls;
     private final StageWaits stages;
@@ -110,6 +113,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
         this.reads = api.reads();
         this.pages = api.pages();
         this.leader = api.leader();
+        this.waits = new JobWaits(scheduling::waitReason);
         this.lists = new JobLists(pages);
     }
 
@@ -312,12 +316,18 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                         .setSparesKept(
                                 view.state().sparesOf(found.job().getUid()).size())
                         .setRevision(view.revision());
+                Optional<JobEntry> live = view.state().job(found.job().getUid());
+                live.ifPresent(entry -> reportSilence(UnresponsiveNodes.of(view.state(), entry), reply));
+                Optional<WaitReason> wait = waits.of(
+                        view.state(), found.job(), !reply.getPendingReason().isEmpty());
+                if (wait.isEmpty() && !leader.leading() && canForward(request.getRead())) {
+                    return leader.unary(JobsGrpc.getGetJobMethod(), request);
+                }
+                wait.filter(known -> !known.equals(WaitReasons.NONE)).ifPresent(reply::setWaitReason);
                 if (JobGates.isRemote(found.job())) {
                     return remote.get(reply, view.state());
                 }
-                Optional<JobEntry> live = view.state().job(found.job().getUid());
-                live.ifPresent(entry -> reportSilence(UnresponsiveNodes.of(view.state(), entry), reply));
-                boolean waits = found.job().getStatus().getPhase() == JobPhase.JOB_PHASE_PENDING
+                boolean queued = found.job().getStatus().getPhase() == JobPhase.JOB_PHASE_PENDING
                         || live.filter(JobEntry::wantsMore).isPresent();
                 Optional<String> gate = found.job().getStatus().getPhase() == JobPhase.JOB_PHASE_PENDING
                                 || (found.live() && found.job().getStatus().hasArray())
@@ -327,10 +337,10 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                 if (leader.leading() && StageWaits.concerns(reply)) {
                     pulls.addTo(reply);
                     stages.addTo(reply);
-                } else if (StageWaits.concerns(reply) && canForward(request)) {
+                } else if (StageWaits.concerns(reply) && canForward(request.getRead())) {
                     return leader.unary(JobsGrpc.getGetJobMethod(), request);
                 }
-                return waits && gate.isEmpty()
+                return queued && gate.isEmpty()
                         ? withReason(view, request, reply)
                         : CompletableFuture.completedFuture(reply.build());
             }));
@@ -361,13 +371,13 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
             }
             return CompletableFuture.completedFuture(reply.build());
         }
-        return canForward(request)
+        return canForward(request.getRead())
                 ? leader.unary(JobsGrpc.getGetJobMethod(), request)
                 : CompletableFuture.completedFuture(reply.build());
     }
 
-    private boolean canForward(GetJobRequest request) {
-        return !request.getRead().getStale() && !leader.leaderHint().isEmpty();
+    private boolean canForward(ReadOptions read) {
+        return !read.getStale() && !leader.leaderHint().isEmpty();
     }
 
     @Override
@@ -378,8 +388,15 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
             JobFilter filter = request.getFilter().toBuilder()
                     .setTenant(Authorizer.tenantFilter(request.getFilter().getTenant()))
                     .build();
-            return pages.start(request.getRead(), request.getPage())
-                    .thenApply(start -> lists.jobs(filter, request.getIncludeFinished(), start));
+            if (request.getIncludeWaitReasons() && !leader.leading() && canForward(request.getRead())) {
+                return leader.unary(JobsGrpc.getListJobsMethod(), request);
+            }
+            return pages.start(request.getRead(), request.getPage()).thenApply(start -> {
+                ListJobsResponse page = lists.jobs(filter, request.getIncludeFinished(), start);
+                return request.getIncludeWaitReasons()
+                        ? waits.addTo(page, start.view().state())
+                        : page;
+            });
         });
     }
 

@@ -3,6 +3,7 @@ package io.surestate.server.subsystem.queue;
 import io.grpc.Context;
 import io.surestate.api.Dependency;
 import io.surestate.api.JobGates;
+import io.surestate.api.WaitReasons;
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.GetQueueResponse;
@@ -210,7 +211,7 @@ public final class QueueQueries {
         return response.build();
     }
 
-    private static QueueEntry entry(QueueSnapshot snapshot, QueueSnapshot.Position position, Forecast forecast) {
+    private QueueEntry entry(QueueSnapshot snapshot, QueueSnapshot.Position position, Forecast forecast) {
         Job job = position.job();
         Forecast.Start start = forecast.startOf(job.getUid(), position);
         return QueueEntry.newBuilder()
@@ -223,6 +224,7 @@ public final class QueueQueries {
                 .setPredictedRunMillis(snapshot.predict(job).orElse(0))
                 .setExpectedStartMillis(start.time())
                 .setStartBasis(start.basis())
+                .setWaitReason(scheduling.waitReason(job).orElse(WaitReasons.NONE))
                 .setReason(position.reason()
                         .substring(0, Math.min(position.reason().length(), ApiLimits.REASON_CHARS_MAX)))
                 .build();

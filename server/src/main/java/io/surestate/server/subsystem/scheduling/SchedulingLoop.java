@@ -1,9 +1,12 @@
 package io.surestate.server.subsystem.scheduling;
 
 import io.surestate.api.Names;
+import io.surestate.api.WaitReasons;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Plan;
+import io.surestate.api.v1.WaitCode;
+import io.surestate.api.v1.WaitReason;
 import io.surestate.log.v1.CommitPlan;
 import io.surestate.log.v1.Envelope;
 import io.surestate.scheduler.PlacementView;
@@ -93,6 +96,18 @@ public final class SchedulingLoop implements Controller {
         return nodeWait(job.getUid())
                 .map(wait -> wait.beside(queued.orElse("")))
                 .or(() -> queued);
+    }
+
+    /** The code of {@link #reason}, for a job that is pending and not gated; empty unless this server leads. Any thread. */
+    public Optional<WaitReason> waitReason(Job job) {
+        if (!JobFacts.isOwn(job)) {
+            return Optional.of(
+                    WaitReasons.of(WaitCode.WAIT_CODE_SCHEDULER, job.getSpec().getScheduler()));
+        }
+        boolean starting =
+                nodeWait(job.getUid()).filter(wait -> wait.dueMillis() != 0).isPresent();
+        return queue.map(
+                present -> starting ? WaitReasons.of(WaitCode.WAIT_CODE_NODES_STARTING) : present.waitReason(job));
     }
 
     /** What a job waits for from node pools. Any thread. */

@@ -2,6 +2,7 @@ package io.surestate.server.subsystem.secret;
 
 import io.surestate.api.limits.SecretLimits;
 import io.surestate.api.v1.DesiredTask;
+import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Secret;
 import io.surestate.api.v1.SecretValues;
@@ -92,6 +93,9 @@ final class SecretDelivery implements StartData {
     }
 
     private static DesiredTask failure(String reason) {
-        return DesiredTask.newBuilder().setStartError(reason).build();
+        return DesiredTask.newBuilder()
+                .setStartError(reason)
+                .setStartErrorCode(EndCode.END_CODE_SECRET_FAILED)
+                .build();
     }
 }

@@ -44,6 +44,9 @@ public final class Representations {
     public static JobResource job(GetJobResponse reply) {
         JobResource.Builder job =
                 JobResource.newBuilder().setJob(reply.getJob()).setPendingReason(reply.getPendingReason());
+        if (reply.hasWaitReason()) {
+            job.setWaitReason(reply.getWaitReason());
+        }
         for (Task task : reply.getTasksList()) {
             TaskResource.Builder shown = job.addTasksBuilder().setTask(task);
             if (task.getExitCode() != 0 || task.getState() == TaskState.TASK_STATE_SUCCEEDED) {

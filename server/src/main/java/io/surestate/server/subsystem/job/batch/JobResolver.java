@@ -58,15 +58,15 @@ public record JobResolver(StateView view, String tenant) {
     }
 
     /** Empty also for an element that was deleted from history. */
-    private static Optional<Job> placeholder(Job array, int index) {
+    private Optional<Job> placeholder(Job array, int index) {
         if (JobArrays.queued(array).contains(index)) {
             return Optional.of(JobArrays.placeholder(array, index, JobPhase.JOB_PHASE_PENDING, "queued in its array"));
         }
         return array.getStatus().getArray().getCancelled() > 0
                         && IndexSet.parse(array.getSpec().getArray().getIndices())
                                 .contains(index)
-                ? Optional.of(JobArrays.placeholder(
-                        array, index, JobPhase.JOB_PHASE_CANCELLED, "cancelled while queued, or deleted from history"))
+                ? Optional.of(JobArrays.cancelledPlaceholder(
+                        view.state().meta(), array, index, "cancelled while queued, or deleted from history"))
                 : Optional.empty();
     }
 }

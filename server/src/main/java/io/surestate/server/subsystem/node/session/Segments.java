@@ -3,6 +3,7 @@ package io.surestate.server.subsystem.node.session;
 import io.surestate.api.limits.SegmentLimits;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.DesiredTask;
+import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Segment;
 import io.surestate.api.v1.SegmentPeer;
@@ -84,8 +85,9 @@ final class Segments {
         }
         DesiredTask.Builder isolated = task.toBuilder().setNetwork(job.getSpec().getNetwork());
         if (task.getAllocation().getSegmentPort() == 0 && members(job.getUid()).size() > 1) {
-            isolated.setStartError("network.isolate: no source ports are free on this node (expected: at most "
-                    + SegmentLimits.RANGES + " isolated jobs with several tasks on one node)");
+            isolated.setStartErrorCode(EndCode.END_CODE_NETWORK_FAILED)
+                    .setStartError("network.isolate: no source ports are free on this node (expected: at most "
+                            + SegmentLimits.RANGES + " isolated jobs with several tasks on one node)");
         }
         return isolated.build();
     }
