@@ -263,6 +263,10 @@ public final class FakeCluster implements AutoCloseable {
 
         @Override
         public void listJobs(ListJobsRequest request, StreamObserver<ListJobsResponse> caller) {
+            if (replies.containsKey(ListJobsRequest.class)) {
+                scripted(request, caller, ListJobsResponse.getDefaultInstance());
+                return;
+            }
             boolean first = request.getPage().getToken().isEmpty();
             ListJobsResponse.Builder reply = ListJobsResponse.newBuilder();
             if (first) {

@@ -81,6 +81,10 @@ public final class JobGet extends ClusterCommand {
         if (!reply.getPendingReason().isEmpty()) {
             out.writeStringField("pendingReason", reply.getPendingReason());
         }
+        if (reply.hasWaitReason()) {
+            out.writeFieldName("waitReason");
+            writer.write(reply.getWaitReason(), out);
+        }
         out.writeFieldName("tasks");
         out.writeStartArray();
         for (Task task : reply.getTasksList()) {

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 final class JobColumns {
     private final Columns<JobRecord> columns = new Columns<>();
     private final ToLongFunction<String> expectedStart;
-    private final QueueReasons reasons = new QueueReasons();
+    private final LegacyWaitReasons reasons = new LegacyWaitReasons();
     private final long nowMillis;
     private final LongFunction<String> size;
 
@@ -131,11 +131,11 @@ final class JobColumns {
     private void status() {
         columns.add("T State JobState", "STATE", JobRecord::state);
         columns.add("t StateCompact", "ST", row -> row.state().code);
-        columns.add("r Reason", "REASON", row -> row.reason(nowMillis, reasons));
+        columns.add("r Reason", "REASON", row -> row.reason(reasons));
         columns.add(
                 "R ReasonList",
                 "NODELIST(REASON)",
-                row -> row.nodes().isEmpty() ? "(" + row.reason(nowMillis, reasons) + ")" : HostRanges.of(row.nodes()));
+                row -> row.nodes().isEmpty() ? "(" + row.reason(reasons) + ")" : HostRanges.of(row.nodes()));
         columns.add("N NodeList", "NODELIST", 15, row -> HostRanges.of(row.nodes()));
         columns.add(
                 "B BatchHost",

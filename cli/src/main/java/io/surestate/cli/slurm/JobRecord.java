@@ -1,15 +1,16 @@
 package io.surestate.cli.slurm;
 
 import io.surestate.api.JobNumbers;
+import io.surestate.api.Terminations;
 import io.surestate.api.v1.Allocation;
-import io.surestate.api.v1.Dependencies;
+import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.Job;
-import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Resources;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.TaskUsage;
+import io.surestate.api.v1.Termination;
 import io.surestate.cli.slurm.batch.ClusterQueries;
 import io.surestate.cli.slurm.batch.SbatchJob;
 import java.util.List;
@@ -90,11 +91,22 @@ final class JobRecord {
 
     /** As {@code CODE:SIGNAL}. */
     String exitCode() {
-        if (isEarlierRun()) {
-            return run().exitCode();
+        Termination exit = exit();
+        return exit.getSignal() == 0 ? exit.getExitCode() + ":0" : "0:" + exit.getSignal();
+    }
+
+    /** That of the task which failed, 1 if the job failed without one, or else that of its first task when it was stopped. */
+    Termination exit() {
+        Termination end = termination();
+        if (end.getExitCode() != 0 || end.getSignal() != 0) {
+            return end;
         }
-        Task task = state().isFinal() && state() != SlurmState.COMPLETED ? firstTask() : Task.getDefaultInstance();
-        return task.getSignal() == 0 ? task.getExitCode() + ":0" : "0:" + task.getSignal();
+        if (Terminations.isStartFailure(end) || end.getCode() == EndCode.END_CODE_EXIT_UNKNOWN) {
+            return end.toBuilder().setExitCode(1).build();
+        }
+        return !isEarlierRun() && state().isFinal() && state() != SlurmState.COMPLETED
+                ? tasks().stream().findFirst().map(Terminations::of).orElse(end)
+                : end;
     }
 
     private List<Allocation> allocations() {
@@ -137,10 +149,6 @@ final class JobRecord {
                 : tasks().stream().filter(Task::hasUsage).map(Task::getUsage).toList();
     }
 
-    Task firstTask() {
-        return tasks().stream().findFirst().orElse(Task.getDefaultInstance());
-    }
-
     List<String> nodes() {
         if (isEarlierRun()) {
             return allocations().stream().map(Allocation::getNode).distinct().toList();
@@ -167,23 +175,19 @@ final class JobRecord {
                 .sum();
     }
 
-    String reason(long nowMillis, QueueReasons queue) {
-        if (state() != SlurmState.PENDING) {
-            return "None";
+    String reason(LegacyWaitReasons legacy) {
+        if (state() == SlurmState.PENDING) {
+            return SlurmReasons.of(cluster.waitReason(job).orElseGet(() -> legacy.of(job, cluster)));
         }
-        JobSpec spec = job.getSpec();
-        if (spec.getHeld()) {
-            return "JobHeldUser";
+        return SlurmReasons.of(termination());
+    }
+
+    /** Has no code while the run is not over. */
+    private Termination termination() {
+        if (isEarlierRun()) {
+            return run().termination();
         }
-        if (!job.getStatus().getWaitingFor().equals(Dependencies.getDefaultInstance())) {
-            return "Dependency";
-        }
-        if (spec.getNotBeforeMillis() > nowMillis) {
-            return "BeginTime";
-        }
-        int limit = spec.getArray().getMaxRunning();
-        return limit > 0 && job.getStatus().getArray().getActive() >= limit
-                ? "JobArrayTaskLimit"
-                : queue.of(job, cluster);
+
+        return state().isFinal() ? Terminations.of(job.getStatus()) : Termination.getDefaultInstance();
     }
 }

@@ -1,12 +1,11 @@
 package io.surestate.cli.slurm;
 
+import io.surestate.api.Terminations;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEvent;
-import io.surestate.api.v1.JobEventKind;
+import io.surestate.api.v1.Termination;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * One accounting record: a job from its submission or requeue to its end or next requeue. Times are 0 if they have not
@@ -14,7 +13,7 @@ import java.util.regex.Pattern;
  *
  * @param restarts how many runs came before
  * @param firstAttempt of its tasks; those that join an elastic gang have later ones
- * @param exitCode as {@code CODE:SIGNAL}; empty for the job's last run, whose tasks have it
+ * @param termination without a code for the job's last run, whose status has it
  */
 record JobRun(
         int restarts,
@@ -24,9 +23,7 @@ record JobRun(
         long submitMillis,
         long startMillis,
         long endMillis,
-        String exitCode) {
-    private static final Pattern ENDING = Pattern.compile("(?:exit code ([0-9]+)|(?:killed by )?signal ([0-9]+))");
-
+        Termination termination) {
     /** Oldest first, and at least one. A job in its first attempt needs no events. */
     static List<JobRun> of(Job job, List<JobEvent> events) {
         List<JobRun> runs = new ArrayList<>();
@@ -42,15 +39,16 @@ record JobRun(
                         JOB_EVENT_KIND_PREEMPTED,
                         JOB_EVENT_KIND_MOVED -> cause = event;
                 case JOB_EVENT_KIND_RESTARTING -> {
+                    Termination end = Terminations.ofAttempt(event, cause);
                     runs.add(new JobRun(
                             runs.size(),
                             attempt,
                             event.getAttempt() - 1,
-                            stateAfter(cause),
+                            SlurmState.beforeRestart(end),
                             submit,
                             start,
                             event.getTimeMillis(),
-                            exitCode(cause)));
+                            end));
                     attempt = event.getAttempt();
                     submit = event.getTimeMillis();
                     start = 0;
@@ -71,7 +69,7 @@ record JobRun(
                 submit,
                 state == SlurmState.PENDING ? 0 : start,
                 job.getStatus().getFinishedMillis(),
-                ""));
+                Termination.getDefaultInstance()));
         return runs;
     }
 
@@ -85,24 +83,7 @@ record JobRun(
                 array.getCreatedMillis(),
                 0,
                 array.getStatus().getFinishedMillis(),
-                "");
-    }
-
-    private static SlurmState stateAfter(JobEvent cause) {
-        return switch (cause.getKind()) {
-            case JOB_EVENT_KIND_NODE_LOST -> SlurmState.NODE_FAIL;
-            case JOB_EVENT_KIND_PREEMPTED -> SlurmState.PREEMPTED;
-            default -> SlurmState.REQUEUED;
-        };
-    }
-
-    /** The exit of an earlier attempt is kept only in the text of its event. */
-    private static String exitCode(JobEvent cause) {
-        Matcher ending = ENDING.matcher(cause.getMessage());
-        if (cause.getKind() != JobEventKind.JOB_EVENT_KIND_TASK_FAILED || !ending.lookingAt()) {
-            return "0:0";
-        }
-        return ending.group(1) == null ? "0:" + ending.group(2) : ending.group(1) + ":0";
+                Termination.getDefaultInstance());
     }
 
     boolean isLast() {

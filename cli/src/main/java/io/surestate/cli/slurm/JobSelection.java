@@ -137,7 +137,7 @@ final class JobSelection {
         IndexSet withJob = IndexSet.of(
                 elementJobs(array, true).mapToInt(job -> job.getElement().getIndex()));
         Job.Builder cancelled = array.toBuilder();
-        cancelled.getStatusBuilder().setPhase(JobPhase.JOB_PHASE_CANCELLED);
+        cancelled.getStatusBuilder().setPhase(JobPhase.JOB_PHASE_CANCELLED).clearTermination();
         return Stream.concat(
                 queued,
                 elements(cancelled.build(), cancelledInQueue(array, withJob).toString()));

@@ -1,8 +1,10 @@
 package io.surestate.cli.slurm;
 
+import io.surestate.api.DeviceCondition;
 import io.surestate.api.HostRanges;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.Node;
+import io.surestate.api.v1.NodeCondition;
 import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.NodeStatus;
 import io.surestate.cli.input.Values;
@@ -74,7 +76,8 @@ final class NodeColumns {
             return used ? "draining" : "drained";
         }
         if (!used) {
-            return "idle";
+            // Its CPUs still take jobs, so it is not drained.
+            return withheldDevices(entry).isPresent() ? "mixed" : "idle";
         }
         return entry.usage().getCpuMillicoresFree() == 0 ? "allocated" : "mixed";
     }
@@ -83,7 +86,7 @@ final class NodeColumns {
         return SHORT_STATES.getOrDefault(state(entry), state(entry));
     }
 
-    static boolean isAvailable(NodeLists.Entry entry) {
+    private static boolean isAvailable(NodeLists.Entry entry) {
         return state(entry).matches("idle|mixed|allocated");
     }
 
@@ -132,10 +135,7 @@ final class NodeColumns {
                 "GRES_USED",
                 entry -> "gpu:"
                         + (entry.usage().getDevicesTotal() - entry.usage().getDevicesFree()));
-        add(
-                "E Reason",
-                "REASON",
-                entry -> isAvailable(entry) ? "none" : reason(entry.node().getStatus()));
+        add("E Reason", "REASON", entry -> reason(entry).orElse("none"));
         add(
                 "u User",
                 "USER",
@@ -177,8 +177,24 @@ final class NodeColumns {
         return allocated + "/" + idle + "/" + (total - allocated - idle) + "/" + total;
     }
 
-    private static String reason(NodeStatus status) {
-        return status.hasCordon() ? status.getCordon().getReason() : status.getReason();
+    /** Why the node, or all of its devices, take no tasks; empty if they do. */
+    static Optional<String> reason(NodeLists.Entry entry) {
+        NodeStatus status = entry.node().getStatus();
+        return isAvailable(entry)
+                ? withheldDevices(entry).map(condition -> condition.getName() + ": " + condition.getReason())
+                : Optional.of(status.hasCordon() ? status.getCordon().getReason() : status.getReason());
+    }
+
+    /** A condition under which no task can use any device of the node. */
+    private static Optional<NodeCondition> withheldDevices(NodeLists.Entry entry) {
+        List<Device> devices = entry.node().getSpec().getDevicesList();
+        return entry.node().getStatus().getConditionsList().stream()
+                .filter(condition -> !devices.isEmpty()
+                        && DeviceCondition.named(condition.getName())
+                                .filter(known ->
+                                        devices.stream().allMatch(device -> known.blocks(device.getKind(), false)))
+                                .isPresent())
+                .findFirst();
     }
 
     private static long cpus(NodeLists.Entry entry) {

@@ -125,7 +125,8 @@ final class Scontrol extends SlurmCommand {
     }
 
     private void showJobs(Session session, String ids, SlurmOptions options) {
-        JobSelection selection = new JobSelection(new ClusterQueries(session, context.environment()), options);
+        JobSelection selection =
+                new JobSelection(new ClusterQueries(session, context.environment()).withWaitReasons(), options);
         List<Job> jobs =
                 ids.isEmpty() ? selection.since(0, false) : selection.require(JobSelection.ids(List.of(ids)), true);
         if (jobs.isEmpty()) {

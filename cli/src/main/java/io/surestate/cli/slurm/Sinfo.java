@@ -85,7 +85,8 @@ final class Sinfo extends SlurmCommand {
                             || pools.contains(entry.node().getSpec().getPool()))
                     .filter(entry ->
                             names.isEmpty() || names.contains(entry.node().getName()))
-                    .filter(entry -> !options.has("list-reasons") || !NodeColumns.isAvailable(entry))
+                    .filter(entry -> !options.has("list-reasons")
+                            || NodeColumns.reason(entry).isPresent())
                     .filter(entry -> states.stream()
                             .anyMatch(all -> Stream.of(all.split("&", -1)).allMatch(state -> isIn(entry, state))))
                     .toList();

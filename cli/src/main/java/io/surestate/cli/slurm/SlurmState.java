@@ -1,7 +1,9 @@
 package io.surestate.cli.slurm;
 
+import io.surestate.api.Terminations;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobStatus;
+import io.surestate.api.v1.Termination;
 import io.surestate.cli.input.Values;
 import java.util.EnumSet;
 import java.util.List;
@@ -19,12 +21,12 @@ enum SlurmState {
     TIMEOUT("TO"),
     DEADLINE("DL"),
     OUT_OF_MEMORY("OOM"),
+    PREEMPTED("PR"),
+    NODE_FAIL("NF"),
     // No job has the following, but scripts filter by them.
     CONFIGURING("CF"),
     SUSPENDED("S"),
     STOPPED("ST"),
-    PREEMPTED("PR"),
-    NODE_FAIL("NF"),
     BOOT_FAIL("BF");
 
     final String code;
@@ -46,10 +48,21 @@ enum SlurmState {
     }
 
     private static SlurmState failure(JobStatus status) {
-        return switch (status.getEndCause()) {
-            case END_CAUSE_TIME_LIMIT -> TIMEOUT;
-            case END_CAUSE_DEADLINE -> DEADLINE;
-            default -> status.getReason().contains("out of memory") ? OUT_OF_MEMORY : FAILED;
+        return switch (Terminations.of(status).getCode()) {
+            case END_CODE_TIME_LIMIT -> TIMEOUT;
+            case END_CODE_DEADLINE -> DEADLINE;
+            case END_CODE_OUT_OF_MEMORY -> OUT_OF_MEMORY;
+            case END_CODE_NODE_FAILED -> NODE_FAIL;
+            default -> FAILED;
+        };
+    }
+
+    /** The state of a run after which the job was queued again. */
+    static SlurmState beforeRestart(Termination end) {
+        return switch (end.getCode()) {
+            case END_CODE_NODE_FAILED -> NODE_FAIL;
+            case END_CODE_PREEMPTED -> PREEMPTED;
+            default -> REQUEUED;
         };
     }
 

@@ -6,9 +6,8 @@ import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.SubmitJobRequest;
-import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskGroup;
-import io.surestate.api.v1.TaskState;
+import io.surestate.api.v1.Termination;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.ExitCode;
 import io.surestate.cli.connect.Session;
@@ -84,9 +83,9 @@ final class SlurmSubmission {
         return new JobSelection(cluster, new SlurmOptions())
                 .byId(List.of(job.getUid()), true).stream()
                         .filter(one -> !JobSelection.isArray(one) && SlurmState.of(one) != SlurmState.COMPLETED)
-                        .map(one -> new JobRecord(one, "", cluster).firstTask())
-                        .filter(task -> task.getSignal() == 0)
-                        .mapToInt(Task::getExitCode)
+                        .map(one -> new JobRecord(one, "", cluster).exit())
+                        .filter(exit -> exit.getSignal() == 0)
+                        .mapToInt(Termination::getExitCode)
                         .reduce(ExitCode.REFUSED, Math::max);
     }
 
@@ -95,14 +94,10 @@ final class SlurmSubmission {
         if (succeeds(job)) {
             return ExitCode.DONE;
         }
-        Task first = cluster.find(job.getUid()).stream()
-                .flatMap(reply -> reply.getTasksList().stream())
-                .filter(task -> task.getState() == TaskState.TASK_STATE_FAILED)
-                .findFirst()
-                .orElseGet(() -> new JobRecord(job, "", cluster).firstTask());
-        return first.getSignal() != 0
-                ? SIGNAL_BASE + first.getSignal()
-                : Math.max(ExitCode.REFUSED, first.getExitCode());
+        Termination exit = cluster.find(job.getUid())
+                .map(reply -> new JobRecord(reply.getJob(), "", cluster).exit())
+                .orElse(Termination.getDefaultInstance());
+        return exit.getSignal() != 0 ? SIGNAL_BASE + exit.getSignal() : Math.max(ExitCode.REFUSED, exit.getExitCode());
     }
 
     private boolean succeeds(Job job) {

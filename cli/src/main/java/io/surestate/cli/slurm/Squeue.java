@@ -75,7 +75,7 @@ final class Squeue extends SlurmCommand {
         boolean finishedToo =
                 options.get("state", SlurmState::parse).orElseThrow().stream().anyMatch(SlurmState::isFinal);
         try (Session session = connection.open()) {
-            ClusterQueries cluster = new ClusterQueries(session, context.environment());
+            ClusterQueries cluster = new ClusterQueries(session, context.environment()).withWaitReasons();
             JobSelection selection = new JobSelection(cluster, options);
             List<Job> jobs = ids.isEmpty()
                     ? selection.since(now - FINISHED_AGE_MAX.toMillis(), finishedToo)

@@ -43,7 +43,9 @@ class SlurmCommandsTest {
 
     @Test
     void sacctHasSlurmsLayout() {
-        cluster.jobs.add(Samples.ended(JobPhase.JOB_PHASE_FAILED, "worker/0 failed: out of memory"));
+        cluster.jobs.add(Samples.ended(
+                JobPhase.JOB_PHASE_FAILED,
+                "task worker/0 failed: killed by signal 9 (SIGKILL): out of memory (limit: 1Gi)"));
 
         assertThat(run("sacct -j 31.batch --format=jobid,state,Elapsed,JobName%-9")
                         .out()

@@ -25,6 +25,7 @@ import io.surestate.api.v1.ListResourcesRequest;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NodeUsage;
 import io.surestate.api.v1.SchedulingGrpc;
+import io.surestate.api.v1.WaitReason;
 import io.surestate.api.v1.WhoAmIRequest;
 import io.surestate.cli.CliException;
 import io.surestate.cli.connect.Session;
@@ -55,10 +56,25 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
     private final Map<String, NodeSpec> hardware = new HashMap<>();
     private List<NodeLists.Entry> nodeList = List.of();
     private String principal = "";
+    /** By job uid, from the jobs that were read so far. */
+    private final Map<String, WaitReason> waitReasons = new HashMap<>();
+
+    private boolean listsWaitReasons;
 
     public ClusterQueries(Session session, Map<String, String> environment) {
         this.session = session;
         this.localUser = environment.getOrDefault("USER", Roles.ANONYMOUS);
+    }
+
+    /** Makes its lists ask why jobs wait. Only the leader can answer those. */
+    public ClusterQueries withWaitReasons() {
+        listsWaitReasons = true;
+        return this;
+    }
+
+    /** What a job waited for when it was last read; empty if the server did not say. */
+    public Optional<WaitReason> waitReason(Job job) {
+        return Optional.ofNullable(waitReasons.get(job.getUid()));
     }
 
     public static String nameOf(Job job) {
@@ -112,9 +128,13 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
 
     public Optional<GetJobResponse> find(String tenant, String uid) {
         try {
-            return Optional.of(session.call(
+            GetJobResponse reply = session.call(
                     JobsGrpc.getGetJobMethod(),
-                    GetJobRequest.newBuilder().setTenant(tenant).setJob(uid).build()));
+                    GetJobRequest.newBuilder().setTenant(tenant).setJob(uid).build());
+            if (reply.hasWaitReason()) {
+                waitReasons.put(reply.getJob().getUid(), reply.getWaitReason());
+            }
+            return Optional.of(reply);
         } catch (SurestateException refused) {
             if (refused.code() == ErrorCode.ERROR_CODE_NOT_FOUND) {
                 return Optional.empty();
@@ -127,7 +147,8 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
     public Stream<Job> jobs(String namePrefix, boolean finishedToo) {
         ListJobsRequest.Builder request = ListJobsRequest.newBuilder()
                 .setFilter(JobFilter.newBuilder().setTenant(session.tenant()).setNamePrefix(namePrefix))
-                .setIncludeFinished(finishedToo);
+                .setIncludeFinished(finishedToo)
+                .setIncludeWaitReasons(listsWaitReasons);
         return StreamSupport.stream(
                         session.pages(
                                         JobsGrpc.getListJobsMethod(),
@@ -135,7 +156,14 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
                                         ListJobsResponse::getPage)
                                 .spliterator(),
                         false)
-                .flatMap(page -> page.getJobsList().stream());
+                .flatMap(this::jobsOf);
+    }
+
+    private Stream<Job> jobsOf(ListJobsResponse page) {
+        for (int i = 0; i < page.getWaitReasonsCount(); i++) {
+            waitReasons.put(page.getJobs(i).getUid(), page.getWaitReasons(i));
+        }
+        return page.getJobsList().stream();
     }
 
     /** The constraint that keeps a pending job from starting; empty if the leader cannot say now. */
