@@ -11,6 +11,7 @@ import io.surestate.api.v1.Tenant;
 import io.surestate.api.v1.TenantStatus;
 import io.surestate.api.v1.WhoAmIRequest;
 import io.surestate.cli.connect.Session;
+import io.surestate.cli.slurm.batch.ClusterQueries;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -36,7 +37,7 @@ record Association(TenantStatus status, String user, String home) {
     static List<Association> list(Session session, Map<String, String> environment, List<String> users) {
         Identity caller = session.call(AccessGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance())
                 .getIdentity();
-        String local = environment.getOrDefault("USER", Roles.ANONYMOUS);
+        String local = ClusterQueries.localUser(environment);
         String user = caller.getPrincipal().isEmpty() || caller.getPrincipal().equals(Roles.ANONYMOUS)
                 ? local
                 : caller.getPrincipal();

@@ -101,7 +101,7 @@ final class JobColumns {
                 row -> row.index().isEmpty() ? "N/A" : row.index().replaceAll("[\\[\\]]", ""));
         columns.add("j Name JobName", "NAME", row -> ClusterQueries.nameOf(row.job()));
         columns.add("SurestateName", "SURESTATE_NAME", 30, row -> row.job().getName());
-        columns.add("u User UserName UserId", "USER", 9, row -> ClusterQueries.userOf(row.job()));
+        columns.add("u User UserName UserId", "USER", 9, JobRecord::user);
         columns.add("a Account", "ACCOUNT", row -> row.job().getTenant());
         columns.add("P Partition", "PARTITION", JobColumns::partition);
         columns.add("q QOS", "QOS", row -> "normal");

@@ -37,6 +37,10 @@ final class JobRecord {
         return job;
     }
 
+    String user() {
+        return cluster.userOf(job);
+    }
+
     TaskGroup group() {
         return job.getSpec().getGroups(0);
     }

@@ -48,7 +48,7 @@ final class Seff extends SlurmCommand {
         List<String> lines = new ArrayList<>(List.of(
                 "Job ID: " + record.id(),
                 "Cluster: " + SlurmConfig.CLUSTER_NAME,
-                "User/Group: " + ClusterQueries.userOf(record.job()).replaceAll("\\p{Cc}", "?") + "/"
+                "User/Group: " + record.user().replaceAll("\\p{Cc}", "?") + "/"
                         + record.job().getTenant(),
                 "State: " + record.state()
                         + (record.state().isFinal()

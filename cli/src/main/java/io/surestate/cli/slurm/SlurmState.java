@@ -37,7 +37,12 @@ enum SlurmState {
 
     static SlurmState of(Job job) {
         return switch (job.getStatus().getPhase()) {
-            case JOB_PHASE_RUNNING -> job.getSpec().hasArray() && !job.hasElement() ? PENDING : RUNNING;
+            case JOB_PHASE_RUNNING -> {
+                if (job.getSpec().hasArray() && !job.hasElement()) {
+                    yield PENDING;
+                }
+                yield job.getStatus().getCompleting() ? COMPLETING : RUNNING;
+            }
             case JOB_PHASE_RESTARTING -> REQUEUED;
             case JOB_PHASE_FAILING, JOB_PHASE_CANCELLING -> COMPLETING;
             case JOB_PHASE_SUCCEEDED -> COMPLETED;

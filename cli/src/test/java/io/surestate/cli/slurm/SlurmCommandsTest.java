@@ -3,6 +3,7 @@ package io.surestate.cli.slurm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.IndexSet;
+import io.surestate.api.NodeAccounts;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.Job;
@@ -10,9 +11,14 @@ import io.surestate.api.v1.JobPhase;
 import io.surestate.cli.CommandRun;
 import io.surestate.cli.FakeCluster;
 import io.surestate.cli.Samples;
+import io.surestate.cli.slurm.batch.SbatchJob;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -186,6 +192,33 @@ class SlurmCommandsTest {
 
         run("scancel -n count-up -u anonymous");
         assertThat(cluster.cancelled).hasSize(1);
+    }
+
+    @Test
+    void inAHookJobsBelongToTheAccountsOfTheNode(@TempDir Path directory) throws IOException {
+        GetJobResponse.Builder job = Samples.running().toBuilder();
+        job.getJobBuilder().setPrincipal("alice@example.org").setTenant("vision");
+        cluster.jobs.add(job.build());
+        Path file = Files.writeString(
+                directory.resolve("accounts"),
+                new NodeAccounts(Map.of("bob", "bob2"), Map.of("vision", "shared"), "root").format());
+        Map<String, String> hook = Map.of("SSCTL_SERVER", cluster.address(), NodeAccounts.VARIABLE, file.toString());
+
+        assertThat(CommandRun.of(hook, "", "slurm", "squeue", "-h", "-o%A/%u", "--user=shared")
+                        .out())
+                .isEqualTo("31/shared\n");
+        assertThat(CommandRun.of(hook, "", "slurm", "squeue", "-h", "--user=bob2")
+                        .out())
+                .isEmpty();
+        assertThat(run("squeue -h --user=shared").out()).isEmpty();
+    }
+
+    @Test
+    void withoutTheVariableTheCallerIsItsAccount() {
+        Map<String, String> cron = Map.of("SSCTL_SERVER", cluster.address());
+        CommandRun.of(cron, "#!/bin/sh\n", "slurm", "sbatch");
+        assertThat(SbatchJob.annotation(cluster.submitted.get(0).getJob(), SbatchJob.USER))
+                .contains(System.getProperty("user.name"));
     }
 
     @Test

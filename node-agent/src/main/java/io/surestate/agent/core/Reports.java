@@ -9,6 +9,7 @@ import io.surestate.api.v1.ImageResolution;
 import io.surestate.api.v1.NodeConditionList;
 import io.surestate.api.v1.StatusReport;
 import io.surestate.api.v1.TaskReport;
+import io.surestate.api.v1.TaskState;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -144,6 +145,7 @@ final class Reports {
 
     private boolean isDue(TaskReport report, long nowMillis) {
         return TaskStates.isFinal(report.getState())
+                || report.getExitState() != TaskState.TASK_STATE_UNSPECIFIED
                 || nowMillis - changedMillis.computeIfAbsent(report.getAllocationId(), id -> nowMillis)
                         >= REPORT_DELAY_MILLIS;
     }

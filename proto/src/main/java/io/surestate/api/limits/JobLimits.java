@@ -95,6 +95,8 @@ public interface JobLimits {
     int SELECTOR_CHARS_MAX = 16_384;
 
     long TIME_LIMIT_MILLIS_MAX = 3_650 * 86_400_000L;
+    /** For this long after its placement, a job whose tasks have not all started does not reach its time limit. */
+    long START_UP_MILLIS_MAX = 3_600_000;
 
     long TIME_LIMIT_MILLIS_MIN = 1_000;
 

@@ -115,6 +115,9 @@ public final class FeatureLevels {
     /** Tasks, jobs and their events record an end code. */
     public static final int END_CODES = 9;
 
+    /** A time limit counts from the start of the tasks, and an attempt is decided when its programs exit, before their epilog. */
+    public static final int PROGRAM_TIME = 9;
+
     /** Highest level whose entries this build applies; of new clusters. */
     public static final int NEWEST = 9;
 

@@ -51,7 +51,7 @@ public final class Gang {
         } else if (task.getState() != TaskState.TASK_STATE_SUCCEEDED) {
             lost(txn, entry.job(), task);
         } else if (txn.hasLevel(FeatureLevels.BATCH_JOBS) && !entry.allFinal() && isLeader(entry, task)) {
-            complete(txn, entry.job());
+            complete(txn, entry.job(), "the leader task succeeded");
         }
     }
 
@@ -60,11 +60,11 @@ public final class Gang {
                 && entry.group(task.getGroup()).orElseThrow().getLeader();
     }
 
-    private static void complete(StateTransaction txn, Job job) {
+    private static void complete(StateTransaction txn, Job job, String reason) {
         JobEdit edit = new JobEdit(txn, job);
         edit.status().setCompleting(true);
         edit.commit();
-        stop(txn, job.getUid(), "the leader task succeeded");
+        stop(txn, job.getUid(), reason);
     }
 
     /** Updates checkpoint, start and end of the job after all reports of a command are applied. */
@@ -77,7 +77,20 @@ public final class Gang {
         if (entry.allFinal()) {
             PrologFailures.attemptEnded(txn, entry);
             conclude(txn, entry(txn, uid));
+        } else if (txn.hasLevel(FeatureLevels.PROGRAM_TIME) && hasSucceeded(entry)) {
+            complete(txn, entry(txn, uid).job(), "all tasks succeeded");
         }
+    }
+
+    /** Whether only the release of tasks that have exited keeps a running job from succeeding. */
+    private static boolean hasSucceeded(JobEntry entry) {
+        return phase(entry) == JobPhase.JOB_PHASE_RUNNING
+                && !entry.job().getStatus().getCompleting()
+                && entry.allStarted()
+                && entry.tasks().stream()
+                        .allMatch(task -> task.getExitState() == TaskState.TASK_STATE_SUCCEEDED
+                                || task.getState() == TaskState.TASK_STATE_SUCCEEDED
+                                || task.getState() == TaskState.TASK_STATE_PENDING);
     }
 
     /** Stops running tasks, ends pending ones and withdraws nominations. */
@@ -272,6 +285,9 @@ public final class Gang {
         if (job.getStatus().getRunStartedMillis() == 0) {
             // Tasks that join later do not begin another run.
             edit.status().setRunStartedMillis(Math.max(1, txn.timestampMillis()));
+            if (txn.hasLevel(FeatureLevels.PROGRAM_TIME) && job.getStatus().getExpiresMillis() != 0) {
+                edit.status().setExpiresMillis(txn.timeMillis() + job.getSpec().getTimeLimitMillis());
+            }
         }
         edit.event(JobEventKind.JOB_EVENT_KIND_STARTED, "all tasks run");
         edit.commit();

@@ -1,11 +1,13 @@
 package io.surestate.statemachine.job;
 
 import io.surestate.api.Dependency;
+import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.EndCause;
 import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEventKind;
 import io.surestate.api.v1.JobPhase;
+import io.surestate.api.v1.TaskState;
 import io.surestate.log.v1.CancelJob;
 import io.surestate.log.v1.JobReconciliation;
 import io.surestate.log.v1.Outcome;
@@ -68,8 +70,20 @@ public final class ReconcileJobsHandler {
         }
     }
 
+    /** Whether a node is still preparing one of its first tasks, for no longer than it may. */
+    private static boolean isStartingUp(StateTransaction txn, Job job) {
+        return txn.hasLevel(FeatureLevels.PROGRAM_TIME)
+                && job.getStatus().getRunStartedMillis() == 0
+                && txn.timestampMillis() - job.getStatus().getAllocatedMillis() < JobLimits.START_UP_MILLIS_MAX;
+    }
+
     private void timeLimitReached(StateTransaction txn, Job job) {
         JobEdit edit = new JobEdit(txn, job);
+        if (isStartingUp(txn, job)) {
+            edit.status().setExpiresMillis(txn.timeMillis() + job.getSpec().getTimeLimitMillis());
+            edit.commit();
+            return;
+        }
         Optional<String> larger = SizingRetries.restore(txn, edit).map(how -> TIME_LIMIT + "; " + how);
         if (larger.isEmpty()) {
             expire(txn, job, EndCause.END_CAUSE_TIME_LIMIT, TIME_LIMIT);

@@ -99,15 +99,47 @@ public final class TaskReports {
                 after.setEndCodeValue(Terminations.of(report).getCodeValue());
             }
             Task ended = Tasks.end(txn, after, allocation);
-            if (!denied && txn.hasLevel(FeatureLevels.FAILED_NODES)) {
-                NodeStarts.ended(txn, jobOf(txn, allocation).orElseThrow().job(), ended, allocation);
+            if (before.getExitState() == TaskState.TASK_STATE_UNSPECIFIED) {
+                countStart(txn, ended, allocation, denied);
             }
             gang.ended(txn, ended, denied);
+        } else if (isNewExit(txn, before, report)) {
+            exited(txn, txn.put(after.setExitState(report.getExitState())), allocation, report);
         } else if (!after.build().equals(before)) {
             txn.put(after);
             if (after.getState() == TaskState.TASK_STATE_STOPPING) {
                 Tasks.releasing(txn, before, after.getReason());
             }
+        }
+    }
+
+    private static boolean isNewExit(StateTransaction txn, Task before, TaskReport report) {
+        return txn.hasLevel(FeatureLevels.PROGRAM_TIME)
+                && before.getExitState() == TaskState.TASK_STATE_UNSPECIFIED
+                && !TaskTransitions.isFinal(before.getState())
+                && (report.getState() == TaskState.TASK_STATE_RUNNING
+                        || report.getState() == TaskState.TASK_STATE_STARTING)
+                && (report.getExitState() == TaskState.TASK_STATE_SUCCEEDED
+                        || report.getExitState() == TaskState.TASK_STATE_FAILED);
+    }
+
+    /** The gang acts on a program's exit at once. The task keeps its allocation until its node has released it. */
+    private void exited(StateTransaction txn, Task task, Allocation allocation, TaskReport report) {
+        TaskReport last = report.toBuilder().setState(report.getExitState()).build();
+        Task.Builder result = task.toBuilder()
+                .setUsage(report.getUsage())
+                .setEndCodeValue(Terminations.of(last).getCodeValue())
+                .setFinishedMillis(txn.timestampMillis());
+        move(txn, result, last);
+        countStart(txn, result.build(), allocation, report.getDenied());
+        if (!task.getLeaving()) {
+            gang.ended(txn, result.build(), report.getDenied());
+        }
+    }
+
+    private static void countStart(StateTransaction txn, Task ended, Allocation allocation, boolean denied) {
+        if (!denied && txn.hasLevel(FeatureLevels.FAILED_NODES)) {
+            NodeStarts.ended(txn, jobOf(txn, allocation).orElseThrow().job(), ended, allocation);
         }
     }
 

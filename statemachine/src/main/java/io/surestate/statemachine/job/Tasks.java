@@ -74,7 +74,7 @@ public final class Tasks {
         if (txn.hasLevel(FeatureLevels.END_CODES)) {
             task.setEndCodeValue(Terminations.of(task.build()).getCodeValue());
         }
-        return task.setFinishedMillis(txn.timestampMillis());
+        return task.clearExitState().setFinishedMillis(txn.timestampMillis());
     }
 
     /** Ends a placed task and frees its allocation. */

@@ -129,6 +129,7 @@ public final class JobEntry {
     public boolean wantsMore() {
         return job.getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING
                 && finalTasks() == 0
+                && !job.getStatus().getCompleting()
                 && !job.getStatus().hasArray()
                 && !JobGates.isRemote(job)
                 && (wantsTasks() || spares < wantedSpares);

@@ -2,6 +2,7 @@ package io.surestate.cli.slurm.batch;
 
 import io.surestate.api.ConfigResources;
 import io.surestate.api.JobNumbers;
+import io.surestate.api.NodeAccounts;
 import io.surestate.api.Roles;
 import io.surestate.api.v1.AccessGrpc;
 import io.surestate.api.v1.Allocation;
@@ -29,9 +30,13 @@ import io.surestate.api.v1.WaitReason;
 import io.surestate.api.v1.WhoAmIRequest;
 import io.surestate.cli.CliException;
 import io.surestate.cli.connect.Session;
+import io.surestate.cli.input.Values;
 import io.surestate.cli.node.NodeLists;
 import io.surestate.client.SurestateException;
 import io.surestate.statemachine.decision.FeatureLevels;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -53,6 +58,9 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
     private final Map<String, String> tenants = new HashMap<>();
 
     private final String localUser;
+    /** In a node's hook, the accounts of that node. */
+    private final Optional<NodeAccounts> accounts;
+
     private final Map<String, NodeSpec> hardware = new HashMap<>();
     private List<NodeLists.Entry> nodeList = List.of();
     private String principal = "";
@@ -63,7 +71,22 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
 
     public ClusterQueries(Session session, Map<String, String> environment) {
         this.session = session;
-        this.localUser = environment.getOrDefault("USER", Roles.ANONYMOUS);
+        this.localUser = localUser(environment);
+        this.accounts =
+                Optional.ofNullable(environment.get(NodeAccounts.VARIABLE)).map(ClusterQueries::readAccounts);
+    }
+
+    /** The caller's account. Under cron, for one, no variable names it. */
+    public static String localUser(Map<String, String> environment) {
+        return environment.getOrDefault("USER", System.getProperty("user.name"));
+    }
+
+    private static NodeAccounts readAccounts(String file) {
+        try {
+            return NodeAccounts.parse(Files.readString(Path.of(file)));
+        } catch (IOException | IllegalArgumentException unreadable) {
+            throw Values.bad(NodeAccounts.VARIABLE, file, "the file that the node's agent has written");
+        }
     }
 
     /** Makes its lists ask why jobs wait. Only the leader can answer those. */
@@ -82,8 +105,13 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
                 .orElse(job.hasElement() ? job.getElement().getArrayName() : job.getName());
     }
 
+    /** The job's user as Slurm's commands show it: in a hook its account on that node, and otherwise its owner. */
+    public String userOf(Job job) {
+        return accounts.flatMap(node -> node.of(job).stream().findFirst()).orElseGet(() -> ownerOf(job));
+    }
+
     /** The principal or, without authentication, the account that called sbatch. */
-    public static String userOf(Job job) {
+    private static String ownerOf(Job job) {
         return isAnonymous(job)
                 ? SbatchJob.annotation(job, SbatchJob.USER).orElse(Roles.ANONYMOUS)
                 : job.getPrincipal();
@@ -95,7 +123,7 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
 
     public boolean isMine(Job job) {
         if (isAnonymous(job)) {
-            return userOf(job).equals(localUser);
+            return ownerOf(job).equals(localUser);
         }
         if (principal.isEmpty()) {
             principal = session.call(AccessGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance())
@@ -105,9 +133,12 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
         return job.getPrincipal().equals(principal);
     }
 
-    /** The name of the local account stands for the caller, whose principal may differ. */
+    /** Outside of hooks, the name of the local account stands for the caller, whose principal may differ. */
     public boolean belongsTo(Job job, String user) {
-        return user.equals(localUser) ? isMine(job) : userOf(job).equals(user);
+        if (accounts.isPresent()) {
+            return accounts.get().of(job).contains(user);
+        }
+        return user.equals(localUser) ? isMine(job) : ownerOf(job).equals(user);
     }
 
     /** Finds a job by number, name or uid. As in lists, a number may mean a job of any tenant that the caller reads. */

@@ -221,7 +221,7 @@ public final class SbatchJob {
                 COMMAND,
                 Files.isRegularFile(Path.of(script.source())) ? submitter.absolute(script.source()) : "(null)"));
         options.get("comment").ifPresent(comment -> notes.put(COMMENT, comment));
-        Optional.ofNullable(submitter.environment().get("USER")).ifPresent(user -> notes.put(USER, user));
+        notes.put(USER, ClusterQueries.localUser(submitter.environment()));
         return notes;
     }
 

@@ -83,6 +83,9 @@ record JobWaits(Function<Job, Optional<WaitReason>> queued) {
 
     private static Optional<WaitReason> running(ClusterState state, Job job) {
         JobEntry entry = state.job(job.getUid()).orElseThrow();
+        if (job.getStatus().getCompleting()) {
+            return code(WaitCode.WAIT_CODE_TASKS_STOPPING);
+        }
         if (entry.count(TaskState.TASK_STATE_ALLOCATED) + entry.count(TaskState.TASK_STATE_STARTING) > 0) {
             return code(WaitCode.WAIT_CODE_TASKS_STARTING);
         }

@@ -335,8 +335,8 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                         : Optional.empty();
                 gate.ifPresent(reply::setPendingReason);
                 if (leader.leading() && StageWaits.concerns(reply)) {
-                    pulls.addTo(reply);
                     stages.addTo(reply);
+                    pulls.addTo(reply);
                 } else if (StageWaits.concerns(reply) && canForward(request.getRead())) {
                     return leader.unary(JobsGrpc.getGetJobMethod(), request);
                 }

@@ -33,6 +33,7 @@ record PullProgress(Function<String, List<ImagePull>> pullsOfNode) {
         for (Task.Builder task : reply.getTasksBuilderList()) {
             pullsOfNode.apply(task.getNode()).stream()
                     .filter(pull -> waits(task)
+                            && (pull.getTotalBytes() > 0 || task.getStage().isEmpty())
                             && images.getOrDefault(task.getGroup(), List.of()).contains(pull.getReference()))
                     .findFirst()
                     .ifPresent(pull -> {

@@ -32,6 +32,7 @@ import io.surestate.api.v1.PrologResult;
 import io.surestate.api.v1.StageWait;
 import io.surestate.api.v1.StatusReport;
 import io.surestate.api.v1.TaskReport;
+import io.surestate.api.v1.TaskState;
 import io.surestate.api.v1.TaskUsage;
 import io.surestate.api.v1.Telemetry;
 import io.surestate.server.api.Problems;
@@ -160,6 +161,9 @@ final class NodeAdmission {
         range("report.pid", report.getPid(), Long.MAX_VALUE);
         if (report.getProlog() == PrologResult.PROLOG_RESULT_FAILED) {
             hookReason("report.reason", report.getReason());
+        }
+        if (report.getExitState() == TaskState.UNRECOGNIZED) {
+            throw Problems.invalid("report.exitState: " + report.getExitStateValue() + " (expected: a known state)");
         }
         if (report.getProlog() == PrologResult.UNRECOGNIZED) {
             throw Problems.invalid("report.prolog: " + report.getPrologValue() + " (expected: a known result)");
