@@ -8,6 +8,8 @@ import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
+import io.surestate.api.v1.ListJobsRequest;
+import io.surestate.api.v1.ListJobsResponse;
 import io.surestate.cli.CommandRun;
 import io.surestate.cli.FakeCluster;
 import io.surestate.cli.Samples;
@@ -196,9 +198,14 @@ class SlurmCommandsTest {
 
     @Test
     void inAHookJobsBelongToTheAccountsOfTheNode(@TempDir Path directory) throws IOException {
-        GetJobResponse.Builder job = Samples.running().toBuilder();
-        job.getJobBuilder().setPrincipal("alice@example.org").setTenant("vision");
-        cluster.jobs.add(job.build());
+        Job job = Samples.job().toBuilder()
+                .setPrincipal("alice@example.org")
+                .setTenant("vision")
+                .build();
+        cluster.jobs.add(Samples.running());
+        cluster.replies.put(
+                ListJobsRequest.class,
+                ListJobsResponse.newBuilder().addJobs(job).build());
         Path file = Files.writeString(
                 directory.resolve("accounts"),
                 new NodeAccounts(Map.of("bob", "bob2"), Map.of("vision", "shared"), "root").format());

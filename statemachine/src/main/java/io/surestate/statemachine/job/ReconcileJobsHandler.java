@@ -7,7 +7,6 @@ import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEventKind;
 import io.surestate.api.v1.JobPhase;
-import io.surestate.api.v1.TaskState;
 import io.surestate.log.v1.CancelJob;
 import io.surestate.log.v1.JobReconciliation;
 import io.surestate.log.v1.Outcome;

@@ -7,6 +7,8 @@ import io.surestate.api.v1.DesiredState;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.FabricPool;
 import io.surestate.api.v1.Node;
+import io.surestate.api.v1.NodeState;
+import io.surestate.api.v1.PoolPhase;
 import io.surestate.api.v1.PooledAmount;
 import io.surestate.api.v1.PowerBudget;
 import io.surestate.api.v1.PowerCap;
@@ -25,6 +27,8 @@ public final class BudgetRules {
     public static final long BASE_WATTS = 100;
     public static final long DEVICE_WATTS = 300;
 
+    private static final long UNLIMITED = 1L << 60;
+
     private final Map<String, Node> nodes = new TreeMap<>();
     private final Map<String, Allocation> live = new TreeMap<>();
 
@@ -32,7 +36,7 @@ public final class BudgetRules {
     private final Map<String, Long> enforced = new TreeMap<>();
 
     private Optional<PowerBudget> budget = Optional.empty();
-    private long poolBytes;
+    private long poolBytes = UNLIMITED;
 
     /** An agent has this desired state. */
     public void agentFollows(DesiredState desired) {
@@ -48,6 +52,10 @@ public final class BudgetRules {
             budget = Optional.of(changed);
         } else if (change instanceof Change.ResourcePut put && put.object() instanceof FabricPool pool) {
             poolBytes = pool.getCapacityBytes();
+        } else if (change instanceof Change.ResourceDeleted deleted && deleted.object() instanceof PowerBudget) {
+            budget = Optional.empty();
+        } else if (change instanceof Change.ResourceDeleted deleted && deleted.object() instanceof FabricPool) {
+            poolBytes = 0;
         } else if (change instanceof Change.NodePut put) {
             nodes.put(put.node().getName(), put.node());
         } else if (change instanceof Change.NodeRemoved removed) {
@@ -61,7 +69,7 @@ public final class BudgetRules {
     }
 
     private Optional<String> changed(Optional<Allocation> before, Allocation now) {
-        if (budget.isEmpty() || !occupies(now)) {
+        if (!occupies(now)) {
             return Optional.empty();
         }
         PowerCap cap = now.getPowerCap();
@@ -82,14 +90,31 @@ public final class BudgetRules {
     /** Whether these nominations have what they need. */
     boolean backs(List<Allocation> gang) {
         long bytes = gang.stream().mapToLong(BudgetRules::bytes).sum();
-        return budget.isEmpty()
-                || (gang.stream().mapToLong(this::watts).sum() <= freeWatts() && (bytes == 0 || bytes <= freeBytes()));
+        long starting = nodes.values().stream()
+                .filter(node ->
+                        !isRegistered(node) && node.getStatus().getPoolMember().getPhase() != PoolPhase.POOL_PHASE_OFF)
+                .count();
+        return gang.stream().mapToLong(this::watts).sum() <= freeWatts() - starting * BASE_WATTS
+                && (bytes == 0 || bytes <= freeBytes());
     }
 
-    private long freeWatts() {
-        PowerBudget own = budget.orElseThrow();
+    private static boolean isRegistered(Node node) {
+        return node.getStatus().getState() != NodeState.NODE_STATE_PLANNED;
+    }
+
+    /** What the budget has left; negative = its excess. */
+    public long freeWatts() {
+        if (budget.isEmpty()) {
+            return UNLIMITED;
+        }
+        PowerBudget own = budget.get();
         long limit = own.getStatus().getCooling() == CoolingState.COOLING_STATE_UNSPECIFIED ? own.getLimitWatts() : 0;
-        return limit - BASE_WATTS * nodes.size() - sum(this::watts);
+        return limit
+                - BASE_WATTS
+                        * nodes.values().stream()
+                                .filter(BudgetRules::isRegistered)
+                                .count()
+                - sum(this::watts);
     }
 
     private long freeBytes() {

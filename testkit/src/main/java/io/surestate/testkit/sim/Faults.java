@@ -6,6 +6,8 @@ import java.util.stream.Stream;
 
 /** Schedules the injected faults and the elections that follow. Not thread-safe. */
 final class Faults {
+    static final long SCARCE_MILLIS = 120_000;
+
     private static final long ELECTION_POLL_MILLIS = 200;
     private static final long HEARTBEAT_MILLIS = 150;
     private static final int ELECTED_ONE_IN = 3;
@@ -65,6 +67,11 @@ final class Faults {
     /** Nothing goes wrong any more. */
     boolean over() {
         return over;
+    }
+
+    /** Whether the faults are over, and budget and fabric pool are still as the last change has left them. */
+    boolean scarce() {
+        return over && world.settings().liveness() && quietMillis() < SCARCE_MILLIS;
     }
 
     /** For how long nothing has gone wrong on purpose; that another server leads is nothing wrong. */

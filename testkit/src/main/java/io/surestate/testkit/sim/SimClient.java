@@ -78,10 +78,15 @@ final class SimClient {
         return requests;
     }
 
-    void submit(Job job) {
+    /** Calls back with the job if it was accepted. */
+    void submit(Job job, Consumer<Job> then) {
         String tenant = Authorizer.DEFAULT_TENANT;
         Job admitted = JobAdmission.admit(job, tenant, Roles.ANONYMOUS);
-        ask(Envelope.newBuilder().setSubmitJob(SubmitJob.newBuilder().setJob(admitted)), done -> {});
+        ask(Envelope.newBuilder().setSubmitJob(SubmitJob.newBuilder().setJob(admitted)), done -> {
+            if (done.hasJob()) {
+                then.accept(done.getJob());
+            }
+        });
     }
 
     void cancel(String uid, boolean force) {

@@ -2,6 +2,7 @@ package io.surestate.testkit.sim;
 
 import io.surestate.api.v1.HoldState;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.NodePool;
 import io.surestate.api.v1.StateDigest;
 import io.surestate.log.v1.Envelope;
 import io.surestate.server.ServerCore;
@@ -14,6 +15,7 @@ import io.surestate.statemachine.state.Conservation;
 import io.surestate.testkit.check.AppliedHistory;
 import io.surestate.testkit.check.BudgetRules;
 import io.surestate.testkit.check.EntryRules;
+import io.surestate.testkit.check.GateRules;
 import io.surestate.testkit.check.HoldRules;
 import io.surestate.testkit.check.LedgerRules;
 import io.surestate.testkit.check.RequestRules;
@@ -39,12 +41,14 @@ final class SimInvariants {
     private final EntryRules rules = new EntryRules();
     private final RequestRules requests = new RequestRules();
     private final LedgerRules ledger = new LedgerRules();
+    private final GateRules gates = new GateRules();
     private final HoldRules holds = new HoldRules();
     private final TreeMap<Long, ClusterState> recent = new TreeMap<>();
     private final Map<String, Long> revisions = new TreeMap<>();
     private final Map<String, Long> watched = new TreeMap<>();
     private final Map<String, Long> digested = new TreeMap<>();
     private Optional<AssertionError> first = Optional.empty();
+    private long activeMillis;
     private long conserved;
     private long firstClusterMillis;
     private long firstTrueMillis;
@@ -116,6 +120,11 @@ final class SimInvariants {
         expectNone(requests.add(world.oracle().entry(entry.revision()), entry));
         expectNone(ledger.add(world.oracle().entry(entry.revision()), entry));
         expectNone(holds.add(entry, world.faults().quietMillis() > QUIET_MILLIS));
+        expectNone(gates.add(entry));
+        if (entry.changes().stream().anyMatch(SimInvariants::isActivity)) {
+            activeMillis = world.events().nowMillis();
+        }
+        world.results().applied(entry);
         noteRareThings(entry);
         world.tasks().applied(entry);
         if (firstClusterMillis == 0) {
@@ -126,6 +135,20 @@ final class SimInvariants {
         expect(
                 passed <= world.events().nowMillis() - firstTrueMillis + AHEAD_MILLIS_MAX,
                 "cluster time moved " + passed + " ms since the start");
+    }
+
+    /** Requests, the clock, the history's retention and a pool's accounts also go on in an idle cluster. */
+    private static boolean isActivity(Change change) {
+        return change instanceof Change.JobPut
+                || change instanceof Change.NodePut
+                || change instanceof Change.AllocationPut
+                || change instanceof Change.HoldPut
+                || (change instanceof Change.ResourcePut put && !(put.object() instanceof NodePool));
+    }
+
+    /** For how long no job, node, allocation, hold, budget or fabric pool has changed. */
+    long unchangedMillis() {
+        return world.events().nowMillis() - activeMillis;
     }
 
     private void noteRareThings(AppliedEntry entry) {

@@ -12,6 +12,7 @@ import io.surestate.api.v1.LeaseEnd;
 import io.surestate.api.v1.Resources;
 import io.surestate.api.v1.RetryPolicy;
 import io.surestate.api.v1.TaskGroup;
+import java.util.List;
 import java.util.Random;
 
 /** Jobs that fit into every simulated cluster and whose end is known beforehand. */
@@ -116,5 +117,39 @@ final class SimJobs {
                 .mapToInt(variable -> Integer.parseInt(variable.getValue()))
                 .findFirst()
                 .orElse(0);
+    }
+
+    /** The same as an array of which few elements may run at once. Its elements succeed, and the built-in scheduler places them. */
+    static Job array(Job job, Random random) {
+        Job.Builder changed = job.toBuilder();
+        changed.getSpecBuilder()
+                .clearScheduler()
+                .getArrayBuilder()
+                .setIndices("0-" + random.nextInt(4))
+                .setMaxRunning(random.nextInt(3));
+        return withEnv(
+                withEnv(changed.build(), SimTaskScript.FAILING_ATTEMPTS, 0),
+                SimTaskScript.RUN_MILLIS,
+                500 + random.nextInt(5_000));
+    }
+
+    /** The same, with a program that ends in time and hooks that do not. */
+    static Job withTightLimit(Job job) {
+        Job.Builder changed =
+                withEnv(withEnv(job, SimTaskScript.RUN_MILLIS, 1_000), SimHooks.HOOK_MILLIS, 9_000).toBuilder();
+        changed.getSpecBuilder().setTimeLimitMillis(6_000);
+        return changed.build();
+    }
+
+    /** The same with this variable in all groups. */
+    static Job withEnv(Job job, String name, int value) {
+        Job.Builder changed = job.toBuilder();
+        for (TaskGroup.Builder group : changed.getSpecBuilder().getGroupsBuilderList()) {
+            List<EnvVar> others = group.getEnvList().stream()
+                    .filter(variable -> !variable.getName().equals(name))
+                    .toList();
+            group.clearEnv().addAllEnv(others).addEnv(env(name, value));
+        }
+        return changed.build();
     }
 }

@@ -61,7 +61,8 @@ final class SimNode {
                 name,
                 world.settings().coresPerAgent(),
                 world.settings().devicesPerAgent(),
-                world.settings().budgets());
+                world.settings().has(SimFeature.POWER_BUDGET)
+                        || world.settings().has(SimFeature.FABRIC_POOL));
     }
 
     String name() {
@@ -141,7 +142,7 @@ final class SimNode {
         Boot now = boot.orElseThrow();
         agents++;
         AgentIdentity identity = new AgentIdentity(
-                SimWorld.CLUSTER, name, "id-" + name, bootId(now), "agent-" + machine + "-" + agents, "0");
+                SimWorld.CLUSTER, name, "id-" + name, bootId(now), "agent-" + machine + "-" + agents, "0.4.0");
         NodeSnapshot picture = NodeSnapshot.of(hardware.spec());
         long firstOpenMillis = bootMillis() + random(500);
         SimPower power = new SimPower(new SimulatedPower(), world.invariants().budgets());
@@ -152,11 +153,11 @@ final class SimNode {
                         identity,
                         new AgentCore.Parts(
                                 link,
-                                new TaskRunner(now.driver, List.of(power)),
+                                new TaskRunner(now.driver, List.of(world.results(), power, new SimHooks())),
                                 now.watchdog,
                                 request -> {},
                                 () -> picture,
-                                () -> world.settings().budgets()
+                                () -> world.settings().has(SimFeature.POWER_BUDGET)
                                         ? Optional.of(new TelemetrySample(
                                                         1 + bootMillis() / 1_000, Telemetry.getDefaultInstance())
                                                 .withCaps(power.enforced()))

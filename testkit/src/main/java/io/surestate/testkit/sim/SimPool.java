@@ -1,10 +1,9 @@
 package io.surestate.testkit.sim;
 
+import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.NodePool;
 import io.surestate.api.v1.PoolPhase;
-import io.surestate.log.v1.Envelope;
-import io.surestate.log.v1.PutResources;
 import io.surestate.scheduler.autoscale.ExpectedDemand;
 import io.surestate.server.ServerCore;
 import io.surestate.server.controller.Controller;
@@ -29,12 +28,15 @@ import java.util.stream.IntStream;
 import org.eclipse.jetty.server.Request;
 
 /**
- * A node pool whose provider hangs, acts late, lies, runs out of capacity and starts machines without an agent. It must
- * never switch off a task, and in the end all its machines must be off. Not thread-safe.
+ * A node pool whose provider hangs, acts late, lies, runs out of capacity and starts machines without an agent or without devices. It must
+ * never switch off a task, nor cycle, and in the end all its machines must be off. Not thread-safe.
  */
 final class SimPool implements PoolProvider {
     private static final String NAME = "p";
-    private static final int NODES = 5;
+    static final int NODES = 5;
+    /** Each node may be replaced once, and be started once for a job that then runs elsewhere. */
+    private static final int UNUSED_BOOTS_MAX = 2 * NODES;
+
     private static final int TIME_LIMIT_MILLIS = 3_000;
     private static final int FAULT_ONE_IN = 7;
     private static final int BOOT_MILLIS_MAX = 2_000;
@@ -45,7 +47,11 @@ final class SimPool implements PoolProvider {
     /** The number of the boot of each machine that has power, with or without an agent. */
     private final Map<String, Integer> powered = new TreeMap<>();
 
+    /** The machines that were started after the faults, and that no task has used since. */
+    private final Set<String> unused = new TreeSet<>();
+
     private int boots;
+    private int unusedBoots;
 
     SimPool(SimWorld world) {
         this.world = world;
@@ -68,20 +74,33 @@ final class SimPool implements PoolProvider {
     }
 
     void begin() {
-        NodePool pool = ResourceKinds.POOL.admit(NodePool.newBuilder()
-                .setName(NAME)
-                .setProvider(NAME)
-                .setNodePrefix(NAME)
-                .setMaximum(NODES)
-                .setIdleTimeMillis(1_000)
-                .setBootTimeoutMillis(6_000)
-                .setBackoffMillis(2_000)
-                .build());
-        world.client()
-                .insist(
-                        Envelope.newBuilder()
-                                .setPutResources(PutResources.newBuilder().addResources(ResourceKinds.POOL.wrap(pool))),
-                        done -> world.invariants().expect(!done.hasRejected(), "pool refused: " + done));
+        new SimResources(world)
+                .keep(
+                        this::declared,
+                        state -> PoolMembers.pools(state).values().stream()
+                                .anyMatch(pool -> pool.getMaximum() == NODES));
+    }
+
+    private ConfigResource declared() {
+        boolean shrinks = world.settings().has(SimFeature.RESOURCE_CHANGES)
+                && !world.faults().over()
+                && random(3) == 0;
+        return ResourceKinds.POOL
+                .wrap(ResourceKinds.POOL.admit(NodePool.newBuilder()
+                        .setName(NAME)
+                        .setProvider(NAME)
+                        .addAllNodes(machines.keySet())
+                        .setMaximum(shrinks ? random(NODES) : NODES)
+                        .setIdleTimeMillis(1_000)
+                        .setBootTimeoutMillis(6_000)
+                        .setBackoffMillis(2_000)
+                        .build()))
+                .build();
+    }
+
+    /** A task has run on this machine, or has read results from it. */
+    void used(String name) {
+        unused.remove(name);
     }
 
     Controller controller(SimServer server, ServerCore core, Executor loop) {
@@ -148,7 +167,12 @@ final class SimPool implements PoolProvider {
         world.events().after(random(BOOT_MILLIS_MAX), "", () -> {
             if (boot.equals(powered.get(name)) && !world.operator().keepsOff(name)) {
                 world.events().note("pool-on " + name);
+                SimHardware hardware = machine(name).hardware();
+                hardware.keep(fault("boots-without-devices") ? 0 : hardware.devices());
                 machine(name).powerOn();
+                if (world.faults().over()) {
+                    unused.add(name);
+                }
             }
         });
     }
@@ -157,6 +181,11 @@ final class SimPool implements PoolProvider {
         SimNode machine = machine(name);
         world.invariants().expect(machine.alive().isEmpty(), "the pool switched off tasks: " + machine.describe());
         powered.remove(name);
+        unusedBoots += unused.remove(name) ? 1 : 0;
+        world.invariants()
+                .expect(
+                        unusedBoots <= UNUSED_BOOTS_MAX,
+                        "the pool cycles: " + unusedBoots + " nodes were started and stopped unused");
         if (machine.up()) {
             world.events().note("pool-off " + name);
             machine.powerOff();

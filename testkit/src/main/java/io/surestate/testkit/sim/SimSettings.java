@@ -1,7 +1,10 @@
 package io.surestate.testkit.sim;
 
+import com.google.common.collect.ImmutableSortedSet;
 import java.util.Random;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 
 /**
  * The cluster size and fault rates of one seed.
@@ -22,9 +25,8 @@ import java.util.SplittableRandom;
  * @param schedulers outside of the cluster; with any of them there is an operator who fences and freezes
  * @param watchers that follow everything
  * @param electionsOnly nothing fails but that leaders change and wall clocks are set
- * @param elastic many jobs have groups that grow and shrink, or spares
- * @param budgets there is a power budget and a fabric pool, and both keep changing
- * @param pools further machines form a node pool, whose provider fails in every way
+ * @param features what is in use beside plain jobs and nodes
+ * @param liveness after the faults, resources stay scarce for a while, and {@link SimLiveness} checks what the cluster makes of that
  */
 public record SimSettings(
         long seed,
@@ -49,9 +51,8 @@ public record SimSettings(
         int schedulers,
         int watchers,
         boolean electionsOnly,
-        boolean elastic,
-        boolean budgets,
-        boolean pools) {
+        Set<SimFeature> features,
+        boolean liveness) {
     private static final int SERVERS_MIN = 3;
     private static final int ON_DISK_ONE_IN = 10;
     private static final int MANY_AGENTS_ONE_IN = 25;
@@ -87,60 +88,62 @@ public record SimSettings(
                 random.nextInt(4) == 0 ? 0 : 2,
                 random.nextInt(3),
                 false,
-                false,
-                false,
+                Set.of(),
                 false);
+    }
+
+    /**
+     * The same with a random half of the features. Features that are always on together hide each other's faults, so each seed leaves
+     * some out (Groce et al., "Swarm Testing", 2012).
+     */
+    public static SimSettings swarm(long seed) {
+        Random random = new Random(new SplittableRandom(-seed).nextLong());
+        SimSettings some = of(seed).with(Stream.of(SimFeature.values())
+                .filter(any -> random.nextBoolean())
+                .toArray(SimFeature[]::new));
+        return some.copy(
+                some.faultEveryMillis,
+                some.lossPerMille,
+                some.repeatedPerMille,
+                some.schedulers,
+                false,
+                some.features,
+                true);
+    }
+
+    boolean has(SimFeature feature) {
+        return features.contains(feature);
     }
 
     /** The same cluster and the same work, where leaders change and wall clocks are set all the time and nothing else fails. */
     SimSettings withElectionsOnly(long everyMillis) {
-        return with(everyMillis, 0, 0, false, Math.max(1, schedulers), true, elastic, budgets, pools);
+        return copy(everyMillis, 0, 0, Math.max(1, schedulers), true, features, liveness);
     }
 
-    /** The same cluster and faults, where many jobs are elastic or have spares. */
-    SimSettings withElasticGangs() {
-        return with(
+    /** The same cluster and faults, with these features. */
+    SimSettings with(SimFeature... others) {
+        return copy(
                 faultEveryMillis,
                 lossPerMille,
                 repeatedPerMille,
-                copies,
                 schedulers,
                 electionsOnly,
-                true,
-                budgets,
-                pools);
+                ImmutableSortedSet.copyOf(others),
+                liveness);
     }
 
-    /** The same with elastic gangs, a power budget and a fabric pool. A copied machine would confirm the original's caps. */
-    SimSettings withBudgets() {
-        return with(
-                faultEveryMillis, lossPerMille, repeatedPerMille, false, schedulers, electionsOnly, true, true, pools);
-    }
-
-    /** The same with a node pool. */
-    SimSettings withPools() {
-        return with(
-                faultEveryMillis,
-                lossPerMille,
-                repeatedPerMille,
-                copies,
-                schedulers,
-                electionsOnly,
-                elastic,
-                budgets,
-                true);
-    }
-
-    private SimSettings with(
+    private SimSettings copy(
             long otherFaultEveryMillis,
             int otherLossPerMille,
             int otherRepeatedPerMille,
-            boolean otherCopies,
             int otherSchedulers,
             boolean otherElectionsOnly,
-            boolean otherElastic,
-            boolean otherBudgets,
-            boolean otherPools) {
+            Set<SimFeature> otherFeatures,
+            boolean otherLiveness) {
+        // A copied machine would confirm the original's caps and detaches.
+        boolean mayCopy = !otherElectionsOnly
+                && !otherFeatures.contains(SimFeature.POWER_BUDGET)
+                && !otherFeatures.contains(SimFeature.FABRIC_POOL);
         return new SimSettings(
                 seed,
                 servers,
@@ -158,14 +161,13 @@ public record SimSettings(
                 clockPartsPerMillion,
                 snapshotEveryMillis,
                 entriesKept,
-                otherCopies,
+                copies && mayCopy,
                 onDisk,
                 devicesPerAgent,
                 otherSchedulers,
                 watchers,
                 otherElectionsOnly,
-                otherElastic,
-                otherBudgets,
-                otherPools);
+                otherFeatures,
+                otherLiveness);
     }
 }

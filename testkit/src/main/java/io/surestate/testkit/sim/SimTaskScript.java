@@ -25,7 +25,7 @@ final class SimTaskScript implements TaskScript {
         return new Run(number(task, RUN_MILLIS), fails ? 1 : 0, world.random().nextInt(STOP_MILLIS_MAX));
     }
 
-    private static long number(DesiredTask task, String name) {
+    static long number(DesiredTask task, String name) {
         return task.getGroup().getEnvList().stream()
                 .filter(variable -> variable.getName().equals(name))
                 .map(EnvVar::getValue)

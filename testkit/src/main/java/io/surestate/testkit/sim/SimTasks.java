@@ -85,6 +85,7 @@ final class SimTasks {
     }
 
     void started(SimNode node, DesiredTask task) {
+        world.pool().ifPresent(pool -> pool.used(node.name()));
         world.events().note("run " + task.getAllocation().getId() + " " + node.machine());
         world.invariants()
                 .expect(

@@ -1,6 +1,7 @@
 package io.surestate.testkit.sim;
 
 import io.surestate.api.v1.WatchFilter;
+import io.surestate.server.ServerCore;
 import io.surestate.server.api.Authorizer;
 import io.surestate.testkit.log.LogOracle;
 import java.nio.file.Path;
@@ -33,6 +34,8 @@ final class SimWorld {
     private final SimOperator operator;
     private final Faults faults;
     private final Optional<SimPool> pool;
+    private final SimBudgets budgets = new SimBudgets(this);
+    private final SimResults results = new SimResults(this);
 
     SimWorld(SimSettings settings, Path directory) {
         this.settings = settings;
@@ -53,7 +56,7 @@ final class SimWorld {
                 copies.add(new SimNode("n" + i, "n" + i + "-copy", this));
             }
         }
-        pool = settings.pools() ? Optional.of(new SimPool(this)) : Optional.empty();
+        pool = settings.has(SimFeature.NODE_POOL) ? Optional.of(new SimPool(this)) : Optional.empty();
         faults = new Faults(this);
         client("client");
         operator = new SimOperator(this, client("operator"), faults);
@@ -126,6 +129,22 @@ final class SimWorld {
 
     Optional<SimNode> copyOf(SimNode node) {
         return copies.stream().filter(copy -> copy.name().equals(node.name())).findFirst();
+    }
+
+    SimBudgets budgets() {
+        return budgets;
+    }
+
+    SimResults results() {
+        return results;
+    }
+
+    /** The core of a server that leads. */
+    Optional<ServerCore> leader() {
+        return servers.stream()
+                .filter(server -> server.leadingTerm() > 0)
+                .flatMap(server -> server.core().stream())
+                .findFirst();
     }
 
     Optional<SimPool> pool() {

@@ -1,15 +1,9 @@
 package io.surestate.testkit.sim;
 
-import io.surestate.api.GroupSize;
-import io.surestate.api.v1.Job;
-import io.surestate.api.v1.TaskGroup;
-import io.surestate.log.v1.Outcome;
-import io.surestate.server.replication.commit.CommandOutcome;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 
 /**
  * One run of a whole cluster under faults: servers, agents, a client. While things go wrong every invariant is checked after
@@ -18,8 +12,7 @@ import java.util.Random;
 public final class Simulation {
     private static final int TAIL_SHOWN = 60;
     private static final long CHECK_MILLIS = 500;
-    private static final int CANCELLED_ONE_IN = 8;
-    private static final int FORCED_ONE_IN = 3;
+    private static final long IDLE_MILLIS = 20_000;
 
     private final SimSettings settings;
     private final SimWorld world;
@@ -82,25 +75,34 @@ public final class Simulation {
         }
         world.nodes().forEach(SimNode::powerOn);
         world.tasks().begin();
-        submitJobs();
+        SimWorkload workload = new SimWorkload(world);
+        workload.submitJobs();
         world.watchers().forEach(SimWatcher::begin);
         world.schedulers().forEach(SimScheduler::begin);
         if (settings.schedulers() > 0) {
             world.operator().begin();
-            if (licensed()) {
+            if (workload.licensed()) {
                 world.operator().sellLicenses();
             }
         }
-        if (settings.budgets()) {
-            new SimBudgets(world).begin();
+        world.budgets().begin();
+        if (settings.has(SimFeature.JOB_CHANGES)) {
+            new SimJobChanges(world).begin();
         }
         world.pool().ifPresent(SimPool::begin);
         faults.begin();
-        while (world.events().step(settings.faultMillis())) {
-            world.invariants().verify();
-        }
+        runUntil(settings.faultMillis());
         faults.end();
+        if (settings.liveness()) {
+            new SimLiveness(world).begin();
+            workload.submitJobsWithTightLimits();
+            runUntil(settings.faultMillis() + Faults.SCARCE_MILLIS);
+        }
         converge();
+        if (settings.liveness()) {
+            awaitIdle();
+            converge();
+        }
         world.invariants().checkEnds();
         return new Report(
                 world.events().hash(),
@@ -111,66 +113,25 @@ public final class Simulation {
                 world.events().counted());
     }
 
-    private void submitJobs() {
-        Random random = world.random();
-        for (int i = 0; i < settings.jobs(); i++) {
-            Job anywhere = SimJobs.random(i, random, !settings.copies(), settings.schedulers() > 0);
-            Job plain = settings.pools() && random.nextBoolean() ? SimPool.named(anywhere) : anywhere;
-            Job sized = settings.elastic() ? SimJobs.elastic(plain, random) : plain;
-            Job varied = settings.budgets() ? SimBudgets.varied(sized, random) : sized;
-            Job job = licensed() && random.nextInt(3) == 0 ? SimJobs.licensed(varied) : varied;
-            if (settings.elastic()) {
-                world.events().after(random.nextInt((int) settings.faultMillis()), "", this::resizeOne);
-            }
-            world.events().after(random.nextInt((int) settings.faultMillis()), "", () -> {
-                world.events().note("submit " + job.getName());
-                world.client().submit(job);
-            });
-            if (random.nextInt(CANCELLED_ONE_IN) == 0) {
-                world.events().after(random.nextInt((int) settings.faultMillis()), "", this::cancelOne);
-            }
+    private void runUntil(long millis) {
+        while (world.events().step(millis)) {
+            world.invariants().verify();
         }
     }
 
-    /** Only an operator can say how many licences there are. */
-    private boolean licensed() {
-        return settings.elastic() && settings.schedulers() > 0;
-    }
-
-    private void resizeOne() {
-        List<Job> elastic = knownJobs().stream()
-                .filter(job -> GroupSize.elastic(job.getSpec().getGroups(0)))
-                .toList();
-        if (!elastic.isEmpty()) {
-            Job job = world.pick(elastic);
-            TaskGroup group = job.getSpec().getGroups(0);
-            int count = GroupSize.min(group) + world.random().nextInt(group.getCount() - GroupSize.min(group) + 1);
-            world.events().note("resize " + job.getUid());
-            world.client().resize(job.getUid(), count);
-        }
-    }
-
-    private List<Job> knownJobs() {
-        return world.client().requests().stream()
-                .flatMap(request -> request.answer().map(CommandOutcome::outcome).stream())
-                .filter(Outcome::hasJob)
-                .map(Outcome::getJob)
-                .toList();
-    }
-
-    private void cancelOne() {
-        Random random = world.random();
-        List<Job> jobs = knownJobs();
-        if (!jobs.isEmpty()) {
-            String uid = world.pick(jobs).getUid();
-            boolean force = random.nextInt(FORCED_ONE_IN) == 0;
-            world.events().note((force ? "force-cancel " : "cancel ") + uid);
-            world.client().cancel(uid, force);
+    /** An idle cluster stops changing. */
+    private void awaitIdle() {
+        long until = world.events().nowMillis() + settings.healMillis();
+        while (world.invariants().unchangedMillis() < IDLE_MILLIS) {
+            if (world.events().nowMillis() > until) {
+                throw new AssertionError("the idle cluster keeps changing");
+            }
+            runUntil(world.events().nowMillis() + CHECK_MILLIS);
         }
     }
 
     private void converge() {
-        long until = settings.faultMillis() + settings.healMillis();
+        long until = world.events().nowMillis() + settings.healMillis();
         Optional<String> unfinished = Optional.of("not looked yet");
         while (unfinished.isPresent()) {
             long next = world.events().nowMillis() + CHECK_MILLIS;
@@ -178,9 +139,7 @@ public final class Simulation {
                 throw new AssertionError(
                         "not over " + settings.healMillis() + " ms after the last fault: " + unfinished.get());
             }
-            while (world.events().step(next)) {
-                world.invariants().verify();
-            }
+            runUntil(next);
             unfinished = world.invariants().unfinished().or(() -> world.pool().flatMap(SimPool::unfinished));
         }
     }

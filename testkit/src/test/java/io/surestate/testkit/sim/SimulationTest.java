@@ -144,7 +144,8 @@ class SimulationTest {
     void budgetsAndFabricPoolsHoldUnderFaults() {
         Set<String> seen = new TreeSet<>();
         LongStream.rangeClosed(1, ELASTIC_SEEDS)
-                .mapToObj(seed -> SimSettings.of(seed).withBudgets())
+                .mapToObj(seed -> SimSettings.of(seed)
+                        .with(SimFeature.ELASTIC_GANGS, SimFeature.POWER_BUDGET, SimFeature.FABRIC_POOL))
                 .forEach(settings ->
                         seen.addAll(Seeds.run(settings, directory).counted().keySet()));
         assertThat(seen).contains("budget", "COOLING_STATE_STALE", "COOLING_STATE_FAULT", "gang-NOMINATED");
@@ -155,7 +156,7 @@ class SimulationTest {
     void poolsHurtNoTaskAndLeakNoNodeWhateverTheirProviderDoes() {
         Set<String> seen = new TreeSet<>();
         Seeds.parse(System.getProperty("poolSeeds", "10"))
-                .mapToObj(seed -> SimSettings.of(seed).withPools())
+                .mapToObj(seed -> SimSettings.of(seed).with(SimFeature.NODE_POOL))
                 .forEach(settings ->
                         seen.addAll(Seeds.run(settings, directory).counted().keySet()));
         assertThat(seen)
@@ -173,7 +174,7 @@ class SimulationTest {
     private void assertGangsChange(int seeds) {
         Set<String> seen = new TreeSet<>();
         LongStream.rangeClosed(1, seeds)
-                .mapToObj(seed -> SimSettings.of(seed).withElasticGangs())
+                .mapToObj(seed -> SimSettings.of(seed).with(SimFeature.ELASTIC_GANGS))
                 .forEach(settings ->
                         seen.addAll(Seeds.run(settings, directory).counted().keySet()));
         assertThat(seen).contains("resize", "gang-grew", "task-left", "task-swapped", "licenses");

@@ -1,0 +1,23 @@
+package io.surestate.testkit.sim;
+
+/** What a simulation may use beside plain jobs and nodes. */
+public enum SimFeature {
+    /** Many jobs have groups that grow and shrink, or spares. */
+    ELASTIC_GANGS,
+    /** One power budget covers all nodes, and keeps changing. */
+    POWER_BUDGET,
+    /** One fabric pool serves all nodes, and keeps changing. */
+    FABRIC_POOL,
+    /** Further machines form a node pool, whose provider fails in every way. */
+    NODE_POOL,
+    /** Budget, fabric pool and node pool are deleted and declared again while they are in use, and the node pool shrinks. */
+    RESOURCE_CHANGES,
+    /** Jobs are held, released, requeued, signalled and updated. */
+    JOB_CHANGES,
+    /** Some jobs are arrays with a throttle. */
+    ARRAYS,
+    /** Some jobs need the results of others. */
+    INPUTS,
+    /** Prologs and epilogs take longer than the time limits of some jobs. */
+    HOOKS
+}
