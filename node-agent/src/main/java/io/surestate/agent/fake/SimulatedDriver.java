@@ -3,7 +3,9 @@ package io.surestate.agent.fake;
 import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.driver.TaskDriver;
 import io.surestate.agent.driver.TaskStates;
+import io.surestate.api.Terminations;
 import io.surestate.api.v1.DesiredTask;
+import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.LiveUsage;
 import io.surestate.api.v1.TaskReport;
 import io.surestate.api.v1.TaskState;
@@ -124,6 +126,7 @@ public final class SimulatedDriver implements TaskDriver {
             boolean failed = task.run.exitCode() != 0;
             next.setExitCode(task.run.exitCode());
             next.setState(failed ? TaskState.TASK_STATE_FAILED : TaskState.TASK_STATE_SUCCEEDED);
+            next.setEndCode(failed ? Terminations.ofExit(task.run.exitCode(), 0) : EndCode.END_CODE_COMPLETED);
             next.setReason(failed ? "exit code " + task.run.exitCode() : "");
         } else if (next.getState() == TaskState.TASK_STATE_STARTING) {
             next.setState(TaskState.TASK_STATE_RUNNING);

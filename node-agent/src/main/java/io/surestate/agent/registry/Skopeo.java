@@ -16,16 +16,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Runs skopeo against one registry or mirror. An interrupt ends it. Stateless. */
 record Skopeo(RegistryPolicy policy, PullLeftovers leftovers) {
     private static final int MANIFEST_BYTES_MAX = 4 << 20;
     private static final Duration COPY_LIMIT = Duration.ofHours(12);
-    private static final int MESSAGE_CHARS_MAX = 300;
-    private static final Pattern FATAL = Pattern.compile("level=fatal msg=\"(.*)\"");
-
     private static final Set<String> INHERITED = Set.of("HTTPS_PROXY", "HTTP_PROXY", "NO_PROXY");
 
     /** The manifest or index, exactly as the registry has it. */
@@ -99,37 +94,24 @@ record Skopeo(RegistryPolicy policy, PullLeftovers leftovers) {
             throw new ImageException(
                     "skopeo: not installed on this node (expected: the package skopeo, to pull images)");
         }
-        Matcher fatal = FATAL.matcher(failed.printed().errors());
-        if (fatal.find()) {
-            throw new ImageException(source.registry() + ": " + explain(fatal.group(1)));
-        }
-        throw new ImageException(
-                failed.reason().contains(": timed out after")
+        throw new ImageException(SkopeoError.parse(failed.printed().errors())
+                .map(error -> source.registry() + ": " + explain(error))
+                .orElseGet(() -> failed.timedOut()
                         ? source.registry() + ": no answer within " + limit.toSeconds() + "s"
-                        : failed.reason());
+                        : failed.reason()));
     }
 
-    /** The end of skopeo's message names the cause. */
-    private static String explain(String message) {
-        String text = message.replace("\\\"", "\"").replace("\\n", " ").replaceAll("\\p{Cntrl}", " ");
-        text = text.replaceFirst("^(Error parsing image name|initializing source) \\S+ ", "");
-        text = text.replaceFirst("^reading manifest \\S+ in \\S+ ", "");
-        String tail =
-                text.substring(Math.max(0, text.length() - MESSAGE_CHARS_MAX)).strip();
-        String lower = text.toLowerCase(Locale.ROOT);
-        if (lower.matches(".*(unauthorized|authentication required|access to the resource is denied).*")) {
-            return "access denied: " + tail
-                    + " (expected: an existing image, and valid credentials in imagePullSecrets)";
-        }
-        if (lower.matches(".*(too ?many ?requests|status\\D{0,8}429).*")) {
-            return "rate limit reached: " + tail + " (expected: credentials, a mirror, or a later retry)";
-        }
-        if (lower.contains("manifest unknown")) {
-            return "manifest unknown (expected: a name, and a tag or digest, that the registry has)";
-        }
-        if (lower.contains("http response to https client")) {
-            return "no TLS (expected: HTTPS, or the registry in containers.insecure)";
-        }
-        return lower.contains("x509:") ? tail + " (expected: a certificate that containers.certDir trusts)" : tail;
+    private static String explain(SkopeoError error) {
+        return switch (error.kind()) {
+            case DENIED ->
+                "access denied: " + error.detail()
+                        + " (expected: an existing image, and valid credentials in imagePullSecrets)";
+            case RATE_LIMITED ->
+                "rate limit reached: " + error.detail() + " (expected: credentials, a mirror, or a later retry)";
+            case UNKNOWN_MANIFEST -> "manifest unknown (expected: a name, and a tag or digest, that the registry has)";
+            case NO_TLS -> "no TLS (expected: HTTPS, or the registry in containers.insecure)";
+            case UNTRUSTED -> error.detail() + " (expected: a certificate that containers.certDir trusts)";
+            case OTHER -> error.detail();
+        };
     }
 }

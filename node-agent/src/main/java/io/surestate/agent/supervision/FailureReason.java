@@ -7,6 +7,8 @@ import io.surestate.agent.oci.ContainerPrograms;
 import io.surestate.agent.output.OutputParts;
 import io.surestate.api.InitContainers;
 import io.surestate.api.Signals;
+import io.surestate.api.Terminations;
+import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.TaskGroup;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,23 +37,36 @@ record FailureReason(TaskGroup group, TaskDirectory directory, LaunchRecord laun
             Pattern.compile("\\(catatonit:\\d+\\): failed to exec pid1: (\\P{C}{1,200})$");
     private static final int RUNTIME_CHARS_MAX = 200;
 
-    String of(Exit exit) {
+    /** The end code and the text of a failure. */
+    record Cause(EndCode code, String text) {}
+
+    Cause of(Exit exit) {
         if (!launch.error().isEmpty()) {
-            return "cannot be started: " + launch.error();
+            return new Cause(EndCode.END_CODE_LAUNCH_FAILED, "cannot be started: " + launch.error());
         }
         Optional<String> init = failedInit();
         if (init.isPresent()) {
-            return "init container " + init.get() + ": "
-                    + (exit.signal() == 0
-                            ? "exit code " + exit.code()
-                                    + notStarted(initGroup(init.get())).orElse("")
-                            : "killed by signal " + exit.signal());
+            return new Cause(
+                    EndCode.END_CODE_INIT_CONTAINER_FAILED,
+                    "init container " + init.get() + ": "
+                            + (exit.signal() == 0
+                                    ? "exit code " + exit.code()
+                                            + notStarted(initGroup(init.get()))
+                                                    .map(Cause::text)
+                                                    .orElse("")
+                                    : "killed by signal " + exit.signal()));
         }
         if (exit.signal() != 0) {
-            return "killed by signal " + exit.signal()
-                    + Signals.name(exit.signal()).map(name -> " (" + name + ")").orElse("");
+            return new Cause(
+                    EndCode.END_CODE_SIGNALLED,
+                    "killed by signal " + exit.signal()
+                            + Signals.name(exit.signal())
+                                    .map(name -> " (" + name + ")")
+                                    .orElse(""));
         }
-        return "exit code " + exit.code() + notStarted(group).orElseGet(() -> detail(exit.code()));
+        Cause cause =
+                notStarted(group).orElseGet(() -> new Cause(Terminations.ofExit(exit.code(), 0), detail(exit.code())));
+        return new Cause(cause.code(), "exit code " + exit.code() + cause.text());
     }
 
     private Optional<String> failedInit() {
@@ -71,22 +86,26 @@ record FailureReason(TaskGroup group, TaskDirectory directory, LaunchRecord laun
     }
 
     /** Why the program of this container never ran. */
-    private Optional<String> notStarted(TaskGroup container) {
+    private Optional<Cause> notStarted(TaskGroup container) {
         if (group.getImage().isEmpty()) {
             return Optional.empty();
         }
         String line = lastError();
         Matcher init = INIT_ERROR.matcher(line);
         if (init.find()) {
-            return Optional.of(": cannot be run: " + program(container) + ": " + init.group(1));
+            return Optional.of(new Cause(
+                    EndCode.END_CODE_COMMAND_NOT_RUNNABLE,
+                    ": cannot be run: " + program(container) + ": " + init.group(1)));
         }
         return RUNTIME_ERROR.matcher(line).results().findFirst().map(match -> {
             String text = match.group(1).replace("\\\"", "\"").replaceAll("\\p{C}", " ");
             // The end names the cause.
-            return ": the container did not start: "
-                    + (text.length() > RUNTIME_CHARS_MAX
-                            ? "..." + text.substring(text.length() - RUNTIME_CHARS_MAX)
-                            : text);
+            return new Cause(
+                    EndCode.END_CODE_LAUNCH_FAILED,
+                    ": the container did not start: "
+                            + (text.length() > RUNTIME_CHARS_MAX
+                                    ? "..." + text.substring(text.length() - RUNTIME_CHARS_MAX)
+                                    : text));
         });
     }
 

@@ -36,6 +36,11 @@ final class OomWatch {
         return shortage == ControlGroup.Shortage.KILLED;
     }
 
+    /** Whether, at the last reading, the task had been killed by the kernel or had nothing left to reclaim. */
+    boolean exhausted() {
+        return shortage != ControlGroup.Shortage.NONE;
+    }
+
     /** What the last reading adds to "killed by signal 9". */
     String detail() {
         return switch (shortage) {

@@ -22,7 +22,6 @@ import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.SecretValues;
-import io.surestate.api.v1.TaskState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -141,7 +140,7 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
         try {
             starts.check(task);
         } catch (IllegalArgumentException e) {
-            fresh.end(TaskState.TASK_STATE_FAILED, "cannot be started: " + e.getMessage());
+            fresh.fail(EndCode.END_CODE_LAUNCH_FAILED, "cannot be started: " + e.getMessage());
             return;
         }
         Executor worker = task.getGroup().getImage().isEmpty() ? workers.files() : workers.images();

@@ -137,6 +137,15 @@ final class ProcessTask {
                 .build();
     }
 
+    /** As {@link #end}, in the state FAILED. */
+    void fail(EndCode code, String reason) {
+        report = report.toBuilder()
+                .setEndCode(code)
+                .setDenied(code == EndCode.END_CODE_DENIED)
+                .build();
+        end(TaskState.TASK_STATE_FAILED, reason);
+    }
+
     /** Preparation is done and the launch requested; may be called from any thread. */
     void prepared() {
         prepared = true;
@@ -292,11 +301,7 @@ final class ProcessTask {
         Optional<String> failure =
                 launchFailure.isEmpty() ? unprepared(nowMillis) : Optional.of("cannot be started: " + launchFailure);
         if (failure.isPresent() && directory.winClaim(origin.incarnation())) {
-            report = report.toBuilder()
-                    .setDenied(launchFailureCode == EndCode.END_CODE_DENIED)
-                    .setEndCode(launchFailureCode)
-                    .build();
-            end(TaskState.TASK_STATE_FAILED, failure.get());
+            fail(launchFailureCode, failure.get());
             return true;
         }
         // Most launches complete before this check is needed.
@@ -444,16 +449,20 @@ final class ProcessTask {
         } else if (Files.exists(directory.stopMark())) {
             end(TaskState.TASK_STATE_CANCELLED, "stopped");
         } else if (exit.isEmpty()) {
-            end(TaskState.TASK_STATE_FAILED, "its launcher was killed; how the program ended is unknown");
+            fail(EndCode.END_CODE_EXIT_UNKNOWN, "its launcher was killed; how the program ended is unknown");
         } else if (exit.get().equals(new Exit(0, 0))) {
             end(TaskState.TASK_STATE_SUCCEEDED, "");
         } else {
-            end(TaskState.TASK_STATE_FAILED, explain(exit.get()));
+            failBy(exit.get());
         }
     }
 
-    private String explain(Exit exit) {
-        return new FailureReason(desired.getGroup(), directory, record).of(exit)
-                + (exit.signal() == KILL ? oom.detail() : "");
+    private void failBy(Exit exit) {
+        FailureReason.Cause cause = new FailureReason(desired.getGroup(), directory, record).of(exit);
+        if (exit.signal() == KILL && oom.exhausted()) {
+            fail(EndCode.END_CODE_OUT_OF_MEMORY, cause.text() + oom.detail());
+        } else {
+            fail(cause.code(), cause.text());
+        }
     }
 }

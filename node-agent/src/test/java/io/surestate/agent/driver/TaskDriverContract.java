@@ -3,6 +3,7 @@ package io.surestate.agent.driver;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.v1.DesiredTask;
+import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.TaskReport;
 import io.surestate.api.v1.TaskState;
 import java.util.Optional;
@@ -41,6 +42,7 @@ public abstract class TaskDriverContract {
         assertThat(report("a-1").getExitCode()).isEqualTo(3);
         assertThat(report("a-1").getSignal()).isZero();
         assertThat(report("a-1").getReason()).isEqualTo("exit code 3");
+        assertThat(report("a-1").getEndCode()).isEqualTo(EndCode.END_CODE_NONZERO_EXIT);
     }
 
     @Test

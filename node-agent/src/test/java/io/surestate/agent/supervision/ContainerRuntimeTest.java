@@ -19,6 +19,7 @@ import io.surestate.agent.stage.TaskRunner;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceShare;
+import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.EnvVar;
 import io.surestate.api.v1.InitContainer;
 import io.surestate.api.v1.Mount;
@@ -312,6 +313,7 @@ class ContainerRuntimeTest {
     void aFailedInitContainerFailsTheTask() {
         TaskReport report = run("echo main", task -> task.getGroupBuilder().addInitContainers(init("fetch", "exit 3")));
         assertThat(report.getReason()).isEqualTo("init container fetch: exit code 3");
+        assertThat(report.getEndCode()).isEqualTo(EndCode.END_CODE_INIT_CONTAINER_FAILED);
         assertThat(output("stdout")).isEmpty();
     }
 

@@ -17,6 +17,7 @@ import io.surestate.api.v1.CoreShare;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceShare;
+import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.TaskReport;
 import io.surestate.api.v1.TaskState;
@@ -200,6 +201,7 @@ class IsolationTest {
         TaskReport report = ended(holding(Tasks.shell(1, "exec tail /dev/zero"), 0, 32 * MEBI, 1));
         assertThat(report.getState()).isEqualTo(TaskState.TASK_STATE_FAILED);
         assertThat(report.getReason()).startsWith("killed by signal 9 (SIGKILL): out of memory (limit: 32Mi, peak: 3");
+        assertThat(report.getEndCode()).isEqualTo(EndCode.END_CODE_OUT_OF_MEMORY);
     }
 
     @ParameterizedTest
@@ -207,7 +209,7 @@ class IsolationTest {
     void oomKillOfAChildFailsTheWholeTask(String rest) {
         TaskReport report = ended(holding(Tasks.shell(1, "tail /dev/zero; " + rest), 0, 32 * MEBI, 1));
         assertThat(report.getState()).isEqualTo(TaskState.TASK_STATE_FAILED);
-        assertThat(report.getReason()).contains("out of memory");
+        assertThat(report.getEndCode()).isEqualTo(EndCode.END_CODE_OUT_OF_MEMORY);
         assertThat(report.getSignal()).isEqualTo(9);
         assertThat(processes("a-1")).isZero();
     }
@@ -219,7 +221,7 @@ class IsolationTest {
         driver.close();
         driver = driver("two");
         await("ended", () -> known("a-1").filter(KnownTask::ended).isPresent());
-        assertThat(known("a-1").orElseThrow().report().getReason()).contains("out of memory");
+        assertThat(known("a-1").orElseThrow().report().getEndCode()).isEqualTo(EndCode.END_CODE_OUT_OF_MEMORY);
     }
 
     @Test

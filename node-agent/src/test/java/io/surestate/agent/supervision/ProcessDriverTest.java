@@ -10,6 +10,7 @@ import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.CheckpointSignal;
 import io.surestate.api.v1.CoreShare;
 import io.surestate.api.v1.DesiredTask;
+import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.Gang;
 import io.surestate.api.v1.GangNode;
 import io.surestate.api.v1.Rank;
@@ -90,6 +91,7 @@ class ProcessDriverTest extends TaskDriverContract {
         assertThat(report("a-1").getSignal()).isEqualTo(9);
         assertThat(report("a-1").getExitCode()).isZero();
         assertThat(report("a-1").getReason()).isEqualTo("killed by signal 9 (SIGKILL)");
+        assertThat(report("a-1").getEndCode()).isEqualTo(EndCode.END_CODE_SIGNALLED);
         assertThat(report("a-2").getSignal()).isZero();
         assertThat(report("a-2").getExitCode()).isEqualTo(137);
         assertThat(report("a-3").getSignal()).isEqualTo(2);
@@ -122,6 +124,7 @@ class ProcessDriverTest extends TaskDriverContract {
         awaitState("a-1", TaskState.TASK_STATE_FAILED);
         assertThat(report("a-1").getReason())
                 .startsWith("exit code 127: command not found: no-such-program, or one that it runs");
+        assertThat(report("a-1").getEndCode()).isEqualTo(EndCode.END_CODE_COMMAND_NOT_RUNNABLE);
     }
 
     @Test
