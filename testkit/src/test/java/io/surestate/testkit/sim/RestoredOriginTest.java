@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.Names;
 import io.surestate.api.v1.DispatchState;
+import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobRouting;
+import io.surestate.api.v1.Termination;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.PutResources;
 import io.surestate.log.v1.ReportDispatches;
@@ -15,6 +18,7 @@ import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.statemachine.cluster.Restore;
 import io.surestate.statemachine.job.RouteJobHandler;
 import io.surestate.statemachine.state.ClusterState;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -72,6 +76,28 @@ class RestoredOriginTest {
         comesBack();
 
         assertThat(RouteJobHandler.isRoutable(job())).isTrue();
+    }
+
+    @Test
+    void aJobEndsAsItsCopyDid() {
+        List<Job> versions = new ArrayList<>();
+        origin.onJobChange(versions::add);
+        Termination end = Termination.newBuilder()
+                .setCode(EndCode.END_CODE_OUT_OF_MEMORY)
+                .setSignal(9)
+                .build();
+        ReportDispatches.Builder report = ReportDispatches.newBuilder().setHistoryId("h");
+        report.addEntriesBuilder()
+                .setJobUid(uid)
+                .getReportBuilder()
+                .setDispatchId(job().getStatus().getRouting().getDispatchId())
+                .setState(DispatchState.DISPATCH_STATE_FINISHED)
+                .setPhase(JobPhase.JOB_PHASE_FAILED)
+                .setTermination(end);
+        origin.apply(Envelope.newBuilder().setReportDispatches(report));
+
+        assertThat(versions.get(versions.size() - 1).getStatus().getTermination())
+                .isEqualTo(end);
     }
 
     @Test
