@@ -99,8 +99,7 @@ final class JobView {
                 .collect(Collectors.groupingBy(Task::getStage, TreeMap::new, Collectors.counting()))
                 .entrySet()
                 .stream()
-                .map(stage ->
-                        stage.getKey() + " (" + Words.counted(stage.getValue().intValue(), "task") + ")")
+                .map(stage -> stage.getKey() + " (" + Words.counted(stage.getValue(), "task") + ")")
                 .collect(Collectors.joining(", "));
     }
 
