@@ -50,7 +50,7 @@ class ReasonCodesWireTest {
                 assertThat(ssctl.succeed("slurm sacct -nP -j missing,nowhere -o JobName,State,ExitCode,Reason")
                                 .lines())
                         .containsExactlyInAnyOrder(
-                                "missing|FAILED|127:0|NonZeroExitCode", "nowhere|FAILED|1:0|JobLaunchFailure");
+                                "missing|FAILED|127:0|NonZeroExitCode", "nowhere|FAILED|126:0|JobLaunchFailure");
             }
             assertThat(api.job("nowhere").getTasks(0).getEndCode()).isEqualTo(EndCode.END_CODE_LAUNCH_FAILED);
         }
