@@ -40,10 +40,7 @@ final class Nouns {
             new Noun("alloc", List.of("allocation", "alloc"), "list", "", "release"),
             new Noun("hold", List.of("hold"), "list", "", "release"),
             new Noun("server", List.of("server"), "list", "", "remove"),
-            new Noun("request", List.of("request"), "", "get", ""),
-            new Noun("units", List.of("unit"), "list", "", "remove"),
-            new Noun("consumables", List.of("consumable"), "list", "", "remove"),
-            new Noun("rules", List.of("rule"), "list", "", ""));
+            new Noun("request", List.of("request"), "", "get", ""));
 
     private Nouns() {}
 

@@ -162,10 +162,7 @@ class CommandTreeTest {
         "get holds, hold list",
         "get requests --help, request get --help",
         "delete job count-up --reason late, job cancel count-up --reason late",
-        "delete node --help, node remove --help",
-        "delete units --help, units remove --help",
-        "get consumables --help, consumables list --help",
-        "get rules --help, rules list --help"
+        "delete node --help, node remove --help"
     })
     void getAndDeleteWorkForEveryNoun(String typed, String own) {
         try (FakeCluster cluster = new FakeCluster()) {
@@ -183,7 +180,7 @@ class CommandTreeTest {
                 "delete -f jobs",
                 "job get nodes",
                 "job run -- get jobs",
-                "delete rules x",
+                "delete request x",
                 "get"
             })
     void otherCommandLinesAreNotRewritten(String typed) {

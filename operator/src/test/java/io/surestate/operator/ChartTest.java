@@ -24,9 +24,12 @@ class ChartTest {
 
         assertThat(resources)
                 .extracting(type -> HasMetadata.getSingular(type).replace("surestate", ""))
-                // Only servers write the records of jobs that peers have sent.
+                // Only servers write the records of jobs that peers have sent, and the kinds of the metadata have no
+                // custom resource.
                 .containsExactlyInAnyOrderElementsOf(ConfigResources.kinds().stream()
-                        .filter(kind -> !kind.equals("jobimport"))
+                        .filter(kind -> !List.of(
+                                        "jobimport", "units", "consumable", "rules", "historylimits", "queuesettings")
+                                .contains(kind))
                         .toList());
         assertThat(resources)
                 .allSatisfy(type -> assertThat(definitions).contains("name: " + HasMetadata.getFullResourceName(type)));

@@ -2,6 +2,7 @@ package io.surestate.cli.resource;
 
 import io.surestate.api.AttestationPolicies;
 import io.surestate.api.v1.ApplyResourcesRequest;
+import io.surestate.api.v1.ChangeResourcesResponse;
 import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.ConfigurationGrpc;
 import io.surestate.cli.CliContext;
@@ -15,6 +16,7 @@ import io.surestate.cli.output.OutputOption;
 import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -52,10 +54,16 @@ public final class ResourceApply extends ClusterCommand {
                 ApplyResourcesRequest.newBuilder().addAllResources(ResourceFiles.read(files, context.in()));
         requireLevel(session, request.getResourcesList());
         request.setHeader(session.header(mutation.requestId()));
-        ResourceResults.print(
-                printer(output), session.call(ConfigurationGrpc.getApplyResourcesMethod(), request.build()));
+        ChangeResourcesResponse response = session.call(ConfigurationGrpc.getApplyResourcesMethod(), request.build());
+        ResourceResults.print(printer(output), response);
         context.out().flush();
-        MemberWarnings.of(session, request.getResourcesList())
+        Stream.concat(
+                        MemberWarnings.of(session, request.getResourcesList()).stream(),
+                        ReservationWarnings.of(
+                                request.getResourcesList(),
+                                response,
+                                context.time().millis())
+                                .stream())
                 .forEach(warning -> context.err().println("ssctl: warning: " + warning));
         return ExitCode.DONE;
     }

@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
         description = "Delete objects, such as tenants and reservations: all of them, or none.",
         footer = {
             "",
-            "A token is revoked. Jobs, nodes, allocations, holds, servers, units and consumables take the arguments and options of their own commands instead; see for example ssctl delete job --help. A live job is cancelled, and a finished one stays in the history.",
+            "A token is revoked. Deleting historylimits lifts the limits, and deleting queuesettings or rules restores the defaults. Jobs, nodes, allocations, holds and servers take the arguments and options of their own commands instead; see for example ssctl delete job --help. A live job is cancelled, and a finished one stays in the history.",
             "",
             "Examples:",
             "  ssctl delete reservation firmware",
@@ -85,6 +85,9 @@ public final class ResourceDelete extends ClusterCommand {
         ResourceRef.Builder reference = ResourceRef.newBuilder()
                 .setKind(ConfigResources.kind(resource))
                 .setName(Tokens.isSha256(hash) ? Tokens.id(hash) : ConfigResources.name(resource));
+        if (reference.getName().isEmpty() && (resource.hasHistorylimits() || resource.hasQueuesettings())) {
+            reference.setName("cluster");
+        }
         if (resource.hasExpectedRevision()) {
             reference.setExpectedRevision(resource.getExpectedRevision());
         }

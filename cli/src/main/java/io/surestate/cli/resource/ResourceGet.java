@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
         description = "Show jobs, nodes, tenants or any other objects.",
         footer = {
             "",
-            "For resource kinds such as tenants, ssctl apply reads what -o yaml prints. Jobs, nodes, allocations, holds, servers, units, consumables and rules take the options of their own commands instead; see for example ssctl get jobs --help.",
+            "For resource kinds such as tenants, ssctl apply reads what -o yaml prints. Jobs, nodes, allocations, holds and servers take the options of their own commands instead; see for example ssctl get jobs --help.",
             "",
             "Examples:",
             "  ssctl get jobs --all",
@@ -72,6 +72,7 @@ public final class ResourceGet extends ClusterCommand {
     private List<ConfigResource> list(Session session) {
         ListResourcesRequest request = ListResourcesRequest.newBuilder()
                 .addAllKinds(words.stream().map(KindName::of).toList())
+                .setAllKinds(true)
                 .build();
         return known(session.call(ConfigurationGrpc.getListResourcesMethod(), request)
                 .getResourcesList());

@@ -8,6 +8,15 @@ public interface SchedulingLimits {
 
     long RESERVE_AFTER_MILLIS_MAX = 30L * 24 * 3_600_000;
 
+    long STARVATION_LIMIT_MILLIS_DEFAULT = 36 * 3_600_000L;
+
+    long HALF_LIFE_MILLIS_DEFAULT = 86_400_000;
+
+    /** Of the starvation limit and the half-life. */
+    long QUEUE_SETTING_MILLIS_MIN = 1_000;
+
+    long QUEUE_SETTING_MILLIS_MAX = 365 * 86_400_000L;
+
     int ACCELERATOR_MODELS_MAX = 64;
 
     int PRECISIONS_PER_MODEL_MAX = 16;

@@ -3,6 +3,7 @@ package io.surestate.scheduler.cluster;
 import io.surestate.api.JobTypes;
 import io.surestate.api.Names;
 import io.surestate.api.Roles;
+import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.ClusterMeta;
@@ -13,7 +14,6 @@ import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.QueueSettings;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.scheduler.filter.NodeFilters;
-import io.surestate.scheduler.queue.QueueOrder;
 import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.tenant.Quantities;
 import io.surestate.scheduler.tenant.QuotaMeter;
@@ -22,15 +22,11 @@ import io.surestate.statemachine.state.JobEntry;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** What the queue reads from jobs and settings. Times are timestamps in milliseconds. Pure. */
 public final class JobFacts {
-    private static final long STARVATION_LIMIT_DEFAULT =
-            TimeUnit.SECONDS.toMillis(QueueOrder.AREA_LEARNED.guardSeconds());
-    private static final long HALF_LIFE_DEFAULT = TimeUnit.DAYS.toMillis(1);
 
     private static final Pattern DIGITS = Pattern.compile("[0-9]+");
     private static final int WORD_CHARS_MAX = 256;
@@ -40,8 +36,8 @@ public final class JobFacts {
     /** With the defaults filled in. */
     public static QueueSettings settings(ClusterMeta meta) {
         return QueueSettings.newBuilder()
-                .setStarvationLimitMillis(STARVATION_LIMIT_DEFAULT)
-                .setHalfLifeMillis(HALF_LIFE_DEFAULT)
+                .setStarvationLimitMillis(SchedulingLimits.STARVATION_LIMIT_MILLIS_DEFAULT)
+                .setHalfLifeMillis(SchedulingLimits.HALF_LIFE_MILLIS_DEFAULT)
                 .mergeFrom(meta.getQueueSettings())
                 .build();
     }

@@ -40,6 +40,12 @@ public record VisibleResources(List<ResourceKind<?>> kinds, String tenant) {
                 Authorizer.tenantFilter(""));
     }
 
+    /** Without the kinds that came after this feature level, which the clients of that level refuse in a list. */
+    public VisibleResources upTo(int level) {
+        return new VisibleResources(
+                kinds.stream().filter(kind -> kind.level() <= level).toList(), tenant);
+    }
+
     /** Refuses a kind that does not exist, or that is closed to the current caller. */
     public static ResourceKind<?> kind(String field, String name) {
         ResourceKind<?> kind = ResourceKinds.named(name)

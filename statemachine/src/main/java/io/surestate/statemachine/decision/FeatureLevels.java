@@ -118,6 +118,12 @@ public final class FeatureLevels {
     /** A time limit counts from the start of the tasks, and an attempt is decided when its programs exit, before their epilog. */
     public static final int PROGRAM_TIME = 9;
 
+    /** Units, consumables, rules, history limits and queue settings are resource kinds. */
+    public static final int METADATA_KINDS = 9;
+
+    /** A put accepts a reservation that has ended, and any reservation while the cluster has no nodes. */
+    public static final int RESTORED_RESERVATIONS = 9;
+
     /** Highest level whose entries this build applies; of new clusters. */
     public static final int NEWEST = 9;
 

@@ -15,6 +15,7 @@ import io.surestate.api.v1.Tenant;
 import io.surestate.log.v1.Outcome;
 import io.surestate.log.v1.Rejected;
 import io.surestate.statemachine.decision.Caller;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.ClusterState;
@@ -113,9 +114,15 @@ public final class ReservationKind extends ResourceKind<AdvanceReservation> {
                         .build();
     }
 
+    /** An exported reservation may have ended, or name nodes that have yet to register with a new cluster. */
     @Override
     protected Optional<Outcome> checkPut(ClusterState before, StateTransaction txn, List<AdvanceReservation> changed) {
         for (AdvanceReservation reservation : changed) {
+            if (txn.hasLevel(FeatureLevels.RESTORED_RESERVATIONS)
+                    && (!before.nodes().iterator().hasNext()
+                            || over(txn, reservation).isPresent())) {
+                continue;
+            }
             Optional<Rejected> problem = unknownNode(txn.state(), reservation)
                     .or(() -> over(txn, reservation))
                     .map(Outcome::getRejected);

@@ -30,6 +30,9 @@ public final class ResourceHandler {
         ResourceActions.Builder actions = ResourceActions.newBuilder();
         for (ConfigResource resource : command.getResourcesList()) {
             ResourceKind<?> kind = ResourceKinds.of(resource).orElseThrow();
+            if (!txn.hasLevel(kind.level())) {
+                return Outcomes.needsLevel(txn.state().meta(), kind.level());
+            }
             Optional<Outcome> stale = resource.hasExpectedRevision()
                     ? mismatch(trial.state(), kind, ConfigResources.name(resource), resource.getExpectedRevision())
                     : Optional.empty();
@@ -61,6 +64,9 @@ public final class ResourceHandler {
         ResourceActions.Builder actions = ResourceActions.newBuilder();
         for (ResourceRef ref : command.getResourcesList()) {
             ResourceKind<?> kind = ResourceKinds.named(ref.getKind()).orElseThrow();
+            if (!txn.hasLevel(kind.level())) {
+                return Outcomes.needsLevel(txn.state().meta(), kind.level());
+            }
             boolean exists = kind.in(trial.state()).containsKey(ref.getName());
             if (!exists && !command.getIgnoreMissing()) {
                 return Outcomes.rejected(

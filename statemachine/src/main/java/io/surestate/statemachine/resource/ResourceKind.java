@@ -25,8 +25,9 @@ import java.util.function.Function;
  * Names and validates the objects of one resource kind. Storage, digest, watch, backup, the API and {@code ssctl apply}
  * are the same for all kinds.
  *
- * <p>The kind's message has its name as field 1, and a field {@code revision}. Apply calls the protected methods, so
- * what they do is frozen with its feature level. The public ones serve the API and may change at any time.
+ * <p>The kind's message has its name as field 1, and a field {@code revision} unless it is a {@link MetadataKind}. Apply
+ * calls the protected methods, so what they do is frozen with its feature level. The public ones serve the API and may
+ * change at any time.
  */
 public abstract class ResourceKind<T extends Message> {
     private final KindCase id;
@@ -51,9 +52,19 @@ public abstract class ResourceKind<T extends Message> {
      */
     public abstract T admit(T object);
 
+    /** The level from which every server knows the kind. Apply calls this too. */
+    public int level() {
+        return FeatureLevels.RESOURCE_KINDS;
+    }
+
     /** The level from which every server knows all that the object sets. Below it, a server would ignore a field. */
     public int levelOf(T object) {
-        return FeatureLevels.RESOURCE_KINDS;
+        return level();
+    }
+
+    /** Whether each object records its last change. Only then can it be watched, or put with an expected revision. */
+    public boolean hasRevisions() {
+        return true;
     }
 
     /** Whether only an authenticated admin may read and change the objects. Otherwise every role reads, and operators write. */
@@ -143,11 +154,15 @@ public abstract class ResourceKind<T extends Message> {
 
     /** At least 1, which no change has, for an object that was stored without one. */
     public final long revision(T object) {
-        return Math.max(1, (Long) object.getField(revisionField(object)));
+        return hasRevisions() ? Math.max(1, (Long) object.getField(revisionField(object))) : 1;
     }
 
     public final T withRevision(T object, long revision) {
-        return cast(object.toBuilder().setField(revisionField(object), revision).build());
+        return hasRevisions()
+                ? cast(object.toBuilder()
+                        .setField(revisionField(object), revision)
+                        .build())
+                : object;
     }
 
     private static FieldDescriptor revisionField(Message object) {

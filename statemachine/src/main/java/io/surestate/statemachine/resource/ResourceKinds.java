@@ -20,10 +20,30 @@ public final class ResourceKinds {
     public static final PoolKind POOL = new PoolKind();
     public static final RegionKind REGION = new RegionKind();
     public static final JobImportKind JOB_IMPORT = new JobImportKind();
+    public static final UnitsKind UNITS = new UnitsKind();
+    public static final ConsumableKind CONSUMABLE = new ConsumableKind();
+    public static final RulesKind RULES = new RulesKind();
+    public static final HistoryLimitsKind HISTORY_LIMITS = new HistoryLimitsKind();
+    public static final QueueSettingsKind QUEUE_SETTINGS = new QueueSettingsKind();
 
     /** By name. */
     public static final List<ResourceKind<?>> ALL = List.of(
-            ATTESTATION, BUDGET, FABRIC_POOL, JOB_IMPORT, POOL, REGION, RESERVATION, SECRET, SETTINGS, TENANT, TOKEN);
+            ATTESTATION,
+            BUDGET,
+            CONSUMABLE,
+            FABRIC_POOL,
+            HISTORY_LIMITS,
+            JOB_IMPORT,
+            POOL,
+            QUEUE_SETTINGS,
+            REGION,
+            RESERVATION,
+            RULES,
+            SECRET,
+            SETTINGS,
+            TENANT,
+            TOKEN,
+            UNITS);
 
     private ResourceKinds() {}
 

@@ -1,6 +1,5 @@
 package io.surestate.statemachine.resource;
 
-import io.surestate.api.Names;
 import io.surestate.api.Ranges;
 import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.limits.SchedulingLimits;
@@ -27,7 +26,7 @@ import org.pcollections.TreePMap;
  * leases were granted before its timestamp.
  */
 public final class SettingsKind extends ResourceKind<ClusterSettings> {
-    private static final String NAME = "cluster";
+    private static final String NAME = MetadataKind.SINGLETON;
     private static final ClusterSettings DEFAULTS = ClusterSettings.newBuilder()
             .setLeaseMillis(NodeLimits.LEASE_MILLIS_DEFAULT)
             .setLeaseMarginMillis(NodeLimits.LEASE_MARGIN_MILLIS_DEFAULT)
@@ -42,9 +41,7 @@ public final class SettingsKind extends ResourceKind<ClusterSettings> {
 
     @Override
     public ClusterSettings admit(ClusterSettings requested) {
-        if (!requested.getName().isEmpty() && !requested.getName().equals(NAME)) {
-            throw new InvalidResourceException(Names.message("name", requested.getName(), NAME + ", or none"));
-        }
+        MetadataKind.requireSingleton(requested.getName());
         ClusterSettings settings =
                 of(values(DEFAULTS.toBuilder().mergeFrom(requested).build()));
         long lease = settings.getLeaseMillis();

@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.ConfigResources;
 import io.surestate.api.Tokens;
+import io.surestate.api.limits.LedgerLimits;
 import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.AdvanceReservation;
+import io.surestate.api.v1.ClusterConsumable;
 import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Quota;
+import io.surestate.api.v1.Recurrence;
 import io.surestate.api.v1.Role;
 import io.surestate.api.v1.Tenant;
 import io.surestate.api.v1.Token;
@@ -161,6 +164,58 @@ class ResourceHandlerTest {
     }
 
     @Test
+    void anEndedReservationIsAcceptedFromItsLevelOnEvenIfItsNodesAreGone() {
+        cluster.advance(5_000);
+        ConfigResource.Builder ended = reservation("n1", 1_000);
+        ended.getReservationBuilder().setStartMillis(1);
+        assertThat(put(ended).getRejected().getMessage()).contains("the window is over");
+
+        cluster.run(Commands.raiseLevel(FeatureLevels.RESTORED_RESERVATIONS));
+        assertThat(actions(put(ended))).containsExactly("CREATED");
+        ended.getReservationBuilder().addNodes("removed");
+        assertThat(actions(put(ended))).containsExactly("UPDATED");
+        ended.getReservationBuilder().setRepeat(Recurrence.RECURRENCE_DAILY);
+        TestCluster.assertRefused(put(ended), ErrorCode.ERROR_CODE_NOT_FOUND);
+    }
+
+    @Test
+    void aReservationOfUnknownNodesIsAcceptedFromItsLevelOnWhileThereAreNoNodes() {
+        try (TestCluster empty = TestCluster.with()) {
+            empty.run(Commands.raiseLevel(FeatureLevels.RESTORED_RESERVATIONS - 1));
+            TestCluster.assertRefused(empty.run(putting(reservation("n1", 60_000))), ErrorCode.ERROR_CODE_NOT_FOUND);
+
+            empty.run(Commands.raiseLevel(FeatureLevels.RESTORED_RESERVATIONS));
+            assertThat(actions(empty.run(putting(reservation("n1", 60_000))))).containsExactly("CREATED");
+        }
+    }
+
+    @Test
+    void theKindsOfTheMetadataAreNeitherPutNorDeletedBelowTheirLevel() {
+        assertThat(put(consumable("a")).getRejected().getMessage()).startsWith("feature level");
+        assertThat(delete("historylimits", "cluster").getRejected().getMessage())
+                .startsWith("feature level");
+    }
+
+    @Test
+    void theKindsOfTheMetadataHaveNoRowsAndKeepTheirLimit() {
+        cluster.run(Commands.raiseLevel(FeatureLevels.METADATA_KINDS));
+        ResourceTable rows = cluster.state().resources();
+        assertThat(actions(put(IntStream.range(0, LedgerLimits.CLUSTER_CONSUMABLES_MAX)
+                        .mapToObj(i -> consumable("c" + i))
+                        .toArray(ConfigResource.Builder[]::new))))
+                .containsOnly("CREATED");
+
+        TestCluster.assertRefused(put(consumable("one-more")), ErrorCode.ERROR_CODE_ILLEGAL_STATE);
+        assertThat(cluster.state().consumables().uses()).hasSize(LedgerLimits.CLUSTER_CONSUMABLES_MAX);
+        assertThat(cluster.state().resources()).isSameAs(rows);
+    }
+
+    private static ConfigResource.Builder consumable(String name) {
+        return ResourceKinds.CONSUMABLE.wrap(
+                ClusterConsumable.newBuilder().setName(name).setTotal(1).build());
+    }
+
+    @Test
     void anExpectedRevisionGuardsAgainstAnotherWriter() {
         assertThat(actions(put(tenant("a", "", 1).setExpectedRevision(0)))).containsExactly("CREATED");
         long first = cluster.state().revision();
@@ -216,9 +271,11 @@ class ResourceHandlerTest {
                 .allSatisfy(kind -> {
                     assertThat(kind.getNumber()).isBetween(8, 255);
                     assertThat(kind.getMessageType().findFieldByNumber(1).getName())
-                            .isIn("name", "id");
-                    assertThat(kind.getMessageType().findFieldByName("revision"))
-                            .isNotNull();
+                            .isIn("name", "id", "model", "type");
+                    assertThat(kind.getMessageType().findFieldByName("revision") != null)
+                            .isEqualTo(ResourceKinds.named(kind.getName())
+                                    .orElseThrow()
+                                    .hasRevisions());
                 });
     }
 }

@@ -55,6 +55,13 @@ class ResourceAccessTest {
                 assertThat(cluster.ssctl(operator, line).err()).as(line).contains("PERMISSION_DENIED");
             }
 
+            String licenses = file("consumable: {name: licenses/ansys, total: 20}");
+            assertThat(cluster.ssctl(operator, "apply" + licenses).out()).contains("created");
+            assertThat(cluster.ssctl(user, "get consumables").out()).contains("total=20");
+            for (String line : List.of("apply" + licenses, "delete" + licenses)) {
+                assertThat(cluster.ssctl(user, line).err()).as(line).contains("PERMISSION_DENIED");
+            }
+
             assertThat(cluster.ssctl(admin, "apply" + file(tokenFile(admin))).err())
                     .contains("configuration file");
             assertThat(cluster.ssctl(admin, "apply" + token).out()).contains("created");
@@ -70,6 +77,8 @@ class ResourceAccessTest {
                     .until(() -> cluster.ssctl(secret, "whoami").err().contains("UNAUTHENTICATED"));
             await().atMost(SecuredCluster.PATIENCE)
                     .until(() -> cluster.ssctl(admin, "audit").out().contains("tenant/vision tenant/speech"));
+            await().atMost(SecuredCluster.PATIENCE)
+                    .until(() -> cluster.ssctl(admin, "audit").out().contains("consumable/licenses/ansys"));
         }
     }
 }

@@ -198,7 +198,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     public void setRules(SetRulesRequest request, StreamObserver<SetRulesResponse> caller) {
         Replies.mutation(request, caller, () -> {
             String tenant = Authorizer.tenant(request.getHeader().getTenant());
-            request.getRules().getWeightsList().forEach(ClusterService::requireRule);
+            Problems.require(unknownRule(request.getRules().getWeightsList()));
             return mutations.submit(new Mutations.Mutation<>(
                     ClusterGrpc.getSetRulesMethod(),
                     request,
@@ -262,13 +262,15 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                         .build()));
     }
 
-    private static void requireRule(RuleWeight requested) {
-        if (Rule.named(requested.getRule()).isEmpty()) {
-            throw Problems.invalid(Names.message(
-                    "rule",
-                    requested.getRule(),
-                    Arrays.stream(Rule.values()).map(Rule::word).collect(Collectors.joining(", "))));
-        }
+    static Optional<String> unknownRule(List<RuleWeight> weights) {
+        return weights.stream()
+                .map(RuleWeight::getRule)
+                .filter(rule -> Rule.named(rule).isEmpty())
+                .findFirst()
+                .map(rule -> Names.message(
+                        "rule",
+                        rule,
+                        Arrays.stream(Rule.values()).map(Rule::word).collect(Collectors.joining(", "))));
     }
 
     private GetStatusResponse status(StateView view) {

@@ -2,6 +2,7 @@ package io.surestate.server.subsystem.cluster;
 
 import io.grpc.BindableService;
 import io.surestate.api.v1.ClusterGrpc;
+import io.surestate.api.v1.ConfigResource;
 import io.surestate.server.api.LeaderCalls;
 import io.surestate.server.controller.ControllerContext;
 import io.surestate.server.replication.apply.ApplyLoop;
@@ -12,6 +13,7 @@ import io.surestate.server.subsystem.ServerContext;
 import io.surestate.server.subsystem.Subsystem;
 import io.surestate.server.transport.rest.Route;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The cluster's status and members, and the calls between its servers. */
@@ -53,6 +55,11 @@ public record ClusterSubsystem(ServerContext server, Replica replica) implements
                         replica.leaderMonitor(),
                         replica.join(),
                         replica.onDivergenceReport()));
+    }
+
+    @Override
+    public Optional<String> problem(ConfigResource resource) {
+        return ClusterService.unknownRule(resource.getRules().getWeightsList());
     }
 
     @Override

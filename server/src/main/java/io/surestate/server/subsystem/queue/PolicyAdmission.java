@@ -3,6 +3,7 @@ package io.surestate.server.subsystem.queue;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.UnknownFieldSet;
 import io.surestate.api.Names;
+import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.AutoSizes;
 import io.surestate.api.v1.QueueSettings;
 import io.surestate.api.v1.Tenant;
@@ -11,13 +12,9 @@ import io.surestate.api.v1.TenantUpdate;
 import io.surestate.server.api.Problems;
 import io.surestate.statemachine.resource.ResourceKinds;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /** Validates and normalizes changes of tenants and queue settings. Pure. The tree is checked by apply. */
 final class PolicyAdmission {
-    private static final long SECOND_MILLIS = 1_000;
-    private static final long SETTING_MILLIS_MAX = TimeUnit.DAYS.toMillis(365);
-
     private PolicyAdmission() {}
 
     static TenantUpdate tenant(TenantUpdate requested) {
@@ -73,7 +70,11 @@ final class PolicyAdmission {
 
     private static void setting(String field, long millis) {
         if (millis != 0) {
-            Problems.duration(field, millis, SECOND_MILLIS, SETTING_MILLIS_MAX);
+            Problems.duration(
+                    field,
+                    millis,
+                    SchedulingLimits.QUEUE_SETTING_MILLIS_MIN,
+                    SchedulingLimits.QUEUE_SETTING_MILLIS_MAX);
         }
     }
 }

@@ -31,6 +31,7 @@ import io.surestate.server.api.Replies;
 import io.surestate.server.api.VisibleResources;
 import io.surestate.server.api.request.Mutations;
 import io.surestate.server.error.Refused;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.resource.ResourceKind;
 import io.surestate.statemachine.resource.ResourceKinds;
 import java.util.List;
@@ -90,7 +91,10 @@ final class ConfigurationService extends ConfigurationGrpc.ConfigurationImplBase
             RequestHeader header,
             Envelope.Builder command,
             List<ResourceRef> objects) {
-        int level = ResourceKinds.levelOf(command.getPutResources().getResourcesList());
+        int level = objects.stream()
+                .flatMap(object -> ResourceKinds.named(object.getKind()).stream())
+                .mapToInt(ResourceKind::level)
+                .reduce(ResourceKinds.levelOf(command.getPutResources().getResourcesList()), Math::max);
         return mutations.submit(new Mutations.Mutation<>(
                 method,
                 request,
@@ -145,6 +149,7 @@ final class ConfigurationService extends ConfigurationGrpc.ConfigurationImplBase
         Replies.read(caller, () -> {
             VisibleResources visible = request.getKindsCount() == 0
                     ? VisibleResources.all()
+                            .upTo(request.getAllKinds() ? FeatureLevels.NEWEST : FeatureLevels.RESOURCE_KINDS)
                     : VisibleResources.of("kinds", request.getKindsList());
             return reads.view(request.getRead())
                     .thenApply(view -> ListResourcesResponse.newBuilder()

@@ -49,6 +49,7 @@ final class ResourceAdmission {
         }
         if (resource.hasExpectedRevision()) {
             Problems.range(path + ": expectedRevision", resource.getExpectedRevision(), 0, Long.MAX_VALUE);
+            requireRevisions(kind, resource.getExpectedRevision());
             admitted.setExpectedRevision(resource.getExpectedRevision());
         }
         Problems.require(problems.apply(admitted.build())
@@ -59,7 +60,9 @@ final class ResourceAdmission {
     static List<ResourceRef> references(List<ResourceRef> references) {
         Problems.range("resources", references.size(), 1, ApiLimits.RESOURCES_PER_REQUEST_MAX);
         for (ResourceRef reference : references) {
-            if (!VisibleResources.kind("kind", reference.getKind()).isDeclarative()) {
+            ResourceKind<?> kind = VisibleResources.kind("kind", reference.getKind());
+            requireRevisions(kind, reference.getExpectedRevision());
+            if (!kind.isDeclarative()) {
                 throw Problems.invalid("kind: " + reference.getKind()
                         + " (expected: one that files describe; for a secret, ssctl secret delete)");
             }
@@ -71,6 +74,13 @@ final class ResourceAdmission {
                         .setUnknownFields(UnknownFieldSet.getDefaultInstance())
                         .build())
                 .toList();
+    }
+
+    private static void requireRevisions(ResourceKind<?> kind, long expected) {
+        if (expected != 0 && !kind.hasRevisions()) {
+            throw Problems.invalid("expectedRevision: " + expected + " (expected: none or 0, since objects of the kind "
+                    + kind.name() + " have no revision)");
+        }
     }
 
     private static void once(Stream<String> paths) {

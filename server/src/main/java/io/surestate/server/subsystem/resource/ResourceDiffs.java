@@ -1,7 +1,9 @@
 package io.surestate.server.subsystem.resource;
 
+import io.surestate.api.ConfigResources;
 import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.DiffResourcesResponse;
+import io.surestate.api.v1.ResourceAction;
 import io.surestate.api.v1.ResourceDiff;
 import io.surestate.log.v1.Outcome;
 import io.surestate.log.v1.PutResources;
@@ -15,7 +17,6 @@ import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.resource.ResourceHandler;
 import io.surestate.statemachine.resource.ResourceKind;
 import io.surestate.statemachine.resource.ResourceKinds;
-import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.List;
 import java.util.Optional;
@@ -44,17 +45,20 @@ final class ResourceDiffs {
         VisibleResources visible = VisibleResources.all();
         DiffResourcesResponse.Builder response =
                 DiffResourcesResponse.newBuilder().setRevision(view.revision());
-        for (Change change : txn.changes()) {
-            if (change instanceof Change.ResourcePut put) {
-                ResourceKind<?> kind =
-                        ResourceKinds.ofTable(put.kind().getNumber()).orElseThrow();
+        for (int i = 0; i < admitted.size(); i++) {
+            if (outcome.getResources().getActions(i) != ResourceAction.RESOURCE_ACTION_UNCHANGED) {
                 ResourceDiff.Builder diff = response.addDiffsBuilder();
-                Optional.ofNullable(kind.in(before).get(put.name()))
-                        .flatMap(object -> visible.shown(before, put.kind(), object))
-                        .ifPresent(diff::setBefore);
-                visible.shown(txn.state(), put.kind(), put.object()).ifPresent(diff::setAfter);
+                shown(visible, before, admitted.get(i)).ifPresent(diff::setBefore);
+                shown(visible, txn.state(), admitted.get(i)).ifPresent(diff::setAfter);
             }
         }
         return response.build();
+    }
+
+    private static Optional<ConfigResource> shown(
+            VisibleResources visible, ClusterState state, ConfigResource resource) {
+        ResourceKind<?> kind = ResourceKinds.of(resource).orElseThrow();
+        return Optional.ofNullable(kind.in(state).get(ConfigResources.name(resource)))
+                .flatMap(object -> visible.shown(state, kind.id(), object));
     }
 }

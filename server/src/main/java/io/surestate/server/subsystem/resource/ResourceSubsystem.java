@@ -31,7 +31,7 @@ public record ResourceSubsystem(ServerContext server, Function<ConfigResource, O
                                 "GET /v1/resources",
                                 ConfigurationGrpc.getListResourcesMethod(),
                                 "List the objects of resource kinds")
-                        .bind("kinds"),
+                        .bind("kinds", "all_kinds"),
                 new Route<>(
                                 "GET /v1/resources/{kind}/{name}",
                                 ConfigurationGrpc.getGetResourceMethod(),

@@ -2,16 +2,19 @@ package io.surestate.server.subsystem.watch;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.surestate.api.Names;
 import io.surestate.api.limits.WatchLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.WatchGrpc;
 import io.surestate.api.v1.WatchRequest;
 import io.surestate.api.v1.WatchResponse;
 import io.surestate.server.api.Authorizer;
+import io.surestate.server.api.Problems;
 import io.surestate.server.api.Replies;
 import io.surestate.server.api.RequestDeadline;
 import io.surestate.server.api.VisibleResources;
 import io.surestate.server.error.Refused;
+import io.surestate.statemachine.resource.ResourceKind;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -80,6 +83,14 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
         try {
             VisibleResources resources = VisibleResources.of(
                     "filter.resourceKinds", request.getFilter().getResourceKindsList());
+            for (ResourceKind<?> kind : resources.kinds()) {
+                if (!kind.hasRevisions()) {
+                    throw Problems.invalid(Names.message(
+                            "filter.resourceKinds",
+                            kind.name(),
+                            "a kind whose objects have revisions, such as tenant"));
+                }
+            }
             opening.watcher(request, Authorizer.tenantFilter(request.getFilter().getTenant()), resources)
                     .copy()
                     .orTimeout(RequestDeadline.WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS)
