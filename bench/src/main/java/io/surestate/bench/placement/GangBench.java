@@ -1,0 +1,136 @@
+package io.surestate.bench.placement;
+
+import io.surestate.api.v1.DeviceKind;
+import io.surestate.api.v1.Domain;
+import io.surestate.api.v1.Topology;
+import io.surestate.scheduler.fabric.Fabric;
+import io.surestate.scheduler.gang.Arrangement;
+import io.surestate.scheduler.gang.GangRequest;
+import io.surestate.scheduler.gang.GangResult;
+import io.surestate.scheduler.gang.GangSearch;
+import io.surestate.scheduler.gang.GroupRequest;
+import io.surestate.scheduler.gang.TaskPlacement;
+import io.surestate.scheduler.placer.Placer;
+import io.surestate.scheduler.policy.Policies;
+import io.surestate.scheduler.pool.DeviceRequirement;
+import io.surestate.scheduler.pool.NodeRow;
+import io.surestate.scheduler.pool.NodeRowBuilder;
+import io.surestate.scheduler.pool.Pool;
+import io.surestate.scheduler.pool.Shape;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import org.openjdk.jmh.annotations.Benchmark;
+import org.openjdk.jmh.annotations.BenchmarkMode;
+import org.openjdk.jmh.annotations.Fork;
+import org.openjdk.jmh.annotations.Level;
+import org.openjdk.jmh.annotations.Measurement;
+import org.openjdk.jmh.annotations.Mode;
+import org.openjdk.jmh.annotations.OutputTimeUnit;
+import org.openjdk.jmh.annotations.Param;
+import org.openjdk.jmh.annotations.Scope;
+import org.openjdk.jmh.annotations.Setup;
+import org.openjdk.jmh.annotations.State;
+import org.openjdk.jmh.annotations.TearDown;
+import org.openjdk.jmh.annotations.Warmup;
+import picocli.CommandLine.Command;
+
+/**
+ * Measures the placement of a gang of 128 eight-device tasks in one supernode. Nodes have 8 devices, supernodes 144
+ * nodes; 70% of devices are in use, with some supernodes nearly empty and most nearly full. Times the search, device
+ * and core selection and allocation, but not the release. Between gangs, a task of another shape starts or ends.
+ */
+@Command(
+        description =
+                "Measure the time to place one gang of 128 whole nodes in one supernode, on 1,000 to 50,000 nodes.")
+@State(Scope.Benchmark)
+@BenchmarkMode(Mode.SampleTime)
+@OutputTimeUnit(TimeUnit.MICROSECONDS)
+@Fork(
+        value = 1,
+        jvmArgs = {"-Xmx2g"})
+@Warmup(iterations = 3, time = 3)
+@Measurement(iterations = 5, time = 3)
+public class GangBench {
+    private static final int NODES_PER_SUPERNODE = 144;
+    private static final int GANG = 128;
+    private static final int DEVICES = 8;
+    private static final int CORES = 128;
+    private static final Shape WHOLE_NODE = new Shape(
+            64_000, 1L << 30, List.of(new DeviceRequirement(DeviceKind.DEVICE_KIND_GPU, List.of(), DEVICES, 1_000)));
+    private static final Shape ONE =
+            new Shape(4_000, 1L << 30, List.of(new DeviceRequirement(DeviceKind.DEVICE_KIND_GPU, List.of(), 1, 1_000)));
+    private static final Topology ONE_SUPERNODE =
+            Topology.newBuilder().setPack("supernode").setRequired(true).build();
+    private static final GangRequest ASK = new GangRequest(
+            List.of(new GroupRequest("w", WHOLE_NODE, GANG, ONE_SUPERNODE)),
+            Topology.getDefaultInstance(),
+            Arrangement.NEAR);
+
+    @Param({"1000", "10000", "50000"})
+    private int nodes;
+
+    private Pool pool = new Pool(List.of());
+    private Placer placer =
+            new Placer(pool, new Policies().named("bestfit").orElseThrow().create(pool, new SplittableRandom(1)));
+    private GangSearch search = new GangSearch(pool, placer, Fabric.of(List.of()));
+    private List<TaskPlacement> placed = List.of();
+
+    /** Fills supernodes unevenly, to 70% overall. */
+    @Setup
+    public void fill() {
+        SplittableRandom random = new SplittableRandom(3);
+        List<NodeRow> rows = new ArrayList<>();
+        List<List<Domain>> paths = new ArrayList<>();
+        for (int node = 0; node < nodes; node++) {
+            int supernode = node / NODES_PER_SUPERNODE;
+            int percentUsed = supernode % 8 == 0 ? 2 : 80;
+            NodeRowBuilder row =
+                    NodeRow.builder(String.format(Locale.ROOT, "n%06d", node)).memory(1L << 40);
+            for (int core = 0; core < CORES; core++) {
+                row.core(core, 1_000, core / 64);
+            }
+            boolean empty = supernode % 8 == 0 && random.nextInt(100) >= 6;
+            for (int device = 0; device < DEVICES; device++) {
+                boolean used = !empty && random.nextInt(100) < percentUsed;
+                row.device(device, DeviceKind.DEVICE_KIND_GPU, "B200", used ? 0 : 1_000);
+            }
+            rows.add(row.build());
+            paths.add(List.of(
+                    Domain.newBuilder()
+                            .setLevel("hall")
+                            .setName("h" + supernode / 16)
+                            .build(),
+                    Domain.newBuilder()
+                            .setLevel("supernode")
+                            .setName("s" + supernode)
+                            .build()));
+        }
+        pool = new Pool(rows);
+        placer =
+                new Placer(pool, new Policies().named("surestate").orElseThrow().create(pool, new SplittableRandom(1)));
+        search = new GangSearch(pool, placer, Fabric.of(paths));
+    }
+
+    /** Releases the gang and makes an unrelated change. */
+    @TearDown(Level.Invocation)
+    public void leave() {
+        placed.forEach(task -> pool.release(task.place().node(), task.place().fit()));
+        placer.best(ONE).ifPresent(place -> {
+            pool.take(place.node(), place.fit());
+            pool.release(place.node(), place.fit());
+        });
+    }
+
+    /** Returns the placements to prevent dead-code elimination; fails if there are none. */
+    @Benchmark
+    public List<TaskPlacement> gang() {
+        if (search.place(ASK) instanceof GangResult.Placed found) {
+            placed = found.tasks();
+            return placed;
+        }
+        throw new IllegalStateException("the gang does not fit");
+    }
+}

@@ -1,0 +1,5 @@
+/** Elections, and the time to recover from the loss of servers and nodes. */
+@NullMarked
+package io.surestate.bench.recovery;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,186 @@
+package io.surestate.bench.replay;
+
+import io.surestate.api.Names;
+import io.surestate.api.v1.EstimateJobResponse;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobExplanation;
+import io.surestate.api.v1.NodeSpec;
+import io.surestate.api.v1.Region;
+import io.surestate.bench.harness.BenchmarkFailed;
+import io.surestate.scheduler.cluster.ClusterQueue;
+import io.surestate.scheduler.forecast.Explainer;
+import io.surestate.scheduler.region.RegionScores;
+import io.surestate.scheduler.virtual.VirtualCluster;
+import io.surestate.scheduler.virtual.VirtualScheduler;
+import io.surestate.sim.batch.JobLog;
+import io.surestate.sim.batch.SwfLogs;
+import io.surestate.sim.batch.Workload;
+import io.surestate.sim.trace.TraceBounds;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.PriorityQueue;
+import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Replays job logs on the servers' queue and ledger in virtual time, each log as one region of one large node. */
+@Command(
+        name = "RegionWait",
+        description = "Mean wait of job logs as regions of one pool, beside the same logs kept apart.")
+public final class RegionWait implements Callable<Integer> {
+    private static final long DAY_SECONDS = 86_400;
+
+    @Parameters(arity = "2..*", paramLabel = "SWF", description = "One log for each region.")
+    private List<Path> files = List.of();
+
+    @Option(
+            names = "--days",
+            paramLabel = "N",
+            description = "Days to replay, from the middle of each log. Default: 30.")
+    private int days = 30;
+
+    private record Arrival(long millis, int origin, Job job, long runMillis) {}
+
+    private record End(long millis, Site site, String uid) {}
+
+    private static final class Site {
+        final VirtualCluster cluster = VirtualCluster.empty();
+        final ClusterQueue queue = new ClusterQueue(new SplittableRandom(1));
+        final VirtualScheduler scheduler = new VirtualScheduler(cluster, queue);
+        final Map<String, Arrival> arrivals = new HashMap<>();
+        final int processors;
+
+        Site(int processors) {
+            this.processors = processors;
+            NodeSpec.Builder node = NodeSpec.newBuilder().setMemoryBytes(1L << 40);
+            node.addNumaBuilder()
+                    .addAllCoreIds(IntStream.range(0, processors).boxed().toList());
+            cluster.register("machine", node.build());
+        }
+
+        EstimateJobResponse estimate(Job job, long now) {
+            if (job.getSpec().getGroups(0).getResources().getCpuMillicores() > 1_000L * processors) {
+                return EstimateJobResponse.newBuilder().setRefusal("too wide").build();
+            }
+            Job draft = job.toBuilder().setUid("draft").build();
+            JobExplanation explanation = Explainer.explainDraft(queue.snapshotWith(draft), draft);
+            return EstimateJobResponse.newBuilder()
+                    .setWaitMillis(RegionScores.waitMillis(explanation, now))
+                    .build();
+        }
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        List<Workload> logs = new ArrayList<>();
+        List<Arrival> arrivals = new ArrayList<>();
+        for (Path file : files) {
+            logs.add(SwfLogs.whole(file, OptionalInt.empty(), TraceBounds.ordinary()));
+            add(logs.get(logs.size() - 1).log(), logs.size() - 1, arrivals);
+        }
+        arrivals.sort(Comparator.comparingLong(Arrival::millis));
+        List<LongSummaryStatistics> apart = replay(logs, arrivals, false);
+        List<LongSummaryStatistics> pooled = replay(logs, arrivals, true);
+        for (int row = 0; row <= files.size(); row++) {
+            System.out.printf(
+                    Locale.ROOT,
+                    "%-28s %6d jobs; mean wait %8.0f s apart, %8.0f s as regions%n",
+                    row < files.size() ? files.get(row).getFileName() : "all",
+                    apart.get(row).getCount(),
+                    apart.get(row).getAverage() / 1_000,
+                    pooled.get(row).getAverage() / 1_000);
+        }
+        return 0;
+    }
+
+    private void add(JobLog log, int origin, List<Arrival> arrivals) {
+        long from = Math.max(log.submit(0), (log.submit(0) + log.submit(log.size() - 1) - days * DAY_SECONDS) / 2);
+        for (int number = 0; number < log.size() && log.submit(number) < from + days * DAY_SECONDS; number++) {
+            if (log.submit(number) >= from) {
+                Job.Builder job = Job.newBuilder()
+                        .setName("j" + origin + "-" + number)
+                        .setTenant("default")
+                        .setPrincipal("u" + origin + "-" + log.user(number));
+                job.getSpecBuilder()
+                        .setScheduler(Names.SCHEDULER_DEFAULT)
+                        .setTimeLimitMillis(1_000 * Math.max(1, log.requested(number)))
+                        .addGroupsBuilder()
+                        .setName("main")
+                        .setCount(1)
+                        .getResourcesBuilder()
+                        .setCpuMillicores(1_000L * log.processors(number));
+                arrivals.add(new Arrival(
+                        1_000 * (1 + log.submit(number) - from), origin, job.build(), 1_000 * log.run(number)));
+            }
+        }
+    }
+
+    /** The waits by origin, and then of all jobs. */
+    private static List<LongSummaryStatistics> replay(List<Workload> logs, List<Arrival> arrivals, boolean pooled) {
+        List<Site> sites = logs.stream().map(log -> new Site(log.processors())).toList();
+        List<LongSummaryStatistics> waits = Stream.generate(LongSummaryStatistics::new)
+                .limit(logs.size() + 1L)
+                .toList();
+        PriorityQueue<End> ends = new PriorityQueue<>(Comparator.comparingLong(End::millis));
+        Deque<Arrival> next = new ArrayDeque<>(arrivals);
+        while (!next.isEmpty() || !ends.isEmpty()) {
+            boolean arrives = ends.isEmpty()
+                    || (!next.isEmpty()
+                            && next.element().millis() < ends.element().millis());
+            long now = arrives ? next.element().millis() : ends.element().millis();
+            sites.forEach(site -> site.cluster.advance(now));
+            if (arrives) {
+                Arrival arrival = next.remove();
+                sites.forEach(site -> site.scheduler.sync());
+                Site site = sites.get(pooled ? choose(sites, arrival) : arrival.origin());
+                site.arrivals.put(site.cluster.submit(arrival.job()).getUid(), arrival);
+            } else {
+                End end = ends.remove();
+                end.site().cluster.finish(end.uid());
+            }
+            sites.forEach(site ->
+                    site.scheduler.settle(plan -> plan.getGangsList().forEach(gang -> {
+                        Arrival started = Objects.requireNonNull(site.arrivals.remove(gang.getJobUid()));
+                        waits.get(started.origin()).accept(now - started.millis());
+                        waits.get(logs.size()).accept(now - started.millis());
+                        ends.add(new End(now + started.runMillis(), site, gang.getJobUid()));
+                    })));
+        }
+        if (waits.get(logs.size()).getCount() != arrivals.size()) {
+            throw new BenchmarkFailed("not all jobs have started");
+        }
+        return waits;
+    }
+
+    /** Equal prices, no data, and 20 ms to each peer. */
+    private static int choose(List<Site> sites, Arrival arrival) {
+        List<RegionScores.Estimate> estimates = IntStream.range(0, sites.size())
+                .mapToObj(index -> new RegionScores.Estimate(
+                        Region.newBuilder()
+                                .setName(Integer.toString(index))
+                                .setLocal(index == arrival.origin())
+                                .setPrice("1")
+                                .build(),
+                        sites.get(index).estimate(arrival.job(), arrival.millis()),
+                        index == arrival.origin() ? 0 : 20))
+                .toList();
+        return Integer.parseInt(RegionScores.compare(arrival.job().getSpec(), estimates, Map.of())
+                .get(0)
+                .getRegion());
+    }
+}

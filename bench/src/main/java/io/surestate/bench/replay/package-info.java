@@ -1,0 +1,5 @@
+/** Job logs on real servers, under power budgets and across regions. */
+@NullMarked
+package io.surestate.bench.replay;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,69 @@
+package io.surestate.bench.scale;
+
+import io.surestate.bench.harness.BenchCluster;
+import io.surestate.bench.harness.CpuTimes;
+import io.surestate.bench.harness.IntegerArgument;
+import io.surestate.bench.harness.ReadyNodes;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** Shows what subsystems cost a leader on which nothing but nodes is configured. */
+@Command(
+        name = "IdleCost",
+        description = "Measure the time of each controller, the log entries and the threads of an idle server.")
+public final class IdleCost implements Callable<Integer> {
+    private static final int SECONDS = 20;
+    private static final Pattern CONTROLLER_TIME =
+            Pattern.compile("controller_seconds_total\\{.*controller=\"(\\w+)\".*} (\\S+)");
+
+    @Parameters(paramLabel = "NODES", converter = IntegerArgument.Positive.class, description = "Simulated nodes.")
+    private int nodes;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        BenchCluster.useShippedFlags();
+        BenchCluster.run(1, layout -> layout.withDefaultTiming(), (cluster, api, threads) -> {
+            cluster.startFakeNodes("fake", nodes + "x8");
+            ReadyNodes.await(api, nodes);
+            URI metrics = URI.create("http://" + cluster.layout().http().get(0) + "/metrics");
+            TimeUnit.SECONDS.sleep(SECONDS);
+
+            long revision = api.status().getRevision();
+            Map<String, Double> before = controllerSeconds(metrics);
+            TimeUnit.SECONDS.sleep(SECONDS);
+            controllerSeconds(metrics)
+                    .forEach((name, seconds) -> System.out.printf(
+                            Locale.ROOT,
+                            "%-24s %,7.0f us/s%n",
+                            name,
+                            (seconds - before.getOrDefault(name, 0.0)) * 1e6 / SECONDS));
+            System.out.println("log entries: " + (api.status().getRevision() - revision));
+            System.out.println("threads: " + CpuTimes.threadNames(cluster.serverProcess(0)));
+        });
+        return CommandLine.ExitCode.OK;
+    }
+
+    private static Map<String, Double> controllerSeconds(URI metrics) throws IOException, InterruptedException {
+        String page = HttpClient.newHttpClient()
+                .send(HttpRequest.newBuilder(metrics).build(), HttpResponse.BodyHandlers.ofString())
+                .body();
+        Map<String, Double> seconds = new TreeMap<>();
+        CONTROLLER_TIME
+                .matcher(page)
+                .results()
+                .forEach(line -> seconds.put(line.group(1), Double.valueOf(line.group(2))));
+        return seconds;
+    }
+}

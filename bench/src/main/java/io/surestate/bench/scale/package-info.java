@@ -1,0 +1,5 @@
+/** What many nodes cost the servers and the console. */
+@NullMarked
+package io.surestate.bench.scale;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** The data structures and the apply thread of the state machine. */
+@NullMarked
+package io.surestate.bench.state;
+
+import org.jspecify.annotations.NullMarked;
