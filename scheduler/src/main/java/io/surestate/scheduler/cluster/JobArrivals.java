@@ -18,7 +18,7 @@ public final class JobArrivals {
     private JobArrivals() {}
 
     /**
-     * A job that has started, as a run that may recur. Runs of one job have the same user and {@link JobFacts#queued kind}, and
+     * A job that has started, as a run that may recur. Runs of one job have the same user and kind, and
      * as many tasks and devices. None for services, arrays and jobs that others or their dependencies started.
      */
     public static Optional<Arrival> of(Job job) {

@@ -14,6 +14,7 @@ import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.QueueSettings;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.scheduler.filter.NodeFilters;
+import io.surestate.scheduler.learning.JobKind;
 import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.tenant.Quantities;
 import io.surestate.scheduler.tenant.QuotaMeter;
@@ -22,14 +23,10 @@ import io.surestate.statemachine.state.JobEntry;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** What the queue reads from jobs and settings. Times are timestamps in milliseconds. Pure. */
 public final class JobFacts {
-
-    private static final Pattern DIGITS = Pattern.compile("[0-9]+");
-    private static final int WORD_CHARS_MAX = 256;
 
     private JobFacts() {}
 
@@ -85,19 +82,11 @@ public final class JobFacts {
                 state.accelerators().alternatives(spec).stream().findFirst().orElse(spec));
     }
 
-    /**
-     * Jobs are of one kind if they have the same type and image, and the same program with its first argument,
-     * digits aside. Size is left out: on real logs it makes predictions worse.
-     */
+    /** Size is no part of the {@link JobKind kind}: on real logs it makes predictions worse. */
     public static QueuedJob queued(long id, Job job, Quantities request) {
         int size = QuotaMeter.size(request);
         TaskGroup first = job.getSpec().getGroups(0);
-        List<String> program = first.getCommandList().stream()
-                .limit(2)
-                .map(word -> DIGITS.matcher(word.substring(0, Math.min(word.length(), WORD_CHARS_MAX)))
-                        .replaceAll(""))
-                .toList();
-        int kind = Objects.hash(job.getSpec().getTypeValue(), first.getImage(), program);
+        int kind = Long.hashCode(JobKind.of(job).fingerprint());
         int user = Objects.hash(job.getTenant(), job.getPrincipal(), first.getUser()) & Integer.MAX_VALUE;
         return new QueuedJob(
                 id,
