@@ -1,11 +1,13 @@
 package io.surestate.api;
 
+import io.surestate.api.v1.ArrayElement;
 import io.surestate.api.v1.Dependencies;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobStatus;
+import java.util.Optional;
 
-/** The conditions under which no scheduler may place a pending job. */
+/** The conditions under which no scheduler may place a pending job, and how a job involves other regions. */
 public final class JobGates {
     private JobGates() {}
 
@@ -36,6 +38,19 @@ public final class JobGates {
     /** Whether the job was sent to this peer. */
     public static boolean isSentTo(Job job, String region) {
         return isRemote(job) && job.getStatus().getRouting().getRegion().equals(region);
+    }
+
+    /** Whether this peer sent the job. */
+    public static boolean isSentBy(Job job, String region) {
+        return job.hasOrigin() && job.getOrigin().getRegion().equals(region);
+    }
+
+    /** The job's place in its array, which may be in the region that sent it. */
+    public static Optional<ArrayElement> element(Job job) {
+        if (job.hasElement()) {
+            return Optional.of(job.getElement());
+        }
+        return job.getOrigin().hasElement() ? Optional.of(job.getOrigin().getElement()) : Optional.empty();
     }
 
     /** Whether the job is pending and has never had resources, so that another region could still run it. */

@@ -20,6 +20,7 @@ import io.surestate.server.datadir.DivergenceMarker;
 import io.surestate.server.datadir.FirstStart;
 import io.surestate.server.datadir.LogAssembly;
 import io.surestate.server.federation.RegionChannels;
+import io.surestate.server.federation.RemoteJobs;
 import io.surestate.server.metrics.Meters;
 import io.surestate.server.metrics.Metric;
 import io.surestate.server.replication.divergence.DivergenceMonitor;
@@ -106,7 +107,7 @@ public final class ServerAssembly implements AutoCloseable {
         RegionChannels regions =
                 new RegionChannels(() -> server.api().reads().newest().state(), tls.map(ServerTls::store));
         subsystems = List.of(
-                new JobSubsystem(server, core.scheduling(), nodes, submissions, regions),
+                new JobSubsystem(server, core.scheduling(), nodes, submissions, new RemoteJobs(regions)),
                 prediction,
                 forecasts,
                 new PoolSubsystem(server, core.scheduling(), forecasts.demand(), config.poolProviders()),

@@ -28,6 +28,17 @@ class ArchitectureTest {
             .dependOnClassesThat()
             .resideInAPackage("io.surestate.server.replication.raft..");
 
+    /** The others ask {@code JobGates} or {@code RemoteJobs}. The exceptions only pass a value on. */
+    @ArchTest
+    static final ArchRule ONLY_THE_PACKAGES_OF_REGIONS_READ_THEIR_STATE = noClasses()
+            .that()
+            .resideOutsideOfPackages("..server.federation", "..server.subsystem.region")
+            .and()
+            .haveNameNotMatching(".*\\.(ServerAssembly|ClusterService|SchedulingService)")
+            .should()
+            .dependOnClassesThat()
+            .haveNameMatching(".*\\.(JobRouting|JobOrigin|JobImports?|RegionTable|RegionChannels)");
+
     @ArchTest
     static final ArchRule NOBODY_KNOWS_ROCKSDB =
             noClasses().should().dependOnClassesThat().resideInAPackage("org.rocksdb..");

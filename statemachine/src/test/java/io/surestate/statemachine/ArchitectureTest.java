@@ -43,6 +43,7 @@ class ArchitectureTest {
                     "..statemachine.node",
                     "..statemachine.ledger",
                     "..statemachine.cluster",
+                    "..statemachine.region",
                     "..statemachine.resource",
                     "..statemachine.request")
             .should()

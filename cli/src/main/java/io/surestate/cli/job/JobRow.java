@@ -1,10 +1,10 @@
 package io.surestate.cli.job;
 
-import io.surestate.api.JobGates;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.LiveUsage;
 import io.surestate.api.v1.NodeState;
 import io.surestate.cli.output.Resource;
+import io.surestate.cli.region.RoutingText;
 import io.surestate.manifest.dialect.EnumNames;
 
 /**
@@ -34,8 +34,8 @@ record JobRow(Job job, NodeState node) {
 
     /** {@code RUNNING}, {@code RUNNING,NODE-LOST}. */
     String phase() {
-        String phase = EnumNames.shortName(job.getStatus().getPhase().getValueDescriptor())
-                + (JobGates.isRemote(job) ? "@" + job.getStatus().getRouting().getRegion() : "");
+        String phase =
+                EnumNames.shortName(job.getStatus().getPhase().getValueDescriptor()) + RoutingText.phaseSuffix(job);
         return node == NodeState.NODE_STATE_UNSPECIFIED
                 ? phase
                 : phase + ",NODE-" + EnumNames.shortName(node.getValueDescriptor());

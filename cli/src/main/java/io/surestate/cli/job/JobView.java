@@ -7,7 +7,6 @@ import io.surestate.api.Roles;
 import io.surestate.api.Words;
 import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.Job;
-import io.surestate.api.v1.JobRouting;
 import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.JobType;
 import io.surestate.api.v1.LiveJobUsage;
@@ -15,6 +14,7 @@ import io.surestate.api.v1.Task;
 import io.surestate.cli.output.Ages;
 import io.surestate.cli.output.Table;
 import io.surestate.cli.output.TypeText;
+import io.surestate.cli.region.RoutingText;
 import io.surestate.manifest.dialect.EnumNames;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -42,13 +42,8 @@ final class JobView {
                                 .collect(Collectors.joining(", ")))
                 .row("Type:", TypeText.explained(job.getSpec()))
                 .row("Phase:", EnumNames.shortName(status.getPhase().getValueDescriptor()))
-                .pair("Region:", region(status.getRouting()))
-                .pair(
-                        "Sent by:",
-                        job.hasOrigin()
-                                ? "region " + job.getOrigin().getRegion() + ", job "
-                                        + job.getOrigin().getJobUid()
-                                : "")
+                .pair("Region:", RoutingText.destination(job))
+                .pair("Sent by:", RoutingText.origin(job))
                 .pair("Reason:", status.getReason())
                 .pair("Waits for:", reply.getPendingReason())
                 .pair("Stage:", stages(reply))
@@ -63,13 +58,7 @@ final class JobView {
                 .pair("Spares:", spares(reply))
                 .pair("Checkpoint:", checkpoint(status))
                 .row("Age:", ages.since(job.getCreatedMillis()))
-                .pair(
-                        "Ran for:",
-                        ages.between(
-                                status.getStartedMillis(),
-                                status.getRouting().getFinishedMillis() == 0
-                                        ? status.getFinishedMillis()
-                                        : status.getRouting().getFinishedMillis()))
+                .pair("Ran for:", ages.between(status.getStartedMillis(), RoutingText.finishedMillis(job)))
                 .pair("Effective:", effective(reply));
         UsageView.addTo(head, reply.getTasksList());
         head.pair("Idle for:", LiveUsages.idle(live.getUsage())).pair("Warning:", live.getWarning());
@@ -116,10 +105,6 @@ final class JobView {
                             + GroupSize.min(group);
                 })
                 .collect(Collectors.joining("; "));
-    }
-
-    private static String region(JobRouting routing) {
-        return routing.getRegion() + (routing.getJobUid().isEmpty() ? "" : ", as job " + routing.getJobUid());
     }
 
     private static String spares(GetJobResponse reply) {

@@ -4,12 +4,11 @@ import io.surestate.api.Words;
 import io.surestate.api.v1.ConstraintEffect;
 import io.surestate.api.v1.ExplainJobResponse;
 import io.surestate.api.v1.JobExplanation;
-import io.surestate.api.v1.JobRouting;
-import io.surestate.api.v1.RegionOffer;
 import io.surestate.api.v1.StartBasis;
 import io.surestate.cli.output.Ages;
 import io.surestate.cli.output.Table;
 import io.surestate.cli.output.TypeText;
+import io.surestate.cli.region.RoutingText;
 
 /** Formats the explanation of a job. */
 public final class ExplanationView {
@@ -40,29 +39,7 @@ public final class ExplanationView {
         why.getWaitsForList().stream()
                 .filter(what -> !what.equals(why.getReason()))
                 .forEach(what -> head.row("Starts after:", what));
-        return head
-                + (why.getConstraintsCount() == 0 ? "" : "\n" + constraints(why))
-                + (reply.getRouting().getOffersCount() == 0 ? "" : "\n" + regions(reply.getRouting()));
-    }
-
-    /** As they were when the region was chosen. */
-    private static String regions(JobRouting routing) {
-        Table table = new Table("REGION", "WAIT", "DATA", "LATENCY", "PRICE", "SCORE", "RESULT");
-        for (RegionOffer offer : routing.getOffersList()) {
-            if (offer.getRefusal().isEmpty()) {
-                table.row(
-                        offer.getRegion(),
-                        Ages.length(offer.getWaitMillis()),
-                        Ages.length(offer.getTransferMillis()),
-                        offer.getLatencyMillis() + "ms",
-                        "+" + Ages.length(offer.getPricePenaltyMillis()),
-                        Ages.length(offer.getScoreMillis()),
-                        offer.getRegion().equals(routing.getRegion()) ? "chosen" : "");
-            } else {
-                table.row(offer.getRegion(), "", "", "", "", "", offer.getRefusal());
-            }
-        }
-        return table.toString();
+        return head + (why.getConstraintsCount() == 0 ? "" : "\n" + constraints(why)) + RoutingText.offers(reply);
     }
 
     private static String constraints(JobExplanation why) {

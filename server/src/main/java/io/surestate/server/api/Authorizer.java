@@ -1,5 +1,6 @@
 package io.surestate.server.api;
 
+import io.surestate.api.JobGates;
 import io.surestate.api.Names;
 import io.surestate.api.Roles;
 import io.surestate.api.v1.AuthMethod;
@@ -114,7 +115,7 @@ public final class Authorizer {
                 && !caller.getCredentialId().equals(job.getUid())) {
             throw denied("job: " + job.getName() + " (expected: the job of the token)");
         }
-        boolean ofCallingRegion = job.hasOrigin() && job.getOrigin().getRegion().equals(region());
+        boolean ofCallingRegion = JobGates.isSentBy(job, region());
         if (caller.getRole() != Role.ROLE_ADMIN
                 && !ofCallingRegion
                 && !caller.getPrincipal().equals(job.getPrincipal())) {

@@ -71,6 +71,11 @@ public final class RegionTokens {
                         Names.message("origin", origin, "a peer that region " + destination + " has registered")));
     }
 
+    /** Whether the region of a caller is no longer registered. */
+    public static boolean isRevoked(ClusterState state, Identity peer) {
+        return RegionTable.peer(state, peer.getCredentialId()).isEmpty();
+    }
+
     private static Refused refusal(String message) {
         return Refused.of(ErrorCode.ERROR_CODE_UNAUTHENTICATED, message);
     }

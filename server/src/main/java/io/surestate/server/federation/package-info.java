@@ -1,4 +1,4 @@
-/** Connections to peer regions, and how their servers identify themselves. */
+/** What the rest of the server knows of peer regions: their connections and tokens, and the jobs that run there. */
 @NullMarked
 package io.surestate.server.federation;
 

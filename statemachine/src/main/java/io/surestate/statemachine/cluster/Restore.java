@@ -1,11 +1,10 @@
 package io.surestate.statemachine.cluster;
 
-import io.surestate.api.JobGates;
 import io.surestate.api.v1.ClusterMeta;
-import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.NodeStatus;
+import io.surestate.statemachine.region.RestoredJobs;
 import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
@@ -43,22 +42,9 @@ public record Restore(String clusterId, String historyId, long revision) {
             }
         }
         for (JobEntry entry : state.jobs()) {
-            if (JobGates.isRouted(entry.job()) || entry.job().hasOrigin()) {
-                changes.add(new Change.JobPut(inDoubt(entry.job())));
-            }
+            RestoredJobs.inDoubt(entry.job(), revision).map(Change.JobPut::new).ifPresent(changes::add);
         }
         return changes;
-    }
-
-    /** Since the backup, the job may have run here or in another region. It starts nowhere until somebody decides so. */
-    private Job inDoubt(Job job) {
-        Job.Builder changed = job.toBuilder().setRevision(revision);
-        if (JobGates.isRemote(job)) {
-            changed.getStatusBuilder().getRoutingBuilder().clearHistoryId().setRestored(true);
-        } else {
-            changed.getSpecBuilder().setHeld(true);
-        }
-        return changed.build();
     }
 
     /** Nothing is placed there until its agent registers. The new epoch fences old plans and reports; an old lease gets time to expire. */

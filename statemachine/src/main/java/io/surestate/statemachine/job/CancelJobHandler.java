@@ -40,7 +40,7 @@ public final class CancelJobHandler {
     }
 
     /** Returns the job as CANCELLING, even if it has finished at once. */
-    Job stop(StateTransaction txn, Job job, CancelJob command) {
+    public Job stop(StateTransaction txn, Job job, CancelJob command) {
         JobEdit edit = new JobEdit(txn, job);
         String reason = Tasks.cut(command.getReason());
         edit.job().setGeneration(job.getGeneration() + 1);

@@ -14,9 +14,9 @@ import io.surestate.statemachine.state.JobEntry;
 import java.util.List;
 
 /** Finishes or retries a job once all tasks of its attempt have ended. */
-final class GangEnd {
+public final class GangEnd {
     /** Moves the job to history. */
-    void finish(StateTransaction txn, JobEntry entry, JobPhase phase) {
+    public void finish(StateTransaction txn, JobEntry entry, JobPhase phase) {
         JobAllocations.releaseSpares(txn, entry.job().getUid(), "job is over");
         JobAllocations.release(txn, entry.job().getUid(), "job is over");
         for (Task task : entry.tasks()) {

@@ -29,11 +29,11 @@ public final class JobImports {
     }
 
     /** The live job of a record. */
-    static Optional<Job> copy(ClusterState state, JobImport record) {
+    public static Optional<Job> copy(ClusterState state, JobImport record) {
         return state.job(record.getReport().getJobUid()).map(JobEntry::job);
     }
 
-    static DispatchReport describe(Job job, DispatchState state) {
+    public static DispatchReport describe(Job job, DispatchState state) {
         JobStatus status = job.getStatus();
         DispatchReport.Builder report = DispatchReport.newBuilder()
                 .setDispatchId(job.getOrigin().getDispatchId())
@@ -60,7 +60,7 @@ public final class JobImports {
         }
     }
 
-    static void put(StateTransaction txn, String origin, DispatchReport report) {
+    public static void put(StateTransaction txn, String origin, DispatchReport report) {
         put(
                 txn,
                 JobImport.newBuilder()
@@ -68,14 +68,14 @@ public final class JobImports {
                         .setReport(report));
     }
 
-    static void put(StateTransaction txn, JobImport.Builder record) {
+    public static void put(StateTransaction txn, JobImport.Builder record) {
         txn.add(new Change.ResourcePut(
                 ConfigResource.KindCase.JOBIMPORT,
                 record.getId(),
                 record.setRevision(txn.index()).build()));
     }
 
-    static void delete(StateTransaction txn, JobImport record) {
+    public static void delete(StateTransaction txn, JobImport record) {
         txn.add(new Change.ResourceDeleted(ConfigResource.KindCase.JOBIMPORT, record.getId(), record));
     }
 }

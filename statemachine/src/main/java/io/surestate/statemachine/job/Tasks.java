@@ -84,7 +84,7 @@ public final class Tasks {
         return done;
     }
 
-    static String cut(String text) {
+    public static String cut(String text) {
         if (text.length() <= ApiLimits.REASON_CHARS_MAX) {
             return text;
         }

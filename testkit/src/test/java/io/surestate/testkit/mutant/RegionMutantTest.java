@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("regions")
 class RegionMutantTest {
     private static final int SEEDS_MAX = 2_000;
-    private static final String IMPORTS = "io.surestate.statemachine.job.ImportJobsHandler";
+    private static final String IMPORTS = "io.surestate.statemachine.region.ImportJobsHandler";
 
     static Stream<Mutant> mutants() {
         return Stream.of(

@@ -16,7 +16,7 @@ import io.surestate.log.v1.RouteJob;
 import io.surestate.log.v1.SubmitJob;
 import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.statemachine.cluster.Restore;
-import io.surestate.statemachine.job.RouteJobHandler;
+import io.surestate.statemachine.region.RouteJobHandler;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.ArrayList;
 import java.util.List;

@@ -9,7 +9,6 @@ import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.Role;
 import io.surestate.server.api.Permission;
 import io.surestate.server.error.Refused;
-import io.surestate.server.federation.RegionTokens;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -70,8 +69,9 @@ final class Authenticator {
         if (token.startsWith(JobTokens.PREFIX)) {
             return CompletableFuture.completedFuture(jobs.apply(token));
         }
-        if (token.startsWith(RegionTokens.PREFIX)) {
-            return CompletableFuture.completedFuture(tokens.region(token, wallMillis.getAsLong()));
+        Optional<Identity> peer = tokens.peer(token, wallMillis.getAsLong());
+        if (peer.isPresent()) {
+            return CompletableFuture.completedFuture(peer.get());
         }
         if (!token.startsWith(Tokens.PREFIX)
                 && (token.startsWith(JWT_START) || token.indexOf('.') != token.lastIndexOf('.'))) {

@@ -8,7 +8,6 @@ import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.Token;
 import io.surestate.server.federation.RegionTokens;
 import io.surestate.statemachine.state.ClusterState;
-import io.surestate.statemachine.state.RegionTable;
 import java.security.MessageDigest;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -41,14 +40,16 @@ final class TokenLookup {
                         .build());
     }
 
-    /** The identity behind the token of a peer region; throws if there is none. */
-    Identity region(String token, long nowMillis) {
-        return RegionTokens.identify(state.get(), token, nowMillis);
+    /** The peer region behind a token; empty if it is another kind of token. Throws if it is not valid. */
+    Optional<Identity> peer(String token, long nowMillis) {
+        return token.startsWith(RegionTokens.PREFIX)
+                ? Optional.of(RegionTokens.identify(state.get(), token, nowMillis))
+                : Optional.empty();
     }
 
     boolean isRevoked(Identity caller) {
         if (caller.getMethod() == AuthMethod.AUTH_METHOD_REGION) {
-            return RegionTable.peer(state.get(), caller.getCredentialId()).isEmpty();
+            return RegionTokens.isRevoked(state.get(), caller);
         }
         // A stored token, which always expires, loses its row only after it was revoked.
         boolean stored = caller.getMethod() == AuthMethod.AUTH_METHOD_TOKEN && caller.getExpiresMillis() != 0;

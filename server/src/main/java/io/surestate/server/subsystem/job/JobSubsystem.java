@@ -1,7 +1,7 @@
 package io.surestate.server.subsystem.job;
 
 import io.grpc.BindableService;
-import io.surestate.server.federation.RegionChannels;
+import io.surestate.server.federation.RemoteJobs;
 import io.surestate.server.subsystem.ServerContext;
 import io.surestate.server.subsystem.Subsystem;
 import io.surestate.server.subsystem.node.NodeSubsystem;
@@ -17,7 +17,7 @@ public record JobSubsystem(
         SchedulingLoop scheduling,
         NodeSubsystem nodes,
         JobSubmissions submissions,
-        RegionChannels regions)
+        RemoteJobs remote)
         implements Subsystem {
     @Override
     public List<BindableService> services() {
@@ -28,7 +28,7 @@ public record JobSubsystem(
                 nodes.outputs(),
                 nodes.execs(),
                 nodes.telemetry(),
-                regions,
+                remote,
                 server.api()));
     }
 

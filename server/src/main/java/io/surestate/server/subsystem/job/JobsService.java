@@ -62,7 +62,7 @@ import io.surestate.server.api.Reads;
 import io.surestate.server.api.Replies;
 import io.surestate.server.api.request.Mutations;
 import io.surestate.server.error.Refused;
-import io.surestate.server.federation.RegionChannels;
+import io.surestate.server.federation.RemoteJobs;
 import io.surestate.server.replication.commit.CommandOutcome;
 import io.surestate.server.subsystem.job.batch.JobScope;
 import io.surestate.server.subsystem.node.relay.ExecRelay;
@@ -99,9 +99,9 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
             OutputRelay outputs,
             ExecRelay execs,
             TelemetryCache telemetry,
-            RegionChannels regions,
+            RemoteJobs remote,
             ApiContext api) {
-        this.remote = new RemoteJobs(regions);
+        this.remote = remote;
         this.pulls = new PullProgress(telemetry::pulls);
         this.stages = new StageWaits(telemetry::waits);
         this.submissions = submissions;
@@ -500,9 +500,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                     reads.view(ReadOptions.newBuilder().setStale(true).build()).join();
             JobLookup.Found found = JobLookup.find(view, scope, start.getJob());
             Authorizer.requireOwner(found.job());
-            RemoteJobs.refusal(found.job()).ifPresent(refused -> {
-                throw refused;
-            });
+            RemoteJobs.requireLocal(found.job());
             Task task = ExecAdmission.task(found, start);
             return new ExecRelay.Destination.OnNode(task.getNode(), task.getAllocationId());
         });

@@ -14,7 +14,7 @@ import io.surestate.api.v1.SyncJobsRequest;
 import io.surestate.api.v1.SyncJobsResponse;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.ReportDispatches;
-import io.surestate.statemachine.job.ReportDispatchesHandler;
+import io.surestate.statemachine.region.ReportDispatchesHandler;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.ArrayDeque;
 import java.util.Deque;

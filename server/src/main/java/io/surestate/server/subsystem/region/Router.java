@@ -11,7 +11,7 @@ import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.RouteJob;
 import io.surestate.scheduler.region.RegionScores;
 import io.surestate.server.error.Refused;
-import io.surestate.statemachine.job.RouteJobHandler;
+import io.surestate.statemachine.region.RouteJobHandler;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.PendingJob;

@@ -2,7 +2,6 @@ package io.surestate.server.subsystem.staging;
 
 import io.surestate.api.ElementName;
 import io.surestate.api.IndexSet;
-import io.surestate.api.JobGates;
 import io.surestate.api.Names;
 import io.surestate.api.limits.StagingLimits;
 import io.surestate.api.v1.Allocation;
@@ -19,6 +18,7 @@ import io.surestate.api.v1.UploadPartKey;
 import io.surestate.server.api.Authorizer;
 import io.surestate.server.api.Problems;
 import io.surestate.server.error.Refused;
+import io.surestate.server.federation.RemoteJobs;
 import io.surestate.server.subsystem.job.JobLookup;
 import io.surestate.server.subsystem.job.batch.JobScope;
 import io.surestate.statemachine.StateView;
@@ -97,13 +97,7 @@ record StagedTask(StateView view, Job job, TaskGroup group) {
     }
 
     static Stream<InputSource> tasksOf(int position, JobLookup.Found found, String directory) {
-        if (JobGates.isRemote(found.job())) {
-            throw Refused.of(
-                    ErrorCode.ERROR_CODE_NOT_FOUND,
-                    "input: " + found.job().getName() + " ran in region "
-                            + found.job().getStatus().getRouting().getRegion()
-                            + " (expected: a job that ran in this cluster)");
-        }
+        RemoteJobs.requireLocalInput(found.job());
         return found.tasks().stream()
                 .filter(task -> task.getState() == TaskState.TASK_STATE_SUCCEEDED)
                 .map(task -> InputSource.newBuilder()

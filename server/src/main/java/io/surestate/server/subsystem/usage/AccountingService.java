@@ -6,7 +6,6 @@ import io.surestate.api.Names;
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.AccountingGrpc;
 import io.surestate.api.v1.ErrorCode;
-import io.surestate.api.v1.Job;
 import io.surestate.api.v1.ListLiveUsageRequest;
 import io.surestate.api.v1.ListLiveUsageResponse;
 import io.surestate.api.v1.ListUsageRequest;
@@ -19,8 +18,8 @@ import io.surestate.server.api.Authorizer;
 import io.surestate.server.api.Problems;
 import io.surestate.server.api.Replies;
 import io.surestate.server.error.Refused;
+import io.surestate.server.federation.RemoteJobs;
 import io.surestate.server.replication.commit.ClusterClock;
-import io.surestate.server.subsystem.job.RemoteJobs;
 import io.surestate.server.subsystem.job.batch.JobScope;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.state.ClusterState;
@@ -65,20 +64,12 @@ final class AccountingService extends AccountingGrpc.AccountingImplBase {
                                         || entry.job().getTenant().equals(tenant))
                         : view
                                 .state()
-                                .job(requireLocal(scope.require(view, request.getJob()))
+                                .job(RemoteJobs.requireLocal(scope.require(view, request.getJob()))
                                         .getUid())
                                 .stream();
                 return page(view.state(), jobs, request, size);
             });
         });
-    }
-
-    /** Only the region that runs a job measures it. */
-    private static Job requireLocal(Job job) {
-        RemoteJobs.refusal(job).ifPresent(refused -> {
-            throw refused;
-        });
-        return job;
     }
 
     private ListLiveUsageResponse page(

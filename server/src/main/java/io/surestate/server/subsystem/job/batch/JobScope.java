@@ -2,6 +2,7 @@ package io.surestate.server.subsystem.job.batch;
 
 import io.surestate.api.ElementName;
 import io.surestate.api.ElementRange;
+import io.surestate.api.JobGates;
 import io.surestate.api.JobNumbers;
 import io.surestate.api.Names;
 import io.surestate.api.v1.ErrorCode;
@@ -65,8 +66,7 @@ public record JobScope(String tenant, boolean anyTenant, String origin) {
     /** The job, unless there is none or the id is {@link #ambiguity ambiguous}. */
     public Optional<Job> find(StateView view, String padded) {
         if (!origin.isEmpty()) {
-            return JobResolver.byUid(view, padded)
-                    .filter(job -> job.getOrigin().getRegion().equals(origin));
+            return JobResolver.byUid(view, padded).filter(job -> JobGates.isSentBy(job, origin));
         }
         String id = JobNumbers.unpadded(padded);
         String head = head(id);

@@ -1,6 +1,7 @@
 package io.surestate.server.subsystem.node.session;
 
 import io.surestate.api.AgentFeatures;
+import io.surestate.api.JobGates;
 import io.surestate.api.Roles;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.Allocation;
@@ -211,11 +212,7 @@ final class DesiredTasks {
 
     private static void addLaunchData(Job job, DesiredTask.Builder desired) {
         JobSpec spec = job.getSpec();
-        if (job.hasElement()) {
-            desired.setElement(job.getElement());
-        } else if (job.getOrigin().hasElement()) {
-            desired.setElement(job.getOrigin().getElement());
-        }
+        JobGates.element(job).ifPresent(desired::setElement);
         if (spec.hasTimeLimitSignal()) {
             desired.setTimeLimitSignal(spec.getTimeLimitSignal()).setTimeLimitMillis(spec.getTimeLimitMillis());
         }

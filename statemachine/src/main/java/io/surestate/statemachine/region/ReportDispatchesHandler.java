@@ -1,4 +1,4 @@
-package io.surestate.statemachine.job;
+package io.surestate.statemachine.region;
 
 import com.google.protobuf.UnknownFieldSet;
 import io.surestate.api.JobGates;
@@ -14,6 +14,9 @@ import io.surestate.log.v1.ReportDispatches;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
+import io.surestate.statemachine.job.GangEnd;
+import io.surestate.statemachine.job.JobEdit;
+import io.surestate.statemachine.job.Tasks;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.Optional;
 

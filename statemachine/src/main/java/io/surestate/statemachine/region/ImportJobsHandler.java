@@ -1,4 +1,4 @@
-package io.surestate.statemachine.job;
+package io.surestate.statemachine.region;
 
 import io.surestate.api.JobGates;
 import io.surestate.api.v1.Dispatch;
@@ -15,6 +15,10 @@ import io.surestate.log.v1.SubmitJob;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
+import io.surestate.statemachine.job.CancelJobHandler;
+import io.surestate.statemachine.job.JobImports;
+import io.surestate.statemachine.job.SubmitJobHandler;
+import io.surestate.statemachine.job.Tasks;
 import io.surestate.statemachine.state.RegionTable;
 import java.util.List;
 import java.util.Optional;

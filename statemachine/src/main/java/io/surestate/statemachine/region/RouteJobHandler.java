@@ -1,4 +1,4 @@
-package io.surestate.statemachine.job;
+package io.surestate.statemachine.region;
 
 import io.surestate.api.JobGates;
 import io.surestate.api.v1.ErrorCode;
@@ -10,6 +10,7 @@ import io.surestate.log.v1.RouteJob;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
+import io.surestate.statemachine.job.JobEdit;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.RegionTable;
 import java.util.Optional;

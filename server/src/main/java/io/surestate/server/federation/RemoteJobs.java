@@ -1,4 +1,4 @@
-package io.surestate.server.subsystem.job;
+package io.surestate.server.federation;
 
 import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
@@ -16,7 +16,6 @@ import io.surestate.api.v1.JobsGrpc;
 import io.surestate.scheduler.cluster.GateReason;
 import io.surestate.server.api.ForwardedResponses;
 import io.surestate.server.error.Refused;
-import io.surestate.server.federation.RegionChannels;
 import io.surestate.statemachine.state.ClusterState;
 import java.time.Duration;
 import java.util.Optional;
@@ -27,8 +26,8 @@ import java.util.function.Function;
 public record RemoteJobs(RegionChannels regions) {
     private static final Duration READ_LIMIT = Duration.ofSeconds(2);
 
-    /** With the tasks of the copy; while its region does not answer, with none. */
-    CompletableFuture<GetJobResponse> get(GetJobResponse.Builder reply, ClusterState state) {
+    /** Completes the reply with the tasks of the copy, or with none while its region does not answer. */
+    public CompletableFuture<GetJobResponse> get(GetJobResponse.Builder reply, ClusterState state) {
         Job job = reply.getJob();
         JobRouting routing = job.getStatus().getRouting();
         boolean live = job.getStatus().getFinishedMillis() == 0;
@@ -61,8 +60,13 @@ public record RemoteJobs(RegionChannels regions) {
                 });
     }
 
-    /** @param request for the copy's uid */
-    <Q, R> void relay(Job job, MethodDescriptor<Q, R> method, Function<String, Q> request, StreamObserver<R> caller) {
+    /**
+     * Forwards a streaming call to the region of the job's copy.
+     *
+     * @param request for the copy's uid
+     */
+    public <Q, R> void relay(
+            Job job, MethodDescriptor<Q, R> method, Function<String, Q> request, StreamObserver<R> caller) {
         JobRouting routing = job.getStatus().getRouting();
         if (routing.getJobUid().isEmpty()) {
             throw Refused.of(
@@ -77,7 +81,25 @@ public record RemoteJobs(RegionChannels regions) {
                                 .toGrpc()));
     }
 
-    /** For what only the region of the copy can do. */
+    /** Returns the job, or throws its {@link #refusal}. */
+    public static Job requireLocal(Job job) {
+        refusal(job).ifPresent(refused -> {
+            throw refused;
+        });
+        return job;
+    }
+
+    /** Refuses a job as an input if its files are in another region. */
+    public static void requireLocalInput(Job job) {
+        if (JobGates.isRemote(job)) {
+            throw Refused.of(
+                    ErrorCode.ERROR_CODE_NOT_FOUND,
+                    "input: " + job.getName() + " ran in region "
+                            + job.getStatus().getRouting().getRegion() + " (expected: a job that ran in this cluster)");
+        }
+    }
+
+    /** Refuses a call that only the region of the copy can serve; empty for a local job. */
     public static Optional<Refused> refusal(Job job) {
         JobRouting routing = job.getStatus().getRouting();
         return Optional.of(job)
