@@ -5,9 +5,9 @@ import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.Topology;
 import io.surestate.scheduler.PendingGang.Joined;
+import io.surestate.scheduler.capacity.NodeSet;
+import io.surestate.scheduler.capacity.Shape;
 import io.surestate.scheduler.gang.GrowthRequest;
-import io.surestate.scheduler.pool.NodeSet;
-import io.surestate.scheduler.pool.Shape;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -31,7 +31,7 @@ final class GrowthRequests {
      * For one alternative of the job's request.
      *
      * @param shapes maps a task's request to its shape
-     * @param indexOf a node's index in the pool; empty if unknown
+     * @param indexOf a node's index in the capacity; empty if unknown
      */
     GrowthRequests(
             JobSpec spec,

@@ -9,9 +9,9 @@ import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NumaNode;
 import io.surestate.api.v1.PcieSwitch;
 import io.surestate.api.v1.Storage;
-import io.surestate.scheduler.pool.DeviceClass;
-import io.surestate.scheduler.pool.NodeRow;
-import io.surestate.scheduler.pool.NodeRowBuilder;
+import io.surestate.scheduler.capacity.DeviceClass;
+import io.surestate.scheduler.capacity.NodeRow;
+import io.surestate.scheduler.capacity.NodeRowBuilder;
 
 /** Converts node specs into the scheduler's rows. Pure. */
 public final class NodeRows {

@@ -1,10 +1,10 @@
 package io.surestate.scheduler;
 
 import io.surestate.scheduler.calendar.Window;
+import io.surestate.scheduler.capacity.NodeFilter;
+import io.surestate.scheduler.capacity.NodeRow;
 import io.surestate.scheduler.filter.BackfillFilter;
 import io.surestate.scheduler.filter.NodeFilters;
-import io.surestate.scheduler.pool.NodeFilter;
-import io.surestate.scheduler.pool.NodeRow;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -2,9 +2,9 @@ package io.surestate.scheduler;
 
 import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.Telemetry;
-import io.surestate.scheduler.pool.ClusterConsumables;
-import io.surestate.scheduler.pool.DomainOffers;
-import io.surestate.scheduler.pool.NodeRow;
+import io.surestate.scheduler.capacity.ClusterConsumables;
+import io.surestate.scheduler.capacity.DomainOffers;
+import io.surestate.scheduler.capacity.NodeRow;
 import io.surestate.scheduler.rule.Rules;
 import java.util.Collections;
 import java.util.List;

@@ -10,8 +10,8 @@ import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.Topology;
 import io.surestate.scheduler.PendingGang.Joined;
 import io.surestate.scheduler.PlacementView.NodeOffer;
+import io.surestate.scheduler.capacity.NodeRow;
 import io.surestate.scheduler.policy.Policies;
-import io.surestate.scheduler.pool.NodeRow;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 
 /** Racks of three nodes that hold one task each: r0 has n0 to n2, r1 has n3 to n5. */
 class GrowthRequestsTest {
-    private final PoolScheduler scheduler =
-            new PoolScheduler("default", new Policies().named("bestfit").orElseThrow(), new SplittableRandom(1));
+    private final DefaultScheduler scheduler =
+            new DefaultScheduler("default", new Policies().named("bestfit").orElseThrow(), new SplittableRandom(1));
 
     @Test
     void aSpareComesBackOnlyIntoTheDomainOfTheTasks() {

@@ -9,9 +9,9 @@ import io.surestate.api.v1.Resources;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.Telemetry;
 import io.surestate.scheduler.PlacementView.NodeOffer;
+import io.surestate.scheduler.capacity.NodeRow;
+import io.surestate.scheduler.capacity.NodeRowBuilder;
 import io.surestate.scheduler.policy.Policies;
-import io.surestate.scheduler.pool.NodeRow;
-import io.surestate.scheduler.pool.NodeRowBuilder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 class PenaltyTest {
     private static final int CORES = 4;
 
-    private static PoolScheduler scheduler(String policy) {
-        return new PoolScheduler("default", new Policies().named(policy).orElseThrow(), new SplittableRandom(1));
+    private static DefaultScheduler scheduler(String policy) {
+        return new DefaultScheduler("default", new Policies().named(policy).orElseThrow(), new SplittableRandom(1));
     }
 
     private static NodeOffer node(String name, int penalty, Telemetry telemetry) {
@@ -78,7 +78,7 @@ class PenaltyTest {
 
     @Test
     void aNodeThatCooledDownIsOneLikeTheOthers() {
-        PoolScheduler scheduler = scheduler("bestfit");
+        DefaultScheduler scheduler = scheduler("bestfit");
         Telemetry unknown = Telemetry.getDefaultInstance();
         PlacementView hot = new PlacementView(1, List.of(node("a", 1, unknown), node("b", 0, unknown)));
         PlacementView cool = new PlacementView(2, List.of(node("a", 0, unknown), node("b", 0, unknown)));

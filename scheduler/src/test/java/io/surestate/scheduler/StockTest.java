@@ -11,10 +11,10 @@ import io.surestate.api.v1.TaskGroup;
 import io.surestate.scheduler.PendingGang.Joined;
 import io.surestate.scheduler.PlacementView.NodeOffer;
 import io.surestate.scheduler.PlacementView.Reserved;
+import io.surestate.scheduler.capacity.ClusterConsumables;
+import io.surestate.scheduler.capacity.NodeRow;
+import io.surestate.scheduler.capacity.NodeRowBuilder;
 import io.surestate.scheduler.policy.Policies;
-import io.surestate.scheduler.pool.ClusterConsumables;
-import io.surestate.scheduler.pool.NodeRow;
-import io.surestate.scheduler.pool.NodeRowBuilder;
 import io.surestate.scheduler.rule.Rules;
 import java.util.List;
 import java.util.Set;
@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Test;
 class StockTest {
     private static final String ANSYS = "licenses/ansys";
 
-    private final PoolScheduler scheduler =
-            new PoolScheduler("default", new Policies().named("surestate").orElseThrow(), new SplittableRandom(1));
+    private final DefaultScheduler scheduler =
+            new DefaultScheduler("default", new Policies().named("surestate").orElseThrow(), new SplittableRandom(1));
 
     @Test
     void gangsGetWhatThereIsOneAfterAnotherAndTheReasonNamesWhatIsFree() {

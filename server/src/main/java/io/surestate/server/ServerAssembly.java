@@ -5,7 +5,7 @@ import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.Job;
 import io.surestate.daemon.ServiceManager;
 import io.surestate.manifest.config.ConfigFile;
-import io.surestate.scheduler.PoolScheduler;
+import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.server.api.ApiContext;
 import io.surestate.server.api.LeaderCalls;
 import io.surestate.server.api.Pages;
@@ -103,7 +103,7 @@ public final class ServerAssembly implements AutoCloseable {
         ForecastSubsystem forecasts =
                 new ForecastSubsystem(server, prediction.feed(), core.scheduling(), core.historyReader());
         QueueSubsystem queue = new QueueSubsystem(server, core.scheduling(), prediction::classify);
-        JobSubmissions submissions = new JobSubmissions(new Feasibility(PoolScheduler.probing()), this::admit);
+        JobSubmissions submissions = new JobSubmissions(new Feasibility(DefaultScheduler.probing()), this::admit);
         RegionChannels regions =
                 new RegionChannels(() -> server.api().reads().newest().state(), tls.map(ServerTls::store));
         subsystems = List.of(

@@ -1,7 +1,7 @@
 package io.surestate.server;
 
 import io.surestate.log.v1.InitCluster;
-import io.surestate.scheduler.PoolScheduler;
+import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.server.config.MemoryLimits;
 import io.surestate.server.controller.ClusterInit;
 import io.surestate.server.controller.ControllerContext;
@@ -114,7 +114,7 @@ public final class ServerCore {
                 at.self(),
                 at.memory().desiredStates());
         scheduling = new SchedulingLoop(leading, jobsToSchedule, at.historyReader(), agents.telemetry());
-        migration = new MigrationLoop(leading, PoolScheduler.probing(), scheduling, agents.telemetry());
+        migration = new MigrationLoop(leading, DefaultScheduler.probing(), scheduling, agents.telemetry());
         controllers = new ControllerManager(
                 leading,
                 List.of(

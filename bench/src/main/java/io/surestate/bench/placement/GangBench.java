@@ -3,6 +3,11 @@ package io.surestate.bench.placement;
 import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.Topology;
+import io.surestate.scheduler.capacity.ClusterCapacity;
+import io.surestate.scheduler.capacity.DeviceRequirement;
+import io.surestate.scheduler.capacity.NodeRow;
+import io.surestate.scheduler.capacity.NodeRowBuilder;
+import io.surestate.scheduler.capacity.Shape;
 import io.surestate.scheduler.fabric.Fabric;
 import io.surestate.scheduler.gang.Arrangement;
 import io.surestate.scheduler.gang.GangRequest;
@@ -12,11 +17,6 @@ import io.surestate.scheduler.gang.GroupRequest;
 import io.surestate.scheduler.gang.TaskPlacement;
 import io.surestate.scheduler.placer.Placer;
 import io.surestate.scheduler.policy.Policies;
-import io.surestate.scheduler.pool.DeviceRequirement;
-import io.surestate.scheduler.pool.NodeRow;
-import io.surestate.scheduler.pool.NodeRowBuilder;
-import io.surestate.scheduler.pool.Pool;
-import io.surestate.scheduler.pool.Shape;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -72,10 +72,10 @@ public class GangBench {
     @Param({"1000", "10000", "50000"})
     private int nodes;
 
-    private Pool pool = new Pool(List.of());
-    private Placer placer =
-            new Placer(pool, new Policies().named("bestfit").orElseThrow().create(pool, new SplittableRandom(1)));
-    private GangSearch search = new GangSearch(pool, placer, Fabric.of(List.of()));
+    private ClusterCapacity capacity = new ClusterCapacity(List.of());
+    private Placer placer = new Placer(
+            capacity, new Policies().named("bestfit").orElseThrow().create(capacity, new SplittableRandom(1)));
+    private GangSearch search = new GangSearch(capacity, placer, Fabric.of(List.of()));
     private List<TaskPlacement> placed = List.of();
 
     /** Fills supernodes unevenly, to 70% overall. */
@@ -108,19 +108,20 @@ public class GangBench {
                             .setName("s" + supernode)
                             .build()));
         }
-        pool = new Pool(rows);
-        placer =
-                new Placer(pool, new Policies().named("surestate").orElseThrow().create(pool, new SplittableRandom(1)));
-        search = new GangSearch(pool, placer, Fabric.of(paths));
+        capacity = new ClusterCapacity(rows);
+        placer = new Placer(
+                capacity, new Policies().named("surestate").orElseThrow().create(capacity, new SplittableRandom(1)));
+        search = new GangSearch(capacity, placer, Fabric.of(paths));
     }
 
     /** Releases the gang and makes an unrelated change. */
     @TearDown(Level.Invocation)
     public void leave() {
-        placed.forEach(task -> pool.release(task.place().node(), task.place().fit()));
+        placed.forEach(
+                task -> capacity.release(task.place().node(), task.place().fit()));
         placer.best(ONE).ifPresent(place -> {
-            pool.take(place.node(), place.fit());
-            pool.release(place.node(), place.fit());
+            capacity.take(place.node(), place.fit());
+            capacity.release(place.node(), place.fit());
         });
     }
 

@@ -1,15 +1,15 @@
 package io.surestate.bench.placement;
 
 import io.surestate.api.v1.DeviceKind;
+import io.surestate.scheduler.capacity.ClusterCapacity;
+import io.surestate.scheduler.capacity.DeviceRequirement;
+import io.surestate.scheduler.capacity.NodeRow;
+import io.surestate.scheduler.capacity.NodeRowBuilder;
+import io.surestate.scheduler.capacity.Shape;
 import io.surestate.scheduler.placer.Placer;
 import io.surestate.scheduler.placer.ScoredPlacement;
 import io.surestate.scheduler.policy.Policies;
 import io.surestate.scheduler.policy.Policy;
-import io.surestate.scheduler.pool.DeviceRequirement;
-import io.surestate.scheduler.pool.NodeRow;
-import io.surestate.scheduler.pool.NodeRowBuilder;
-import io.surestate.scheduler.pool.Pool;
-import io.surestate.scheduler.pool.Shape;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -62,9 +62,9 @@ public class PlacementBench {
     private final SplittableRandom random = new SplittableRandom(7);
     private final List<Shape> shapes = new ArrayList<>();
     private final List<ScoredPlacement> placed = new ArrayList<>();
-    private Pool pool = new Pool(List.of());
-    private Policy chosen = new Policies().named("bestfit").orElseThrow().create(pool, random);
-    private Placer placer = new Placer(pool, chosen);
+    private ClusterCapacity capacity = new ClusterCapacity(List.of());
+    private Policy chosen = new Policies().named("bestfit").orElseThrow().create(capacity, random);
+    private Placer placer = new Placer(capacity, chosen);
     private long usedMilli;
     private Shape next = new Shape(0, 0, List.of());
 
@@ -81,9 +81,9 @@ public class PlacementBench {
             }
             rows.add(row.build());
         }
-        pool = new Pool(rows);
-        chosen = new Policies().named(policy).orElseThrow().create(pool, random);
-        placer = new Placer(pool, chosen);
+        capacity = new ClusterCapacity(rows);
+        chosen = new Policies().named(policy).orElseThrow().create(capacity, random);
+        placer = new Placer(capacity, chosen);
         for (int i = 0; i < SHAPES; i++) {
             shapes.add(shape());
         }
@@ -116,7 +116,7 @@ public class PlacementBench {
         ScoredPlacement place = placed.get(gone);
         placed.set(gone, placed.get(placed.size() - 1));
         placed.remove(placed.size() - 1);
-        pool.release(place.node(), place.fit());
+        capacity.release(place.node(), place.fit());
         usedMilli -= milli(place);
     }
 
@@ -141,7 +141,7 @@ public class PlacementBench {
         chosen.observe(next);
         Optional<ScoredPlacement> place = placer.best(next);
         if (place.isPresent()) {
-            pool.take(place.get().node(), place.get().fit());
+            capacity.take(place.get().node(), place.get().fit());
             placed.add(place.get());
             usedMilli += milli(place.get());
         }

@@ -3,6 +3,11 @@ package io.surestate.bench.placement;
 import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.Topology;
+import io.surestate.scheduler.capacity.ClusterCapacity;
+import io.surestate.scheduler.capacity.DeviceRequirement;
+import io.surestate.scheduler.capacity.NodeRow;
+import io.surestate.scheduler.capacity.NodeRowBuilder;
+import io.surestate.scheduler.capacity.Shape;
 import io.surestate.scheduler.fabric.Fabric;
 import io.surestate.scheduler.gang.Arrangement;
 import io.surestate.scheduler.gang.GangRequest;
@@ -12,11 +17,6 @@ import io.surestate.scheduler.gang.GroupRequest;
 import io.surestate.scheduler.gang.TaskPlacement;
 import io.surestate.scheduler.placer.Placer;
 import io.surestate.scheduler.policy.Policies;
-import io.surestate.scheduler.pool.DeviceRequirement;
-import io.surestate.scheduler.pool.NodeRow;
-import io.surestate.scheduler.pool.NodeRowBuilder;
-import io.surestate.scheduler.pool.Pool;
-import io.surestate.scheduler.pool.Shape;
 import io.surestate.sim.batch.JobLog;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -43,7 +43,7 @@ final class TopologyReplay {
     private final JobLog log;
     private final double compression;
     private final boolean near;
-    private final Pool pool;
+    private final ClusterCapacity capacity;
     private final Placer placer;
     private final Fabric fabric;
     private final PriorityQueue<Running> running =
@@ -79,9 +79,9 @@ final class TopologyReplay {
             rows.add(row.build());
             paths.add(List.of(domain("row", node / TRAYS / 2), domain("supernode", node / TRAYS)));
         }
-        pool = new Pool(rows);
-        placer =
-                new Placer(pool, new Policies().named("surestate").orElseThrow().create(pool, new SplittableRandom(1)));
+        capacity = new ClusterCapacity(rows);
+        placer = new Placer(
+                capacity, new Policies().named("surestate").orElseThrow().create(capacity, new SplittableRandom(1)));
         fabric = Fabric.of(paths);
     }
 
@@ -115,7 +115,7 @@ final class TopologyReplay {
 
     private void release(Running done) {
         done.tasks.forEach(
-                task -> pool.release(task.place().node(), task.place().fit()));
+                task -> capacity.release(task.place().node(), task.place().fit()));
     }
 
     private void startWaiting(double now) {
@@ -126,7 +126,7 @@ final class TopologyReplay {
         GroupRequest group = new GroupRequest("w", RANK, log.processors(job), Topology.getDefaultInstance());
         GangRequest gang = new GangRequest(
                 List.of(group), Topology.getDefaultInstance(), near ? Arrangement.NEAR : Arrangement.ANY);
-        GangResult result = new GangSearch(pool, placer, fabric).place(gang);
+        GangResult result = new GangSearch(capacity, placer, fabric).place(gang);
         if (!(result instanceof GangResult.Placed placed)) {
             return false;
         }

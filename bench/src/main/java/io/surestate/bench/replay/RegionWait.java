@@ -41,7 +41,7 @@ import picocli.CommandLine.Parameters;
 /** Replays job logs on the servers' queue and ledger in virtual time, each log as one region of one large node. */
 @Command(
         name = "RegionWait",
-        description = "Mean wait of job logs as regions of one pool, beside the same logs kept apart.")
+        description = "Mean wait of job logs as regions that share their jobs, beside the same logs kept apart.")
 public final class RegionWait implements Callable<Integer> {
     private static final long DAY_SECONDS = 86_400;
 

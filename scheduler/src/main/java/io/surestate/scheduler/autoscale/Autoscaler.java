@@ -8,7 +8,7 @@ import io.surestate.api.v1.PoolMember;
 import io.surestate.api.v1.PoolPhase;
 import io.surestate.log.v1.PoolChange;
 import io.surestate.log.v1.ScalePool;
-import io.surestate.scheduler.PoolScheduler;
+import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.cluster.BackfillReservation;
 import io.surestate.scheduler.cluster.ClusterQueue;
 import io.surestate.scheduler.cluster.QueueSnapshot;
@@ -47,7 +47,7 @@ public final class Autoscaler {
     /** @param reports of the node's agent by then; a task that came and went between two looks changes them */
     private record Idle(long since, long reports) {}
 
-    private final PoolScheduler scheduler = PoolScheduler.probing();
+    private final DefaultScheduler scheduler = DefaultScheduler.probing();
     private final ExpectedDemand forecast;
     private Map<String, Idle> idle = new LinkedHashMap<>();
     private long now;

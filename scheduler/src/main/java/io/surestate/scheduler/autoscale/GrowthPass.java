@@ -8,12 +8,12 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.PoolMember;
 import io.surestate.api.v1.PoolPhase;
+import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.PlacementView.NodeOffer;
 import io.surestate.scheduler.PlacementView.Reserved;
-import io.surestate.scheduler.PoolScheduler;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.cluster.BackfillReservation;
@@ -51,7 +51,7 @@ final class GrowthPass {
 
     private final QueueSnapshot queue;
     private final ClusterState state;
-    private final PoolScheduler scheduler;
+    private final DefaultScheduler scheduler;
     private final QuotaMeter meter;
     private final TenantUsage quota;
     private final ReservationCalendar calendar;
@@ -67,7 +67,7 @@ final class GrowthPass {
     private Optional<BackfillReservation> head;
 
     /** @param pools the cheapest first */
-    GrowthPass(QueueSnapshot queue, List<PoolView> pools, PoolScheduler scheduler) {
+    GrowthPass(QueueSnapshot queue, List<PoolView> pools, DefaultScheduler scheduler) {
         this.queue = queue;
         this.state = queue.state();
         this.scheduler = scheduler;

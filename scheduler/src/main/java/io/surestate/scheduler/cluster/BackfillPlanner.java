@@ -4,11 +4,11 @@ import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.Countable;
 import io.surestate.api.v1.Placement;
 import io.surestate.scheduler.AvoidedNodes;
+import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.PlacementView.Reserved;
-import io.surestate.scheduler.PoolScheduler;
 import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.tenant.Quantities;
 import io.surestate.scheduler.tenant.TenantUsage;
@@ -37,11 +37,11 @@ final class BackfillPlanner {
     private static final int WINDOWS_MAX = 8;
 
     private final UsageTracker tracker;
-    private final PoolScheduler byLimits = PoolScheduler.probing();
-    private final PoolScheduler openEnded = PoolScheduler.probing();
-    private final PoolScheduler empty = PoolScheduler.probing();
-    private final PoolScheduler usable = PoolScheduler.probing();
-    private final PoolScheduler reservedOnly = PoolScheduler.probing();
+    private final DefaultScheduler byLimits = DefaultScheduler.probing();
+    private final DefaultScheduler openEnded = DefaultScheduler.probing();
+    private final DefaultScheduler empty = DefaultScheduler.probing();
+    private final DefaultScheduler usable = DefaultScheduler.probing();
+    private final DefaultScheduler reservedOnly = DefaultScheduler.probing();
     private long emptyShownAt = -1;
     private long usableShownAt = -1;
 
@@ -237,7 +237,7 @@ final class BackfillPlanner {
         return staying.violation(tenant, request).isEmpty();
     }
 
-    static Set<String> nodes(PoolScheduler scheduler, PlacementView view, PendingGang gang, NodeScope scope) {
+    static Set<String> nodes(DefaultScheduler scheduler, PlacementView view, PendingGang gang, NodeScope scope) {
         scheduler.show(view);
         return scheduler.take(gang, scope).stream()
                 .flatMap(placed -> placed.getPlacementsList().stream())
@@ -247,7 +247,7 @@ final class BackfillPlanner {
 
     /** The budgets and fabric pools of which the gang, placed in this view, needs more than is free now. */
     private List<String> scarce(
-            PoolScheduler scheduler, Supplier<PlacementView> view, PendingGang gang, NodeScope scope) {
+            DefaultScheduler scheduler, Supplier<PlacementView> view, PendingGang gang, NodeScope scope) {
         ClusterState state = tracker.state();
         if (state.domains().isEmpty()) {
             return List.of();

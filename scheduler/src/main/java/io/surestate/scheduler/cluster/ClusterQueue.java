@@ -12,8 +12,9 @@ import io.surestate.api.v1.Plan;
 import io.surestate.api.v1.PlanMode;
 import io.surestate.api.v1.WaitCode;
 import io.surestate.api.v1.WaitReason;
+
+import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.PlacementView.Reserved;
-import io.surestate.scheduler.PoolScheduler;
 import io.surestate.scheduler.calendar.PreallocatedNodes;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.queue.JobQueue;
@@ -86,10 +87,10 @@ public final class ClusterQueue {
 
     /** A queue that knows nothing of the past. The same draws give the same plans. */
     public ClusterQueue(RandomGenerator random) {
-        this(new RunHistory(), true, new DecayedUsage(1), PoolScheduler.placing(random));
+        this(new RunHistory(), true, new DecayedUsage(1), DefaultScheduler.placing(random));
     }
 
-    private ClusterQueue(RunHistory history, boolean learns, DecayedUsage past, PoolScheduler scheduler) {
+    private ClusterQueue(RunHistory history, boolean learns, DecayedUsage past, DefaultScheduler scheduler) {
         this.history = history;
         this.learns = learns;
         this.tracker = new UsageTracker(past);
@@ -111,7 +112,7 @@ public final class ClusterQueue {
     /** A queue for simulations that has the snapshot's running jobs and none that are pending. It does not learn. */
     public static ClusterQueue continuing(QueueSnapshot snapshot) {
         ClusterQueue queue =
-                new ClusterQueue(snapshot.history(), false, snapshot.past().copy(), PoolScheduler.probing());
+                new ClusterQueue(snapshot.history(), false, snapshot.past().copy(), DefaultScheduler.probing());
         queue.follow(snapshot.state(), snapshot.clusterMillis());
         snapshot.state().jobs().stream()
                 .map(JobEntry::job)

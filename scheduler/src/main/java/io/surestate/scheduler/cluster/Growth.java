@@ -7,10 +7,10 @@ import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.TaskState;
 import io.surestate.scheduler.AvoidedNodes;
+import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView.Reserved;
-import io.surestate.scheduler.PoolScheduler;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.tenant.TenantUsage;
@@ -32,14 +32,14 @@ final class Growth {
     private static final int GANGS_PER_TURN = 64;
 
     private final UsageTracker tracker;
-    private final PoolScheduler scheduler;
+    private final DefaultScheduler scheduler;
     private final PlanBackoff backoff;
     /** The last gang of the turn before; empty = the next turn begins at the first. */
     private Optional<PendingJob> cursor = Optional.empty();
 
     private long wakeAt = Long.MAX_VALUE;
 
-    Growth(UsageTracker tracker, PoolScheduler scheduler, PlanBackoff backoff) {
+    Growth(UsageTracker tracker, DefaultScheduler scheduler, PlanBackoff backoff) {
         this.tracker = tracker;
         this.scheduler = scheduler;
         this.backoff = backoff;

@@ -1,10 +1,10 @@
 package io.surestate.scheduler.cluster;
 
 import io.surestate.api.v1.Allocation;
+import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView;
-import io.surestate.scheduler.PoolScheduler;
 import io.surestate.scheduler.calendar.PreallocatedNodes;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.recurring.RecurringJob;
@@ -34,7 +34,7 @@ final class PreallocationPlanner {
     private static final String NOT_SEARCHED = "its nodes are not chosen yet";
 
     private final UsageTracker tracker;
-    private final PoolScheduler scheduler = PoolScheduler.probing();
+    private final DefaultScheduler scheduler = DefaultScheduler.probing();
     private final Map<RecurringJob, Long> searchedAt = new LinkedHashMap<>();
     private long inventory;
     private int searches;

@@ -4,9 +4,9 @@ import io.surestate.api.limits.LedgerLimits;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
+import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PlacementView.Reserved;
-import io.surestate.scheduler.PoolScheduler;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.queue.QueuedJob;
@@ -34,7 +34,7 @@ final class Preemptor {
 
     private final UsageTracker tracker;
     private final PendingJobs pending;
-    private final PoolScheduler scheduler = PoolScheduler.probing();
+    private final DefaultScheduler scheduler = DefaultScheduler.probing();
     private boolean unfinished;
 
     Preemptor(UsageTracker tracker, PendingJobs pending) {

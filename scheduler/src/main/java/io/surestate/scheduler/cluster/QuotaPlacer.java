@@ -5,9 +5,9 @@ import io.surestate.api.Quotas;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.TaskGroup;
+import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
-import io.surestate.scheduler.PoolScheduler;
 import io.surestate.scheduler.tenant.Quantities;
 import io.surestate.scheduler.tenant.TenantUsage;
 import java.util.ArrayList;
@@ -21,13 +21,13 @@ import java.util.function.Predicate;
 
 /** Places gangs within the maximum quotas of their tenants. An elastic gang shrinks to fit, and spares go first. */
 final class QuotaPlacer {
-    private final PoolScheduler scheduler;
+    private final DefaultScheduler scheduler;
     private final UsageTracker tracker;
 
     /** A placement whose resources are taken from the scheduler, or else the maximum that prevents one, if any does. */
     record Result(Optional<GangPlacement> placement, Optional<TenantUsage.Violation> violation) {}
 
-    QuotaPlacer(PoolScheduler scheduler, UsageTracker tracker) {
+    QuotaPlacer(DefaultScheduler scheduler, UsageTracker tracker) {
         this.scheduler = scheduler;
         this.tracker = tracker;
     }

@@ -7,10 +7,11 @@ import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.WaitCode;
 import io.surestate.api.v1.WaitReason;
+
+import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView.Reserved;
-import io.surestate.scheduler.PoolScheduler;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.filter.NodeFilters;
@@ -41,7 +42,7 @@ final class SchedulingPass implements Capacity, Reservation {
     record Parts(
             UsageTracker tracker,
             PendingJobs pending,
-            PoolScheduler scheduler,
+            DefaultScheduler scheduler,
             BackfillPlanner planner,
             HeadReservations heads,
             SearchBudget budget,

@@ -3,8 +3,8 @@ package io.surestate.scheduler.cluster;
 import io.surestate.api.limits.LedgerLimits;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Placement;
+import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.NodeScope;
-import io.surestate.scheduler.PoolScheduler;
 import io.surestate.scheduler.tenant.Quantities;
 import io.surestate.scheduler.tenant.TenantTree;
 import io.surestate.scheduler.tenant.TenantUsage;
@@ -31,7 +31,7 @@ final class VictimSearch {
     private static final int SPARING_PROBES_MAX = 64;
 
     private final UsageTracker tracker;
-    private final PoolScheduler scheduler;
+    private final DefaultScheduler scheduler;
     private final FutureViews views;
     private final PendingJobs.Entry job;
     private final String tenant;
@@ -42,7 +42,7 @@ final class VictimSearch {
 
     VictimSearch(
             UsageTracker tracker,
-            PoolScheduler scheduler,
+            DefaultScheduler scheduler,
             FutureViews views,
             PendingJobs.Entry job,
             NodeScope scope,

@@ -1,7 +1,7 @@
 package io.surestate.scheduler.fabric;
 
 import io.surestate.api.v1.Domain;
-import io.surestate.scheduler.pool.NodeSet;
+import io.surestate.scheduler.capacity.NodeSet;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;

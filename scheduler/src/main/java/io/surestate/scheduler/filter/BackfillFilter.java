@@ -1,7 +1,7 @@
 package io.surestate.scheduler.filter;
 
-import io.surestate.scheduler.pool.NodeFilter;
-import io.surestate.scheduler.pool.NodeRow;
+import io.surestate.scheduler.capacity.NodeFilter;
+import io.surestate.scheduler.capacity.NodeRow;
 import java.util.List;
 import java.util.Set;
 

@@ -1,9 +1,9 @@
 package io.surestate.scheduler.filter;
 
 import io.surestate.api.v1.TaskGroup;
-import io.surestate.scheduler.pool.Extent;
-import io.surestate.scheduler.pool.NodeRow;
-import io.surestate.scheduler.pool.TaskFilter;
+import io.surestate.scheduler.capacity.Extent;
+import io.surestate.scheduler.capacity.NodeRow;
+import io.surestate.scheduler.capacity.TaskFilter;
 import java.util.List;
 import java.util.Optional;
 

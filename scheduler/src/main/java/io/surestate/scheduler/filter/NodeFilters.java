@@ -2,8 +2,8 @@ package io.surestate.scheduler.filter;
 
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.scheduler.calendar.Window;
-import io.surestate.scheduler.pool.NodeFilter;
-import io.surestate.scheduler.pool.TaskFilter;
+import io.surestate.scheduler.capacity.NodeFilter;
+import io.surestate.scheduler.capacity.TaskFilter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

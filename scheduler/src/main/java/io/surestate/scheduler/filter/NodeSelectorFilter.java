@@ -2,8 +2,8 @@ package io.surestate.scheduler.filter;
 
 import io.surestate.api.LabelSelector;
 import io.surestate.api.v1.TaskGroup;
-import io.surestate.scheduler.pool.NodeRow;
-import io.surestate.scheduler.pool.TaskFilter;
+import io.surestate.scheduler.capacity.NodeRow;
+import io.surestate.scheduler.capacity.TaskFilter;
 import java.util.List;
 import java.util.Optional;
 

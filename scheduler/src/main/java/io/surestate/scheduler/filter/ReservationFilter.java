@@ -1,8 +1,8 @@
 package io.surestate.scheduler.filter;
 
 import io.surestate.scheduler.calendar.Window;
-import io.surestate.scheduler.pool.NodeFilter;
-import io.surestate.scheduler.pool.NodeRow;
+import io.surestate.scheduler.capacity.NodeFilter;
+import io.surestate.scheduler.capacity.NodeRow;
 import java.util.List;
 
 /**

@@ -9,19 +9,19 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Resources;
 import io.surestate.api.v1.TaskGroup;
+import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.PlacementView.Reserved;
-import io.surestate.scheduler.PoolScheduler;
+import io.surestate.scheduler.capacity.ClusterConsumables;
+import io.surestate.scheduler.capacity.NodeFilter;
+import io.surestate.scheduler.capacity.NodeRow;
+import io.surestate.scheduler.capacity.Shape;
+import io.surestate.scheduler.capacity.TaskFilter;
 import io.surestate.scheduler.cluster.QuarantineReason;
 import io.surestate.scheduler.filter.NodeFilters;
 import io.surestate.scheduler.gang.TaskCapacity;
-import io.surestate.scheduler.pool.ClusterConsumables;
-import io.surestate.scheduler.pool.NodeFilter;
-import io.surestate.scheduler.pool.NodeRow;
-import io.surestate.scheduler.pool.Shape;
-import io.surestate.scheduler.pool.TaskFilter;
 import io.surestate.scheduler.view.NodeSignals;
 import io.surestate.scheduler.view.PlacementViews;
 import io.surestate.statemachine.state.ClusterState;
@@ -101,7 +101,7 @@ final class ConstraintEffects {
 
     /** Whether the job fits a view, in the scope. */
     boolean fits(Job job, PlacementView nodes, NodeScope scope) {
-        PoolScheduler scheduler = PoolScheduler.probing();
+        DefaultScheduler scheduler = DefaultScheduler.probing();
         scheduler.show(nodes);
         return scheduler
                 .take(new PendingGang(job.getUid(), 1, 1, variants(job), List.of(), true), scope)

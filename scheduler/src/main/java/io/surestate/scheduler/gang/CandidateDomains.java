@@ -1,9 +1,9 @@
 package io.surestate.scheduler.gang;
 
 import io.surestate.api.v1.Topology;
+import io.surestate.scheduler.capacity.NodeSet;
 import io.surestate.scheduler.fabric.Fabric;
 import io.surestate.scheduler.fabric.FabricDomain;
-import io.surestate.scheduler.pool.NodeSet;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -2,14 +2,14 @@ package io.surestate.scheduler.gang;
 
 import io.surestate.api.Words;
 import io.surestate.api.v1.Topology;
+import io.surestate.scheduler.capacity.ClusterCapacity;
+import io.surestate.scheduler.capacity.DeviceRequirement;
+import io.surestate.scheduler.capacity.NodeSet;
+import io.surestate.scheduler.capacity.TaskFilter;
 import io.surestate.scheduler.fabric.Fabric;
 import io.surestate.scheduler.fabric.FabricDomain;
 import io.surestate.scheduler.placer.Placer;
 import io.surestate.scheduler.placer.ScoredPlacement;
-import io.surestate.scheduler.pool.DeviceRequirement;
-import io.surestate.scheduler.pool.NodeSet;
-import io.surestate.scheduler.pool.Pool;
-import io.surestate.scheduler.pool.TaskFilter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -21,24 +21,24 @@ import java.util.stream.Stream;
  * that would help.
  */
 final class Explanation {
-    private final Pool pool;
+    private final ClusterCapacity capacity;
     private final Fabric fabric;
     private final Placer placer;
     private final NodeSet all;
     private final NearestFit nearest;
 
     /** @param scope the candidate nodes */
-    Explanation(Pool pool, Fabric fabric, NodeSet scope, Placer placer) {
-        this.pool = pool;
+    Explanation(ClusterCapacity capacity, Fabric fabric, NodeSet scope, Placer placer) {
+        this.capacity = capacity;
         this.fabric = fabric;
         this.placer = placer;
         this.all = scope;
-        this.nearest = new NearestFit(pool);
+        this.nearest = new NearestFit(capacity);
     }
 
     String of(GangRequest gang) {
         if (!nearest.anythingIn(all)) {
-            boolean reservedForOthers = all.size() < pool.size();
+            boolean reservedForOthers = all.size() < capacity.size();
             return reservedForOthers
                     ? "no node is left for it"
                     : "no schedulable node (expected: one that is READY, neither cordoned nor with a full disk)";
@@ -114,7 +114,7 @@ final class Explanation {
 
     /** Insufficient capacity: overall, in the required domain, or under spread or slice constraints. */
     private Optional<String> insufficientCapacity(GroupRequest group, Topology ofGang) {
-        TaskCapacity count = new TaskCapacity(pool, group.shape(), all);
+        TaskCapacity count = new TaskCapacity(capacity, group.shape(), all);
         Optional<FabricDomain> mostFree = mostFree(group, ofGang, count);
         NodeSet scope = mostFree.map(FabricDomain::nodes).orElse(all);
         long fits = count.in(scope);

@@ -2,7 +2,7 @@ package io.surestate.scheduler.gang;
 
 import io.surestate.api.v1.Countable;
 import io.surestate.api.v1.Topology;
-import io.surestate.scheduler.pool.ClusterConsumables;
+import io.surestate.scheduler.capacity.ClusterConsumables;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;

@@ -4,7 +4,7 @@ import java.util.List;
 
 /** The result of a gang placement search. Immutable. */
 public sealed interface GangResult {
-    /** The placed tasks, by group and rank; their resources are taken from the pool. */
+    /** The placed tasks, by group and rank; their resources are taken from the capacity. */
     record Placed(List<TaskPlacement> tasks) implements GangResult {
         public Placed {
             tasks = List.copyOf(tasks);

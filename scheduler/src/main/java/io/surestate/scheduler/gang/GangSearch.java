@@ -1,12 +1,12 @@
 package io.surestate.scheduler.gang;
 
 import io.surestate.api.v1.Topology;
+import io.surestate.scheduler.capacity.ClusterCapacity;
+import io.surestate.scheduler.capacity.ClusterConsumables;
+import io.surestate.scheduler.capacity.NodeSet;
 import io.surestate.scheduler.fabric.Fabric;
 import io.surestate.scheduler.placer.Placer;
 import io.surestate.scheduler.placer.ScoredPlacement;
-import io.surestate.scheduler.pool.ClusterConsumables;
-import io.surestate.scheduler.pool.NodeSet;
-import io.surestate.scheduler.pool.Pool;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -14,20 +14,20 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Searches placements for whole gangs. Adjacent ranks are placed close in the topology tree. Confined to the pool's
+ * Searches placements for whole gangs. Adjacent ranks are placed close in the topology tree. Confined to the capacity's
  * thread; invalid once its indices change.
  */
 public final class GangSearch {
-    private final Pool pool;
+    private final ClusterCapacity capacity;
     private final Placer placer;
     private final Fabric fabric;
     private final NodeSet all;
 
-    public GangSearch(Pool pool, Placer placer, Fabric fabric) {
-        this.pool = pool;
+    public GangSearch(ClusterCapacity capacity, Placer placer, Fabric fabric) {
+        this.capacity = capacity;
         this.placer = placer;
         this.fabric = fabric;
-        this.all = NodeSet.range(0, pool.size());
+        this.all = NodeSet.range(0, capacity.size());
     }
 
     /** Searches all nodes, without cluster-wide resources. */
@@ -60,7 +60,7 @@ public final class GangSearch {
         String lacking = lacking(gang, consumables);
         return !lacking.isEmpty() && fitsOnNodes(gang, scope)
                 ? lacking
-                : (lacking.isEmpty() ? "" : lacking + "; ") + new Explanation(pool, fabric, scope, placer).of(gang);
+                : (lacking.isEmpty() ? "" : lacking + "; ") + new Explanation(capacity, fabric, scope, placer).of(gang);
     }
 
     /** Describes the insufficient cluster-wide resources, if any. */
@@ -121,7 +121,7 @@ public final class GangSearch {
             return List.of(scope);
         }
         GroupRequest first = gang.groups().get(0);
-        return new CandidateDomains(fabric, new TaskCapacity(pool, first.shape(), scope))
+        return new CandidateDomains(fabric, new TaskCapacity(capacity, first.shape(), scope))
                 .of(gang.topology(), scope, first.places());
     }
 
@@ -144,10 +144,10 @@ public final class GangSearch {
         boolean nothingSaid = group.topology().equals(Topology.getDefaultInstance());
         if (nothingSaid
                 && (group.places() == 1 || gang.arrangement() == Arrangement.ANY)
-                && scope.size() == pool.size()) {
+                && scope.size() == capacity.size()) {
             return anywhere(group);
         }
-        return new GroupSearch(pool, placer, fabric, group, scope, gang.arrangement()).in(scope);
+        return new GroupSearch(capacity, placer, fabric, group, scope, gang.arrangement()).in(scope);
     }
 
     /** Fast path without topology: only the policy's order matters. */

@@ -1,7 +1,7 @@
 package io.surestate.scheduler.gang;
 
 import io.surestate.api.v1.Topology;
-import io.surestate.scheduler.pool.Shape;
+import io.surestate.scheduler.capacity.Shape;
 
 /**
  * A placement request for a group of identical tasks. Immutable.

@@ -1,12 +1,12 @@
 package io.surestate.scheduler.gang;
 
 import io.surestate.api.v1.Topology;
+import io.surestate.scheduler.capacity.ClusterCapacity;
+import io.surestate.scheduler.capacity.NodeSet;
 import io.surestate.scheduler.fabric.Fabric;
 import io.surestate.scheduler.fabric.FabricDomain;
 import io.surestate.scheduler.placer.Placer;
 import io.surestate.scheduler.placer.ScoredPlacement;
-import io.surestate.scheduler.pool.NodeSet;
-import io.surestate.scheduler.pool.Pool;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -17,19 +17,25 @@ import java.util.Optional;
  * follow the gang's arrangement.
  */
 final class GroupSearch {
-    private final Pool pool;
+    private final ClusterCapacity capacity;
     private final Placer placer;
     private final Fabric fabric;
     private final GroupRequest group;
     private final TaskCapacity count;
     private final Arrangement arrangement;
 
-    GroupSearch(Pool pool, Placer placer, Fabric fabric, GroupRequest group, NodeSet scope, Arrangement arrangement) {
-        this.pool = pool;
+    GroupSearch(
+            ClusterCapacity capacity,
+            Placer placer,
+            Fabric fabric,
+            GroupRequest group,
+            NodeSet scope,
+            Arrangement arrangement) {
+        this.capacity = capacity;
         this.placer = placer;
         this.fabric = fabric;
         this.group = group;
-        this.count = new TaskCapacity(pool, group.shape(), scope);
+        this.count = new TaskCapacity(capacity, group.shape(), scope);
         this.arrangement = arrangement;
     }
 
@@ -61,7 +67,7 @@ final class GroupSearch {
 
     /** By the policy's order. */
     private List<ScoredPlacement> take(NodeSet scope, int tasks) {
-        return scope.size() < pool.size()
+        return scope.size() < capacity.size()
                 ? placer.placeUpTo(group.shape(), tasks, scope)
                 : placer.placeUpTo(group.shape(), tasks);
     }

@@ -1,8 +1,8 @@
 package io.surestate.scheduler.gang;
 
 import io.surestate.api.v1.Topology;
-import io.surestate.scheduler.pool.NodeSet;
-import io.surestate.scheduler.pool.Shape;
+import io.surestate.scheduler.capacity.NodeSet;
+import io.surestate.scheduler.capacity.Shape;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;

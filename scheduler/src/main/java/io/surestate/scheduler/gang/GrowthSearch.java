@@ -1,12 +1,12 @@
 package io.surestate.scheduler.gang;
 
 import io.surestate.api.v1.Topology;
+import io.surestate.scheduler.capacity.ClusterCapacity;
+import io.surestate.scheduler.capacity.NodeSet;
 import io.surestate.scheduler.fabric.Fabric;
 import io.surestate.scheduler.fabric.FabricDomain;
 import io.surestate.scheduler.placer.Placer;
 import io.surestate.scheduler.placer.ScoredPlacement;
-import io.surestate.scheduler.pool.NodeSet;
-import io.surestate.scheduler.pool.Pool;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -18,21 +18,21 @@ import java.util.stream.Stream;
 
 /**
  * Places as many additional tasks of a running gang as fit, within its topology constraints and close to its other
- * tasks. A slice is completed whole or not at all. Confined to the pool's thread; invalid once its indices change.
+ * tasks. A slice is completed whole or not at all. Confined to the capacity's thread; invalid once its indices change.
  */
 public final class GrowthSearch {
-    private final Pool pool;
+    private final ClusterCapacity capacity;
     private final Placer placer;
     private final Fabric fabric;
 
-    public GrowthSearch(Pool pool, Placer placer, Fabric fabric) {
-        this.pool = pool;
+    public GrowthSearch(ClusterCapacity capacity, Placer placer, Fabric fabric) {
+        this.capacity = capacity;
         this.placer = placer;
         this.fabric = fabric;
     }
 
     /**
-     * Takes their resources from the pool.
+     * Takes their resources from the capacity.
      *
      * @param allowed the nodes that may be taken
      */
@@ -130,7 +130,7 @@ public final class GrowthSearch {
         NodeSet present = NodeSet.of(request.joined().subMap(slice * size, (slice + 1) * size).values().stream()
                 .mapToInt(Integer::intValue)
                 .toArray());
-        TaskCapacity count = new TaskCapacity(pool, request.shape(), scope);
+        TaskCapacity count = new TaskCapacity(capacity, request.shape(), scope);
         String level = request.topology().getSliceLevel();
         boolean whole = present.size() > 0 || open.size() == size;
         Optional<NodeSet> domain = fabric.domains(level).stream()

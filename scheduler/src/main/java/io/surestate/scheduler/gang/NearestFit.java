@@ -1,14 +1,14 @@
 package io.surestate.scheduler.gang;
 
 import io.surestate.api.v1.DeviceKind;
-import io.surestate.scheduler.pool.DeviceClass;
-import io.surestate.scheduler.pool.DeviceRequirement;
-import io.surestate.scheduler.pool.Extent;
-import io.surestate.scheduler.pool.NodeRow;
-import io.surestate.scheduler.pool.NodeSet;
-import io.surestate.scheduler.pool.Pool;
-import io.surestate.scheduler.pool.Shape;
-import io.surestate.scheduler.pool.TaskFilter;
+import io.surestate.scheduler.capacity.ClusterCapacity;
+import io.surestate.scheduler.capacity.DeviceClass;
+import io.surestate.scheduler.capacity.DeviceRequirement;
+import io.surestate.scheduler.capacity.Extent;
+import io.surestate.scheduler.capacity.NodeRow;
+import io.surestate.scheduler.capacity.NodeSet;
+import io.surestate.scheduler.capacity.Shape;
+import io.surestate.scheduler.capacity.TaskFilter;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -20,19 +20,19 @@ import java.util.stream.Stream;
 final class NearestFit {
     private static final int NAMED_MAX = 5;
 
-    private final Pool pool;
+    private final ClusterCapacity capacity;
 
-    NearestFit(Pool pool) {
-        this.pool = pool;
+    NearestFit(ClusterCapacity capacity) {
+        this.capacity = capacity;
     }
 
     /** Nodes with any capacity; unschedulable ones have none. */
     private Stream<NodeRow> rows(NodeSet nodes) {
-        return nodes.stream().mapToObj(pool::node).filter(NodeRow::hasAnything);
+        return nodes.stream().mapToObj(capacity::node).filter(NodeRow::hasAnything);
     }
 
     private Stream<NodeRow> rows() {
-        return rows(NodeSet.range(0, pool.size()));
+        return rows(NodeSet.range(0, capacity.size()));
     }
 
     boolean anythingIn(NodeSet nodes) {

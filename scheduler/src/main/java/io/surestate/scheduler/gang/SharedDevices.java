@@ -1,7 +1,7 @@
 package io.surestate.scheduler.gang;
 
-import io.surestate.scheduler.pool.DeviceRequirement;
-import io.surestate.scheduler.pool.NodeRow;
+import io.surestate.scheduler.capacity.DeviceRequirement;
+import io.surestate.scheduler.capacity.NodeRow;
 import java.util.List;
 import java.util.function.LongBinaryOperator;
 import java.util.stream.IntStream;

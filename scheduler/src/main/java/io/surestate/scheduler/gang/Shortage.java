@@ -1,9 +1,9 @@
 package io.surestate.scheduler.gang;
 
 import io.surestate.api.Words;
-import io.surestate.scheduler.pool.DeviceRequirement;
-import io.surestate.scheduler.pool.NodeRow;
-import io.surestate.scheduler.pool.Shape;
+import io.surestate.scheduler.capacity.DeviceRequirement;
+import io.surestate.scheduler.capacity.NodeRow;
+import io.surestate.scheduler.capacity.Shape;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.surestate.scheduler.gang;
 
-import io.surestate.scheduler.pool.DeviceRequirement;
-import io.surestate.scheduler.pool.Extent;
-import io.surestate.scheduler.pool.NodeRow;
-import io.surestate.scheduler.pool.NodeSet;
-import io.surestate.scheduler.pool.Pool;
-import io.surestate.scheduler.pool.Shape;
+import io.surestate.scheduler.capacity.ClusterCapacity;
+import io.surestate.scheduler.capacity.DeviceRequirement;
+import io.surestate.scheduler.capacity.Extent;
+import io.surestate.scheduler.capacity.NodeRow;
+import io.surestate.scheduler.capacity.NodeSet;
+import io.surestate.scheduler.capacity.Shape;
 
 /**
  * An upper bound on how many tasks of one shape fit on each node at the time of creation. Fragmentation may make it
@@ -16,10 +16,10 @@ public final class TaskCapacity {
 
     private final int[] byNode;
 
-    TaskCapacity(Pool pool, Shape shape, NodeSet capacity) {
-        byNode = new int[pool.size()];
-        for (int i = 0; i < capacity.size(); i++) {
-            byNode[capacity.get(i)] = on(pool.node(capacity.get(i)), shape);
+    TaskCapacity(ClusterCapacity capacity, Shape shape, NodeSet nodes) {
+        byNode = new int[capacity.size()];
+        for (int i = 0; i < nodes.size(); i++) {
+            byNode[nodes.get(i)] = on(capacity.node(nodes.get(i)), shape);
         }
     }
 
@@ -28,20 +28,20 @@ public final class TaskCapacity {
         if (!row.fitsBesideDevices(shape)) {
             return 0;
         }
-        long capacity = Math.min(shape.extent() == Extent.REQUEST ? UNLIMITED : 1, row.timesNamed(shape));
+        long tasks = Math.min(shape.extent() == Extent.REQUEST ? UNLIMITED : 1, row.timesNamed(shape));
         if (shape.cpuMilli() > 0) {
-            capacity = Math.min(capacity, row.cpuFreeMilli() / shape.cpuMilli());
+            tasks = Math.min(tasks, row.cpuFreeMilli() / shape.cpuMilli());
         }
         if (shape.memoryBytes() > 0) {
-            capacity = Math.min(capacity, row.memoryFreeBytes() / shape.memoryBytes());
+            tasks = Math.min(tasks, row.memoryFreeBytes() / shape.memoryBytes());
         }
         for (DeviceRequirement request : shape.devices()) {
-            capacity = Math.min(capacity, pieces(row, request) / request.count());
+            tasks = Math.min(tasks, pieces(row, request) / request.count());
         }
         if (shape.devices().size() > 1) {
-            capacity = Math.min(capacity, new SharedDevices(row, shape.devices()).tasksThatFit());
+            tasks = Math.min(tasks, new SharedDevices(row, shape.devices()).tasksThatFit());
         }
-        return (int) capacity;
+        return (int) tasks;
     }
 
     /** Of such devices, how many shares of the asked size are free. */

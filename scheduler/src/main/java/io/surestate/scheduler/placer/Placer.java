@@ -1,41 +1,43 @@
 package io.surestate.scheduler.placer;
 
+import io.surestate.scheduler.capacity.ClusterCapacity;
+import io.surestate.scheduler.capacity.DomainAccount;
+import io.surestate.scheduler.capacity.NodeRow;
+import io.surestate.scheduler.capacity.NodeSet;
+import io.surestate.scheduler.capacity.ResourceSelector;
+import io.surestate.scheduler.capacity.Shape;
 import io.surestate.scheduler.policy.Policy;
-import io.surestate.scheduler.pool.DomainAccount;
-import io.surestate.scheduler.pool.NodeRow;
-import io.surestate.scheduler.pool.NodeSet;
-import io.surestate.scheduler.pool.Pool;
-import io.surestate.scheduler.pool.ResourceSelector;
-import io.surestate.scheduler.pool.Shape;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Finds the best placement of a shape under a policy. Scores are cached by shape and kept current from the pool's
- * changes, so it is kept across scheduling passes together with its pool; one thread, the pool's.
+ * Finds the best placement of a shape under a policy. Scores are cached by shape and kept current from the capacity's
+ * changes, so it is kept across scheduling passes together with its capacity; one thread, the capacity's.
  *
  * <p>{@link #best} looks and changes nothing; {@link #placeUpTo} takes. A gang search places group after group within a
  * {@link NodeSet}, and gives all back by {@link #undo} if a later group does not fit.
  */
 public final class Placer {
-    private final Pool pool;
+    private final ClusterCapacity capacity;
     private final Policy policy;
     private final Scorer scorer;
     private final Rankings rankings;
 
-    /** Over one pool; several placers, one for each policy, may share it. */
-    public Placer(Pool pool, Policy policy) {
-        this.pool = pool;
+    /** Over one cluster; several placers, one for each policy, may share it. */
+    public Placer(ClusterCapacity capacity, Policy policy) {
+        this.capacity = capacity;
         this.policy = policy;
         this.scorer = new Scorer(policy);
-        this.rankings = new Rankings(pool, policy, scorer);
+        this.rankings = new Rankings(capacity, policy, scorer);
     }
 
     /** The best placement among all nodes, or empty if the shape fits nowhere now. */
     public Optional<ScoredPlacement> best(Shape shape) {
-        return policy.cacheable() ? at(shape, rankings.of(shape).best()) : scan(shape, NodeSet.range(0, pool.size()));
+        return policy.cacheable()
+                ? at(shape, rankings.of(shape).best())
+                : scan(shape, NodeSet.range(0, capacity.size()));
     }
 
     /** The best placement among those nodes, or empty if the shape fits on none of them now. */
@@ -53,7 +55,7 @@ public final class Placer {
         int penalty = Integer.MAX_VALUE;
         Optional<ScoredPlacement> best = Optional.empty();
         for (int i = 0; i < within.size(); i++) {
-            NodeRow row = pool.node(within.get(i));
+            NodeRow row = capacity.node(within.get(i));
             double score = scorer.score(shape, row);
             int its = row.penalty(shape);
             boolean calmer = its < penalty && score != Scorer.UNFIT;
@@ -70,7 +72,7 @@ public final class Placer {
 
     /** The best placement on that node, or empty if the shape does not fit there now. */
     public Optional<ScoredPlacement> on(Shape shape, int node) {
-        NodeRow row = pool.node(node);
+        NodeRow row = capacity.node(node);
         double score = scorer.score(shape, row);
         return score == Scorer.UNFIT
                 ? Optional.empty()
@@ -79,14 +81,14 @@ public final class Placer {
 
     /** Takes the best placements for up to {@code count} tasks of one shape, one at a time. */
     public List<ScoredPlacement> placeUpTo(Shape shape, int count) {
-        return pool.domains().limits(shape)
-                ? takeWithinDomains(shape, count, NodeSet.range(0, pool.size()))
+        return capacity.domains().limits(shape)
+                ? takeWithinDomains(shape, count, NodeSet.range(0, capacity.size()))
                 : take(count, () -> best(shape));
     }
 
     /** As the other, among those nodes. */
     public List<ScoredPlacement> placeUpTo(Shape shape, int count, NodeSet within) {
-        return pool.domains().limits(shape)
+        return capacity.domains().limits(shape)
                 ? takeWithinDomains(shape, count, within)
                 : take(count, () -> best(shape, within));
     }
@@ -94,7 +96,7 @@ public final class Placer {
     /** When a shared amount runs short, the nodes for which it does not suffice are left out. */
     private List<ScoredPlacement> takeWithinDomains(Shape shape, int count, NodeSet within) {
         List<ScoredPlacement> placements = new ArrayList<>();
-        DomainAccount domains = pool.domains();
+        DomainAccount domains = capacity.domains();
         NodeSet open = within;
         while (placements.size() < count) {
             Optional<ScoredPlacement> next = best(shape, open).map(found -> charged(shape, found));
@@ -103,11 +105,11 @@ public final class Placer {
             }
             Optional<String> lacking = domains.lacking(next.get().fit());
             if (lacking.isEmpty()) {
-                pool.take(next.get().node(), next.get().fit());
+                capacity.take(next.get().node(), next.get().fit());
                 placements.add(next.get());
             } else {
                 open = open.filter(node -> node != next.get().node()
-                        && (!domains.concerns(lacking.get(), pool.node(node))
+                        && (!domains.concerns(lacking.get(), capacity.node(node))
                                 || on(shape, node)
                                         .filter(found -> domains.lacking(
                                                         charged(shape, found).fit())
@@ -120,24 +122,26 @@ public final class Placer {
 
     private ScoredPlacement charged(Shape shape, ScoredPlacement found) {
         return new ScoredPlacement(
-                found.node(), pool.domains().charged(pool.node(found.node()), shape, found.fit()), found.score());
+                found.node(),
+                capacity.domains().charged(capacity.node(found.node()), shape, found.fit()),
+                found.score());
     }
 
     private List<ScoredPlacement> take(int count, Supplier<Optional<ScoredPlacement>> best) {
         List<ScoredPlacement> placements = new ArrayList<>();
         Optional<ScoredPlacement> next = count > 0 ? best.get() : Optional.empty();
         while (next.isPresent()) {
-            pool.take(next.get().node(), next.get().fit());
+            capacity.take(next.get().node(), next.get().fit());
             placements.add(next.get());
             next = placements.size() < count ? best.get() : Optional.empty();
         }
         return placements;
     }
 
-    /** Returns taken placements to the pool, in reverse order. */
+    /** Returns taken placements to the capacity, in reverse order. */
     public void undo(List<ScoredPlacement> placements) {
         for (int i = placements.size() - 1; i >= 0; i--) {
-            pool.release(placements.get(i).node(), placements.get(i).fit());
+            capacity.release(placements.get(i).node(), placements.get(i).fit());
         }
     }
 }

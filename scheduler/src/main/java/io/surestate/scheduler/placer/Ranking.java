@@ -1,16 +1,16 @@
 package io.surestate.scheduler.placer;
 
-import io.surestate.scheduler.pool.NodeRow;
-import io.surestate.scheduler.pool.NodeSet;
-import io.surestate.scheduler.pool.Pool;
-import io.surestate.scheduler.pool.Shape;
+import io.surestate.scheduler.capacity.ClusterCapacity;
+import io.surestate.scheduler.capacity.NodeRow;
+import io.surestate.scheduler.capacity.NodeSet;
+import io.surestate.scheduler.capacity.Shape;
 
 /**
- * One shape's scores of all nodes of a pool, brought up to date from the pool's changes when asked: a decision costs what changed since the
+ * One shape's scores of all nodes of a cluster, brought up to date from the capacity's changes when asked: a decision costs what changed since the
  * last one for this shape, not the number of nodes. Not thread-safe.
  */
 final class Ranking {
-    private final Pool pool;
+    private final ClusterCapacity capacity;
     private final Scorer scorer;
     private final Shape shape;
     private final long structure;
@@ -19,17 +19,17 @@ final class Ranking {
     private long seen;
 
     /** Scores every node once; nodes of equal state share the work. */
-    Ranking(Pool pool, Scorer scorer, Shape shape, long generation) {
-        this.pool = pool;
+    Ranking(ClusterCapacity capacity, Scorer scorer, Shape shape, long generation) {
+        this.capacity = capacity;
         this.scorer = scorer;
         this.shape = shape;
-        this.structure = pool.structure();
+        this.structure = capacity.structure();
         this.generation = generation;
-        this.seen = pool.changed();
-        double[] scores = new double[pool.size()];
-        StateScores known = new StateScores(pool);
+        this.seen = capacity.changed();
+        double[] scores = new double[capacity.size()];
+        StateScores known = new StateScores(capacity);
         for (int node = 0; node < scores.length; node++) {
-            NodeRow row = pool.node(node);
+            NodeRow row = capacity.node(node);
             if (row.fitsBesideDevices(shape)) {
                 int twin = known.twin(node);
                 scores[node] = twin < 0 ? scorer.score(shape, row) : scores[twin];
@@ -37,12 +37,12 @@ final class Ranking {
                 scores[node] = Scorer.UNFIT;
             }
         }
-        this.tournament = new Tournament(scores, node -> pool.node(node).penalty(shape));
+        this.tournament = new Tournament(scores, node -> capacity.node(node).penalty(shape));
     }
 
     /** Whether indices and the policy's generation are those it was made for. */
     boolean current(long policyGeneration) {
-        return structure == pool.structure() && generation == policyGeneration;
+        return structure == capacity.structure() && generation == policyGeneration;
     }
 
     /** The best node, or -1. */
@@ -68,17 +68,17 @@ final class Ranking {
     }
 
     private void refresh() {
-        long changed = pool.changed();
-        if (pool.remembers(seen)) {
+        long changed = capacity.changed();
+        if (capacity.remembers(seen)) {
             for (long change = seen; change < changed; change++) {
-                int node = pool.changedNode(change);
+                int node = capacity.changedNode(change);
                 if (node >= 0) {
                     rescore(node);
                 }
             }
         } else {
-            for (int node = 0; node < pool.size(); node++) {
-                if (pool.version(node) > seen) {
+            for (int node = 0; node < capacity.size(); node++) {
+                if (capacity.version(node) > seen) {
                     rescore(node);
                 }
             }
@@ -87,6 +87,6 @@ final class Ranking {
     }
 
     private void rescore(int node) {
-        tournament.set(node, scorer.score(shape, pool.node(node)));
+        tournament.set(node, scorer.score(shape, capacity.node(node)));
     }
 }

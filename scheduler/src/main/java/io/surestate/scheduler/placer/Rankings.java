@@ -1,8 +1,8 @@
 package io.surestate.scheduler.placer;
 
+import io.surestate.scheduler.capacity.ClusterCapacity;
+import io.surestate.scheduler.capacity.Shape;
 import io.surestate.scheduler.policy.Policy;
-import io.surestate.scheduler.pool.Pool;
-import io.surestate.scheduler.pool.Shape;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -15,13 +15,13 @@ final class Rankings {
     private static final int SHAPES_MIN = 16;
     private static final int SHAPES_MAX = 1_024;
 
-    private final Pool pool;
+    private final ClusterCapacity capacity;
     private final Policy policy;
     private final Scorer scorer;
     private final Map<Shape, Ranking> byShape = new LinkedHashMap<>(16, 0.75f, true);
 
-    Rankings(Pool pool, Policy policy, Scorer scorer) {
-        this.pool = pool;
+    Rankings(ClusterCapacity capacity, Policy policy, Scorer scorer) {
+        this.capacity = capacity;
         this.policy = policy;
         this.scorer = scorer;
     }
@@ -32,9 +32,9 @@ final class Rankings {
         if (known != null && known.current(policy.generation())) {
             return known;
         }
-        Ranking made = new Ranking(pool, scorer, shape, policy.generation());
+        Ranking made = new Ranking(capacity, scorer, shape, policy.generation());
         byShape.put(shape, made);
-        int shapesMax = Math.max(SHAPES_MIN, Math.min(SHAPES_MAX, SCORES_MAX / Math.max(1, pool.size())));
+        int shapesMax = Math.max(SHAPES_MIN, Math.min(SHAPES_MAX, SCORES_MAX / Math.max(1, capacity.size())));
         Iterator<Shape> eldest = byShape.keySet().iterator();
         while (byShape.size() > shapesMax) {
             eldest.next();

@@ -1,10 +1,10 @@
 package io.surestate.scheduler.placer;
 
+import io.surestate.scheduler.capacity.DeviceChoice;
+import io.surestate.scheduler.capacity.DeviceChoices;
+import io.surestate.scheduler.capacity.NodeRow;
+import io.surestate.scheduler.capacity.Shape;
 import io.surestate.scheduler.policy.Policy;
-import io.surestate.scheduler.pool.DeviceChoice;
-import io.surestate.scheduler.pool.DeviceChoices;
-import io.surestate.scheduler.pool.NodeRow;
-import io.surestate.scheduler.pool.Shape;
 
 /** The best choice of devices for a shape on one node under a policy. Reused between calls; one thread. */
 final class Scorer {

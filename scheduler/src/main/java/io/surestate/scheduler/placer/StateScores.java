@@ -1,7 +1,7 @@
 package io.surestate.scheduler.placer;
 
-import io.surestate.scheduler.pool.NodeRow;
-import io.surestate.scheduler.pool.Pool;
+import io.surestate.scheduler.capacity.ClusterCapacity;
+import io.surestate.scheduler.capacity.NodeRow;
 import java.util.Arrays;
 
 /**
@@ -11,21 +11,21 @@ import java.util.Arrays;
 final class StateScores {
     private static final int EMPTY = -1;
 
-    private final Pool pool;
+    private final ClusterCapacity capacity;
     private final int[] slots;
 
-    StateScores(Pool pool) {
-        this.pool = pool;
-        this.slots = new int[Integer.highestOneBit(Math.max(1, pool.size())) * 4];
+    StateScores(ClusterCapacity capacity) {
+        this.capacity = capacity;
+        this.slots = new int[Integer.highestOneBit(Math.max(1, capacity.size())) * 4];
         Arrays.fill(slots, EMPTY);
     }
 
     /** An earlier node of the same state, or -1, in which case this one is remembered. */
     int twin(int node) {
-        NodeRow row = pool.node(node);
+        NodeRow row = capacity.node(node);
         int slot = (int) row.stateHash() & (slots.length - 1);
         while (slots[slot] != EMPTY) {
-            if (pool.node(slots[slot]).sameState(row)) {
+            if (capacity.node(slots[slot]).sameState(row)) {
                 return slots[slot];
             }
             slot = (slot + 1) & (slots.length - 1);

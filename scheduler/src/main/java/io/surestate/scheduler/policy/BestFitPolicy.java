@@ -1,8 +1,8 @@
 package io.surestate.scheduler.policy;
 
-import io.surestate.scheduler.pool.DeviceChoice;
-import io.surestate.scheduler.pool.NodeRow;
-import io.surestate.scheduler.pool.Shape;
+import io.surestate.scheduler.capacity.DeviceChoice;
+import io.surestate.scheduler.capacity.NodeRow;
+import io.surestate.scheduler.capacity.Shape;
 
 /**
  * Best fit: prefers the node with the least CPU and devices left, each measured against the largest node of the

@@ -1,9 +1,9 @@
 package io.surestate.scheduler.policy;
 
-import io.surestate.scheduler.pool.Demand;
-import io.surestate.scheduler.pool.DeviceChoice;
-import io.surestate.scheduler.pool.NodeRow;
-import io.surestate.scheduler.pool.Shape;
+import io.surestate.scheduler.capacity.Demand;
+import io.surestate.scheduler.capacity.DeviceChoice;
+import io.surestate.scheduler.capacity.NodeRow;
+import io.surestate.scheduler.capacity.Shape;
 
 /** Tasks of one device-count class together: nodes that hold only this class, then those that hold it too, idle ones, others last. */
 public final class ClusteringPolicy implements Policy {

@@ -1,8 +1,8 @@
 package io.surestate.scheduler.policy;
 
-import io.surestate.scheduler.pool.DeviceChoice;
-import io.surestate.scheduler.pool.NodeRow;
-import io.surestate.scheduler.pool.Shape;
+import io.surestate.scheduler.capacity.DeviceChoice;
+import io.surestate.scheduler.capacity.NodeRow;
+import io.surestate.scheduler.capacity.Shape;
 
 /** The node whose free amounts and the task's request have the smallest dot product: little of what is asked is left there. */
 public final class DotProductPolicy implements Policy {

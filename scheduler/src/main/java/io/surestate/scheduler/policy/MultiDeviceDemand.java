@@ -1,7 +1,7 @@
 package io.surestate.scheduler.policy;
 
-import io.surestate.scheduler.pool.DeviceRequirement;
-import io.surestate.scheduler.pool.Shape;
+import io.surestate.scheduler.capacity.DeviceRequirement;
+import io.surestate.scheduler.capacity.Shape;
 import java.util.Arrays;
 import java.util.List;
 

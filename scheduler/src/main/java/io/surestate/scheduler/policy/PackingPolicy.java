@@ -1,9 +1,9 @@
 package io.surestate.scheduler.policy;
 
-import io.surestate.scheduler.pool.DeviceChoice;
-import io.surestate.scheduler.pool.DeviceRequirement;
-import io.surestate.scheduler.pool.NodeRow;
-import io.surestate.scheduler.pool.Shape;
+import io.surestate.scheduler.capacity.DeviceChoice;
+import io.surestate.scheduler.capacity.DeviceRequirement;
+import io.surestate.scheduler.capacity.NodeRow;
+import io.surestate.scheduler.capacity.Shape;
 
 /** A device in use first, then a free device on a node in use, and an idle node last. */
 public final class PackingPolicy implements Policy {

@@ -10,12 +10,12 @@ public final class Policies {
     private final SortedMap<String, PolicyFactory> byName = new TreeMap<>();
 
     public Policies() {
-        byName.put("random", (pool, random) -> new RandomPolicy(random));
-        byName.put("bestfit", (pool, random) -> new BestFitPolicy());
-        byName.put("dotprod", (pool, random) -> new DotProductPolicy());
-        byName.put("gpu-packing", (pool, random) -> new PackingPolicy());
-        byName.put("gpu-clustering", (pool, random) -> new ClusteringPolicy());
-        byName.put("fgd", (pool, random) -> new FragmentationPolicy());
+        byName.put("random", (capacity, random) -> new RandomPolicy(random));
+        byName.put("bestfit", (capacity, random) -> new BestFitPolicy());
+        byName.put("dotprod", (capacity, random) -> new DotProductPolicy());
+        byName.put("gpu-packing", (capacity, random) -> new PackingPolicy());
+        byName.put("gpu-clustering", (capacity, random) -> new ClusteringPolicy());
+        byName.put("fgd", (capacity, random) -> new FragmentationPolicy());
         byName.put("surestate", SurestatePolicy::new);
     }
 

@@ -1,8 +1,8 @@
 package io.surestate.scheduler.policy;
 
-import io.surestate.scheduler.pool.DeviceChoice;
-import io.surestate.scheduler.pool.NodeRow;
-import io.surestate.scheduler.pool.Shape;
+import io.surestate.scheduler.capacity.DeviceChoice;
+import io.surestate.scheduler.capacity.NodeRow;
+import io.surestate.scheduler.capacity.Shape;
 
 /**
  * The score of putting a task on a node with a given choice of devices: the highest wins, equal ones go to the lowest node name, then to

@@ -1,16 +1,16 @@
 package io.surestate.scheduler.policy;
 
-import io.surestate.scheduler.pool.Pool;
+import io.surestate.scheduler.capacity.ClusterCapacity;
 import java.util.random.RandomGenerator;
 
-/** Makes a fresh policy, which has learned nothing, for one pool. */
+/** Makes a fresh policy, which has learned nothing, for one cluster. */
 @FunctionalInterface
 public interface PolicyFactory {
     /**
      * Makes one.
      *
-     * @param pool what the policy will place on; it reads capacities from it and changes nothing
+     * @param capacity what the policy will place on; the policy only reads it
      * @param random for policies that draw
      */
-    Policy create(Pool pool, RandomGenerator random);
+    Policy create(ClusterCapacity capacity, RandomGenerator random);
 }

@@ -1,8 +1,8 @@
 package io.surestate.scheduler.policy;
 
-import io.surestate.scheduler.pool.DeviceChoice;
-import io.surestate.scheduler.pool.NodeRow;
-import io.surestate.scheduler.pool.Shape;
+import io.surestate.scheduler.capacity.DeviceChoice;
+import io.surestate.scheduler.capacity.NodeRow;
+import io.surestate.scheduler.capacity.Shape;
 import java.util.random.RandomGenerator;
 
 /** Any node on which the task fits, each with the same chance. */

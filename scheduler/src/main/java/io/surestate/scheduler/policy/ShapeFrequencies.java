@@ -1,6 +1,6 @@
 package io.surestate.scheduler.policy;
 
-import io.surestate.scheduler.pool.Shape;
+import io.surestate.scheduler.capacity.Shape;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

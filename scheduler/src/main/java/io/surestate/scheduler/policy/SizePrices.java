@@ -7,7 +7,7 @@ import java.util.random.RandomGenerator;
 /**
  * Prices of device shares, in thousandths of a device, by what they cost where all demand is covered by few devices.
  * One program's prices jump with small changes of demand, so they are averaged over several with perturbed demand; and
- * mixed with the plain size, which is what counts once the pool is full and gaps are only filled. Immutable once made.
+ * mixed with the plain size, which is what counts once the cluster is full and gaps are only filled. Immutable once made.
  */
 final class SizePrices {
     private static final int WHOLE_MILLI = 1000;

@@ -1,12 +1,12 @@
 package io.surestate.scheduler.policy;
 
-import static io.surestate.scheduler.pool.DeviceRequirement.WHOLE_MILLI;
+import static io.surestate.scheduler.capacity.DeviceRequirement.WHOLE_MILLI;
 
 import io.surestate.api.v1.DeviceKind;
-import io.surestate.scheduler.pool.DeviceChoice;
-import io.surestate.scheduler.pool.NodeRow;
-import io.surestate.scheduler.pool.Pool;
-import io.surestate.scheduler.pool.Shape;
+import io.surestate.scheduler.capacity.ClusterCapacity;
+import io.surestate.scheduler.capacity.DeviceChoice;
+import io.surestate.scheduler.capacity.NodeRow;
+import io.surestate.scheduler.capacity.Shape;
 import java.util.List;
 
 /**
@@ -32,10 +32,14 @@ final class StrandingCost {
      * Learns from the arrivals that ask for no other kind of device.
      *
      * @param parts arrivals, most frequent first
-     * @param pool capacities are read from it now
+     * @param capacity is read now
      */
     StrandingCost(
-            DeviceKind kind, List<ShapeFrequencies.Part> parts, SizePrices prices, DeviceValueTable values, Pool pool) {
+            DeviceKind kind,
+            List<ShapeFrequencies.Part> parts,
+            SizePrices prices,
+            DeviceValueTable values,
+            ClusterCapacity capacity) {
         this.kind = kind;
         this.values = values;
         List<ShapeFrequencies.Part> ofKind = parts.stream()
@@ -45,7 +49,7 @@ final class StrandingCost {
         stranding = table(
                 kind,
                 ofKind.stream().limit(TASKS_MAX).map(part -> task(part, prices)).toList(),
-                pool);
+                capacity);
     }
 
     private static StrandingTable.Task task(ShapeFrequencies.Part part, SizePrices prices) {
@@ -56,13 +60,13 @@ final class StrandingCost {
     }
 
     /** Sized for the largest node with such devices. All CPU of those nodes counts as much as all their devices. */
-    private static StrandingTable table(DeviceKind kind, List<StrandingTable.Task> tasks, Pool pool) {
+    private static StrandingTable table(DeviceKind kind, List<StrandingTable.Task> tasks, ClusterCapacity capacity) {
         long cpu = 0;
         long devices = 0;
         long cpuMax = 0;
         long devicesMax = 0;
-        for (int node = 0; node < pool.size(); node++) {
-            NodeRow row = pool.node(node);
+        for (int node = 0; node < capacity.size(); node++) {
+            NodeRow row = capacity.node(node);
             long milli = 0;
             for (int position = 0; position < row.deviceCount(); position++) {
                 milli += row.deviceClass(position).kind() == kind ? WHOLE_MILLI : 0;

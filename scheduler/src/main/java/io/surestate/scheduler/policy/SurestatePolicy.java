@@ -1,12 +1,12 @@
 package io.surestate.scheduler.policy;
 
 import io.surestate.api.v1.DeviceKind;
-import io.surestate.scheduler.pool.DeviceChoice;
-import io.surestate.scheduler.pool.DeviceClass;
-import io.surestate.scheduler.pool.DeviceRequirement;
-import io.surestate.scheduler.pool.NodeRow;
-import io.surestate.scheduler.pool.Pool;
-import io.surestate.scheduler.pool.Shape;
+import io.surestate.scheduler.capacity.ClusterCapacity;
+import io.surestate.scheduler.capacity.DeviceChoice;
+import io.surestate.scheduler.capacity.DeviceClass;
+import io.surestate.scheduler.capacity.DeviceRequirement;
+import io.surestate.scheduler.capacity.NodeRow;
+import io.surestate.scheduler.capacity.Shape;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -43,7 +43,7 @@ public final class SurestatePolicy implements Policy {
     /** Task types considered, most frequent first. */
     private static final int FREQUENT_TASKS_MAX = 256;
 
-    private final Pool pool;
+    private final ClusterCapacity capacity;
     private final RandomGenerator random;
     private final ShapeFrequencies seen = new ShapeFrequencies();
     private SortedMap<String, Double> modelLoad = new TreeMap<>();
@@ -56,11 +56,11 @@ public final class SurestatePolicy implements Policy {
     /**
      * Has learned nothing yet.
      *
-     * @param pool capacities are read from it
+     * @param capacity is only read
      * @param random perturbs demands; the same generator, the same decisions
      */
-    public SurestatePolicy(Pool pool, RandomGenerator random) {
-        this.pool = pool;
+    public SurestatePolicy(ClusterCapacity capacity, RandomGenerator random) {
+        this.capacity = capacity;
         this.random = random;
     }
 
@@ -94,7 +94,7 @@ public final class SurestatePolicy implements Policy {
                     SizePrices prices = prices(kind, parts);
                     DeviceValueTable values = worth(kind, parts, prices);
                     worths.put(kind, values);
-                    strandingCosts.add(new StrandingCost(kind, parts, prices, values, pool));
+                    strandingCosts.add(new StrandingCost(kind, parts, prices, values, capacity));
                 }
             }
         }
@@ -151,17 +151,18 @@ public final class SurestatePolicy implements Policy {
         return 1 - Math.exp(-ratio * ratio);
     }
 
-    /** Of each model: devices asked for by tasks that name it, per device that exists, if all that is asked filled the pool just so. */
+    /** Of each model: devices asked for by tasks that name it, per device that exists, if all that is asked filled the cluster just so. */
     private SortedMap<String, Double> modelLoad(List<ShapeFrequencies.Part> parts) {
-        SortedMap<String, Double> capacity = new TreeMap<>();
-        for (int node = 0; node < pool.size(); node++) {
-            NodeRow row = pool.node(node);
+        SortedMap<String, Double> devicesByModel = new TreeMap<>();
+        for (int node = 0; node < capacity.size(); node++) {
+            NodeRow row = capacity.node(node);
             for (int position = 0; position < row.deviceCount(); position++) {
-                capacity.merge(row.deviceClass(position).model(), 1.0, Double::sum);
+                devicesByModel.merge(row.deviceClass(position).model(), 1.0, Double::sum);
             }
         }
-        double devices =
-                capacity.values().stream().mapToDouble(Double::doubleValue).sum();
+        double devices = devicesByModel.values().stream()
+                .mapToDouble(Double::doubleValue)
+                .sum();
         double requested = 0;
         SortedMap<String, Double> load = new TreeMap<>();
         for (ShapeFrequencies.Part part : parts) {
@@ -178,7 +179,7 @@ public final class SurestatePolicy implements Policy {
             }
         }
         double scale = requested == 0 ? 0 : devices / requested * seen.total() / (seen.total() + UNCONSTRAINED_PRIOR);
-        load.replaceAll((model, milli) -> milli * scale / capacity.getOrDefault(model, 1.0));
+        load.replaceAll((model, milli) -> milli * scale / devicesByModel.getOrDefault(model, 1.0));
         return load;
     }
 

@@ -12,9 +12,9 @@ import io.surestate.api.v1.TaskRef;
 import io.surestate.api.v1.TaskState;
 import io.surestate.log.v1.AdjustPower;
 import io.surestate.log.v1.CapChange;
+import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView;
-import io.surestate.scheduler.PoolScheduler;
 import io.surestate.scheduler.view.DomainViews;
 import io.surestate.scheduler.view.NodeSignals;
 import io.surestate.scheduler.view.PlacementViews;
@@ -50,7 +50,7 @@ public final class PowerPlanner {
         OptionalLong enforcedCap(String node, String allocationId);
     }
 
-    private final PoolScheduler probe = PoolScheduler.probing();
+    private final DefaultScheduler probe = DefaultScheduler.probing();
 
     /** By budget: when each level was last the highest that fitted. */
     private final Map<String, NavigableMap<Integer, Long>> levels = new TreeMap<>();

@@ -3,7 +3,7 @@ package io.surestate.scheduler.queue;
 import java.util.Optional;
 
 /**
- * The resources that a queue schedules on: a processor count ({@link ProcessorPool}) or a cluster with topology. Not
+ * The resources that a queue schedules on: a processor count ({@link ProcessorCapacity}) or a cluster with topology. Not
  * thread-safe.
  */
 public interface Capacity {

@@ -8,7 +8,7 @@ import io.surestate.api.v1.Node;
 import io.surestate.api.v1.Placement;
 import io.surestate.api.v1.PowerBudget;
 import io.surestate.api.v1.Resources;
-import io.surestate.scheduler.pool.DomainOffers;
+import io.surestate.scheduler.capacity.DomainOffers;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.DomainAmount;
 import io.surestate.statemachine.state.DomainTable;

@@ -7,7 +7,7 @@ import io.surestate.api.v1.PoolPhase;
 import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.PlacementView.NodeOffer;
 import io.surestate.scheduler.PlacementView.Reserved;
-import io.surestate.scheduler.pool.ClusterConsumables;
+import io.surestate.scheduler.capacity.ClusterConsumables;
 import io.surestate.statemachine.state.Amounts;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;

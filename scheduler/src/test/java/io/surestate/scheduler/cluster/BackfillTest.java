@@ -12,7 +12,7 @@ import io.surestate.log.v1.CancelJob;
 import io.surestate.log.v1.Envelope;
 import io.surestate.scheduler.queue.Backfill;
 import io.surestate.scheduler.queue.JobQueue;
-import io.surestate.scheduler.queue.ProcessorPool;
+import io.surestate.scheduler.queue.ProcessorCapacity;
 import io.surestate.scheduler.queue.QueueOrder;
 import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.view.NodeSignals;
@@ -191,13 +191,13 @@ class BackfillTest {
 
     /** On nodes of one device each, placement adds nothing to counting. */
     @Property(tries = 25, seed = "20261226")
-    void startsEachJobWhenTheSimulatorsProcessorPoolDoes(@ForAll long seed) {
+    void startsEachJobWhenTheSimulatorsProcessorCapacityDoes(@ForAll long seed) {
         Random random = new Random(seed);
         TestCluster live = new TestCluster().nodes(8, "h", 1);
         JobQueue simulated = new JobQueue(QueueOrder.AREA_LEARNED, Backfill.EASY);
         live.starvationLimit(10 * MINUTE);
         simulated.setStarvationLimit(10 * MINUTE);
-        ProcessorPool pool = new ProcessorPool(8, false);
+        ProcessorCapacity capacity = new ProcessorCapacity(8, false);
         Map<Long, Long> runTimes = new HashMap<>();
         Map<QueuedJob, Long> ends = new LinkedHashMap<>();
         for (long minute = 0; minute < 40; minute++) {
@@ -206,7 +206,7 @@ class BackfillTest {
                     .filter(job -> ends.get(job) == now)
                     .sorted(Comparator.comparingLong(QueuedJob::id))
                     .toList()) {
-                pool.release(job.id());
+                capacity.release(job.id());
                 simulated.ended(job, runTimes.get(job.id()));
                 live.cluster.finish(live.live("j" + job.id()).getUid());
             }
@@ -217,9 +217,9 @@ class BackfillTest {
             simulated.add(QueuedJob.requesting(minute, 1, now, limit, size));
             live.cluster.submit(job("t", "j" + minute, size, 1, limit).build());
             live.settle();
-            for (List<QueuedJob> started = simulated.pass(now, pool);
+            for (List<QueuedJob> started = simulated.pass(now, capacity);
                     !started.isEmpty();
-                    started = simulated.pass(now, pool)) {
+                    started = simulated.pass(now, capacity)) {
                 started.forEach(job -> ends.put(job, now + runTimes.get(job.id())));
             }
             assertThat(live.runningNames())

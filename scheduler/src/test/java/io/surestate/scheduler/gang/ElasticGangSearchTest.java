@@ -4,7 +4,7 @@ import static io.surestate.scheduler.gang.Site.WHOLE_NODE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.v1.Topology;
-import io.surestate.scheduler.pool.NodeSet;
+import io.surestate.scheduler.capacity.NodeSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -33,7 +33,7 @@ class ElasticGangSearchTest {
         ((GangResult.Placed) result)
                 .tasks()
                 .forEach(task -> nodes.put(
-                        task.index(), site.pool.node(task.place().node()).name()));
+                        task.index(), site.capacity.node(task.place().node()).name()));
         return nodes;
     }
 
@@ -41,10 +41,10 @@ class ElasticGangSearchTest {
         NodeSet nodes =
                 NodeSet.of(joined.values().stream().mapToInt(Integer::intValue).toArray());
         GrowthRequest ask = new GrowthRequest("w", WHOLE_NODE, open, new TreeMap<>(joined), nodes, topology, ANYWHERE);
-        return new GrowthSearch(site.pool, site.placer, site.fabric)
-                .place(ask, NodeSet.range(0, site.pool.size())).stream()
+        return new GrowthSearch(site.capacity, site.placer, site.fabric)
+                .place(ask, NodeSet.range(0, site.capacity.size())).stream()
                         .map(task -> task.index() + "@"
-                                + site.pool.node(task.place().node()).name())
+                                + site.capacity.node(task.place().node()).name())
                         .toList();
     }
 

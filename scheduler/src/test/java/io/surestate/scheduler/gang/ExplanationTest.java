@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.Topology;
-import io.surestate.scheduler.pool.DeviceRequirement;
-import io.surestate.scheduler.pool.ExtendedRequirements;
-import io.surestate.scheduler.pool.Shape;
+import io.surestate.scheduler.capacity.DeviceRequirement;
+import io.surestate.scheduler.capacity.ExtendedRequirements;
+import io.surestate.scheduler.capacity.Shape;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.Domain;
+import io.surestate.scheduler.capacity.ClusterCapacity;
+import io.surestate.scheduler.capacity.DeviceRequirement;
+import io.surestate.scheduler.capacity.NodeRow;
+import io.surestate.scheduler.capacity.NodeRowBuilder;
+import io.surestate.scheduler.capacity.Shape;
 import io.surestate.scheduler.fabric.Fabric;
 import io.surestate.scheduler.placer.Placer;
 import io.surestate.scheduler.policy.Policies;
-import io.surestate.scheduler.pool.DeviceRequirement;
-import io.surestate.scheduler.pool.NodeRow;
-import io.surestate.scheduler.pool.NodeRowBuilder;
-import io.surestate.scheduler.pool.Pool;
-import io.surestate.scheduler.pool.Shape;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -34,19 +34,19 @@ final class Site {
         }
     }
 
-    final Pool pool = new Pool(rows);
+    final ClusterCapacity capacity = new ClusterCapacity(rows);
     final Fabric fabric = Fabric.of(paths);
-    final Placer placer =
-            new Placer(pool, new Policies().named("bestfit").orElseThrow().create(pool, new SplittableRandom(1)));
+    final Placer placer = new Placer(
+            capacity, new Policies().named("bestfit").orElseThrow().create(capacity, new SplittableRandom(1)));
 
     GangResult place(GangRequest gang) {
-        return new GangSearch(pool, placer, fabric).place(gang);
+        return new GangSearch(capacity, placer, fabric).place(gang);
     }
 
     /** Occupies whole nodes. */
     void fill(int... nodes) {
         for (int node : nodes) {
-            pool.take(node, placer.on(WHOLE_NODE, node).orElseThrow().fit());
+            capacity.take(node, placer.on(WHOLE_NODE, node).orElseThrow().fit());
         }
     }
 
@@ -54,7 +54,7 @@ final class Site {
         assertThat(result).isInstanceOf(GangResult.Placed.class);
         return ((GangResult.Placed) result)
                 .tasks().stream()
-                        .map(task -> pool.node(task.place().node()).name())
+                        .map(task -> capacity.node(task.place().node()).name())
                         .toList();
     }
 

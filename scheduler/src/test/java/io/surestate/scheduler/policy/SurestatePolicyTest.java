@@ -3,12 +3,12 @@ package io.surestate.scheduler.policy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.v1.DeviceKind;
+import io.surestate.scheduler.capacity.ClusterCapacity;
+import io.surestate.scheduler.capacity.DeviceRequirement;
+import io.surestate.scheduler.capacity.NodeRow;
+import io.surestate.scheduler.capacity.NodeRowBuilder;
+import io.surestate.scheduler.capacity.Shape;
 import io.surestate.scheduler.placer.Placer;
-import io.surestate.scheduler.pool.DeviceRequirement;
-import io.surestate.scheduler.pool.NodeRow;
-import io.surestate.scheduler.pool.NodeRowBuilder;
-import io.surestate.scheduler.pool.Pool;
-import io.surestate.scheduler.pool.Shape;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -29,8 +29,8 @@ class SurestatePolicyTest {
         return new Shape(cores * 1000, 4 * GIB, List.of(ask));
     }
 
-    private static SurestatePolicy policy(Pool pool, int times, Shape... seen) {
-        SurestatePolicy policy = new SurestatePolicy(pool, new SplittableRandom(1));
+    private static SurestatePolicy policy(ClusterCapacity capacity, int times, Shape... seen) {
+        SurestatePolicy policy = new SurestatePolicy(capacity, new SplittableRandom(1));
         for (int i = 0; i < times; i++) {
             for (Shape shape : seen) {
                 policy.observe(shape);
@@ -39,56 +39,60 @@ class SurestatePolicyTest {
         return policy;
     }
 
-    private static String chosen(Pool pool, Policy policy, Shape shape) {
-        return pool.node(new Placer(pool, policy).best(shape).orElseThrow().node())
+    private static String chosen(ClusterCapacity capacity, Policy policy, Shape shape) {
+        return capacity.node(
+                        new Placer(capacity, policy).best(shape).orElseThrow().node())
                 .name();
     }
 
     @Test
     void fillsAGapRatherThanBreakingAWholeDevice() {
-        Pool pool = new Pool(List.of(node("a", 32, "m", 1000), node("b", 32, "m", 530)));
-        Policy policy = policy(pool, 500, shape(8, 470), shape(8, 1000));
-        assertThat(chosen(pool, policy, shape(8, 470))).isEqualTo("b");
+        ClusterCapacity capacity = new ClusterCapacity(List.of(node("a", 32, "m", 1000), node("b", 32, "m", 530)));
+        Policy policy = policy(capacity, 500, shape(8, 470), shape(8, 1000));
+        assertThat(chosen(capacity, policy, shape(8, 470))).isEqualTo("b");
     }
 
     @Test
     void leavesAGapToTheTasksThatFitItBest() {
-        Pool pool = new Pool(List.of(node("a", 32, "m", 530), node("b", 32, "m", 350)));
-        Policy policy = policy(pool, 500, shape(4, 530), shape(4, 350), shape(4, 320));
-        assertThat(chosen(pool, policy, shape(4, 320))).isEqualTo("b");
+        ClusterCapacity capacity = new ClusterCapacity(List.of(node("a", 32, "m", 530), node("b", 32, "m", 350)));
+        Policy policy = policy(capacity, 500, shape(4, 530), shape(4, 350), shape(4, 320));
+        assertThat(chosen(capacity, policy, shape(4, 320))).isEqualTo("b");
     }
 
     @Test
     void sparesTheCpuThatDevicesNeed() {
-        Pool pool = new Pool(List.of(node("a", 16, "m", 1000, 1000), node("b", 64, "m", 1000, 1000)));
-        Policy policy = policy(pool, 500, shape(8, 1000));
-        assertThat(chosen(pool, policy, new Shape(8_000, GIB, List.of()))).isEqualTo("b");
+        ClusterCapacity capacity =
+                new ClusterCapacity(List.of(node("a", 16, "m", 1000, 1000), node("b", 64, "m", 1000, 1000)));
+        Policy policy = policy(capacity, 500, shape(8, 1000));
+        assertThat(chosen(capacity, policy, new Shape(8_000, GIB, List.of()))).isEqualTo("b");
     }
 
     @Test
     void sparesTheCpuOfTheAverageTaskAndNotOnlyOfTheLeanest() {
-        Pool pool = new Pool(List.of(node("a", 24, "m", 1000, 1000), node("b", 96, "m", 1000, 1000)));
-        Policy policy = policy(pool, 500, shape(2, 1000), shape(12, 1000), shape(16, 1000));
-        assertThat(chosen(pool, policy, new Shape(16_000, GIB, List.of()))).isEqualTo("b");
+        ClusterCapacity capacity =
+                new ClusterCapacity(List.of(node("a", 24, "m", 1000, 1000), node("b", 96, "m", 1000, 1000)));
+        Policy policy = policy(capacity, 500, shape(2, 1000), shape(12, 1000), shape(16, 1000));
+        assertThat(chosen(capacity, policy, new Shape(16_000, GIB, List.of()))).isEqualTo("b");
     }
 
     @Test
     void leavesAModelToTheTasksThatInsistOnIt() {
-        Pool pool = new Pool(List.of(node("a", 32, "wanted", 1000), node("b", 32, "other", 1000)));
-        Policy policy = policy(pool, 1_000, shape(8, 1000, "wanted"), shape(8, 1000));
-        assertThat(chosen(pool, policy, shape(8, 1000))).isEqualTo("b");
+        ClusterCapacity capacity =
+                new ClusterCapacity(List.of(node("a", 32, "wanted", 1000), node("b", 32, "other", 1000)));
+        Policy policy = policy(capacity, 1_000, shape(8, 1000, "wanted"), shape(8, 1000));
+        assertThat(chosen(capacity, policy, shape(8, 1000))).isEqualTo("b");
     }
 
     @Test
     void givesThatModelTooWhenNothingElseIsFree() {
-        Pool pool = new Pool(List.of(node("a", 32, "wanted", 1000)));
-        Policy policy = policy(pool, 1_000, shape(8, 1000, "wanted"), shape(8, 1000));
-        assertThat(chosen(pool, policy, shape(8, 1000))).isEqualTo("a");
+        ClusterCapacity capacity = new ClusterCapacity(List.of(node("a", 32, "wanted", 1000)));
+        Policy policy = policy(capacity, 1_000, shape(8, 1000, "wanted"), shape(8, 1000));
+        assertThat(chosen(capacity, policy, shape(8, 1000))).isEqualTo("a");
     }
 
     @Test
     void steadyArrivalsVoidNoScoreAndOthersDo() {
-        SurestatePolicy policy = policy(new Pool(List.of()), 8_200, shape(8, 470), shape(8, 1000));
+        SurestatePolicy policy = policy(new ClusterCapacity(List.of()), 8_200, shape(8, 470), shape(8, 1000));
         long generation = policy.generation();
         for (int i = 0; i < 5_000; i++) {
             policy.observe(shape(8, 470));
@@ -103,7 +107,7 @@ class SurestatePolicyTest {
 
     @Test
     void copesWithMoreShapesThanItRemembers() {
-        SurestatePolicy policy = new SurestatePolicy(new Pool(List.of()), new SplittableRandom(1));
+        SurestatePolicy policy = new SurestatePolicy(new ClusterCapacity(List.of()), new SplittableRandom(1));
         for (int i = 0; i < 6_000; i++) {
             policy.observe(shape(1 + i % 100, 1 + i % 999));
         }

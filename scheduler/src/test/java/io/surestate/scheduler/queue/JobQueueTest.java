@@ -68,28 +68,28 @@ class JobQueueTest {
     @Test
     void startsWhatWaitedTooLongBeforeSmallerJobs() {
         JobQueue queue = new JobQueue(QueueOrder.AREA, Backfill.EASY);
-        ProcessorPool pool = new ProcessorPool(2, false);
+        ProcessorCapacity capacity = new ProcessorCapacity(2, false);
         long day = QueueOrder.AREA.guardSeconds();
         queue.add(QueuedJob.requesting(0, 1, 0, 1_000, 2));
         queue.add(QueuedJob.requesting(1, 1, 5, 10, 2));
         queue.add(QueuedJob.requesting(2, 1, 6, 10, 2));
 
-        assertThat(queue.pass(day, pool)).extracting(QueuedJob::id).containsExactly(1L);
-        pool.release(1);
-        assertThat(queue.pass(day + 1, pool)).extracting(QueuedJob::id).containsExactly(0L);
+        assertThat(queue.pass(day, capacity)).extracting(QueuedJob::id).containsExactly(1L);
+        capacity.release(1);
+        assertThat(queue.pass(day + 1, capacity)).extracting(QueuedJob::id).containsExactly(0L);
     }
 
     @Test
     void predictsFromWhatTheUserUsedOfTheTimeAskedFor() {
         JobQueue queue = new JobQueue(QueueOrder.AREA_LEARNED, Backfill.EASY);
-        ProcessorPool pool = new ProcessorPool(1, false);
+        ProcessorCapacity capacity = new ProcessorCapacity(1, false);
         queue.add(QueuedJob.requesting(0, 7, 0, 100, 1));
         queue.add(QueuedJob.requesting(1, 8, 0, 60, 1));
         for (long id = 10; id < 13; id++) {
             queue.ended(QueuedJob.requesting(id, 7, 0, 1_000, 1), 10 * (id - 9));
         }
 
-        List<QueuedJob> started = queue.pass(0, pool);
+        List<QueuedJob> started = queue.pass(0, capacity);
 
         // Ratios 1, 2 and 3 %: the lower median is 2 % of 100.
         assertThat(started).extracting(QueuedJob::id).containsExactly(0L);
@@ -100,18 +100,18 @@ class JobQueueTest {
     @Test
     void predictsTheMeanOfTheUsersLastTwoRunTimesAndCorrectsByTheRequest() {
         JobQueue queue = new JobQueue(QueueOrder.FCFS, Backfill.EASY_PLUS);
-        ProcessorPool pool = new ProcessorPool(2, queue.predictsEnds());
+        ProcessorCapacity capacity = new ProcessorCapacity(2, queue.predictsEnds());
         queue.ended(QueuedJob.requesting(10, 7, 0, 1_000, 1), 20);
         queue.ended(QueuedJob.requesting(11, 7, 0, 1_000, 1), 40);
         queue.add(QueuedJob.requesting(0, 7, 0, 100, 1));
         queue.add(QueuedJob.requesting(1, 8, 0, 50, 2));
-        assertThat(queue.pass(0, pool)).extracting(QueuedJob::predicted).containsExactly(30L);
+        assertThat(queue.pass(0, capacity)).extracting(QueuedJob::predicted).containsExactly(30L);
 
-        assertThat(pool.reserve(QueuedJob.requesting(1, 8, 0, 50, 2), 0, false)
+        assertThat(capacity.reserve(QueuedJob.requesting(1, 8, 0, 50, 2), 0, false)
                         .orElseThrow()
                         .at())
                 .isEqualTo(30);
-        assertThat(pool.reserve(QueuedJob.requesting(1, 8, 0, 50, 2), 30, false)
+        assertThat(capacity.reserve(QueuedJob.requesting(1, 8, 0, 50, 2), 30, false)
                         .orElseThrow()
                         .at())
                 .isEqualTo(100);
@@ -121,27 +121,27 @@ class JobQueueTest {
     void backfillsByPredictionsUntilTheHeadIsOverdue() {
         for (long now : new long[] {1, QueueOrder.AREA_LEARNED.guardSeconds() + 1}) {
             JobQueue queue = new JobQueue(QueueOrder.AREA_LEARNED, Backfill.EASY);
-            ProcessorPool pool = new ProcessorPool(2, false);
-            pool.take(QueuedJob.requesting(0, 1, 0, 100, 1), now);
+            ProcessorCapacity capacity = new ProcessorCapacity(2, false);
+            capacity.take(QueuedJob.requesting(0, 1, 0, 100, 1), now);
             IntStream.range(0, 3).forEach(run -> queue.ended(QueuedJob.requesting(9, 7, 0, 1_000, 1), 50));
             queue.add(QueuedJob.requesting(1, 8, 0, 10, 2));
             queue.add(QueuedJob.requesting(2, 7, now, 1_000, 1));
 
-            assertThat(queue.pass(now, pool)).hasSize(now == 1 ? 1 : 0);
+            assertThat(queue.pass(now, capacity)).hasSize(now == 1 ? 1 : 0);
         }
     }
 
     @Test
     void letsEightSmallJobsPassBetweenTwoOverdueOnes() {
         JobQueue queue = new JobQueue(QueueOrder.AREA, Backfill.EASY);
-        ProcessorPool pool = new ProcessorPool(1, false);
+        ProcessorCapacity capacity = new ProcessorCapacity(1, false);
         long now = QueueOrder.AREA.guardSeconds() + 1;
         LongStream.range(0, 2).forEach(id -> queue.add(QueuedJob.requesting(id, 1, 0, 1_000, 1)));
         LongStream.range(2, 12).forEach(id -> queue.add(QueuedJob.requesting(id, 1, now, 10, 1)));
         List<Long> order = new ArrayList<>();
         while (!queue.isEmpty()) {
-            order.add(queue.pass(now, pool).get(0).id());
-            pool.release(order.get(order.size() - 1));
+            order.add(queue.pass(now, capacity).get(0).id());
+            capacity.release(order.get(order.size() - 1));
         }
 
         assertThat(order).containsExactly(0L, 2L, 3L, 4L, 5L, 6L, 7L, 8L, 9L, 1L, 10L, 11L);
@@ -150,17 +150,17 @@ class JobQueueTest {
     @Test
     void forgetsAJobThatWillNotRun() {
         JobQueue queue = new JobQueue(QueueOrder.FCFS, Backfill.STRICT);
-        ProcessorPool pool = new ProcessorPool(1, false);
+        ProcessorCapacity capacity = new ProcessorCapacity(1, false);
         queue.add(QueuedJob.requesting(0, 1, 0, 10, 1));
         queue.add(QueuedJob.requesting(1, 1, 0, 10, 1));
         queue.add(QueuedJob.requesting(2, 1, 0, 10, 1));
-        queue.pass(0, pool);
+        queue.pass(0, capacity);
 
         queue.remove(1);
         queue.remove(1);
-        pool.release(0);
+        capacity.release(0);
 
-        assertThat(queue.pass(1, pool)).extracting(QueuedJob::id).containsExactly(2L);
+        assertThat(queue.pass(1, capacity)).extracting(QueuedJob::id).containsExactly(2L);
         assertThat(queue.isEmpty()).isTrue();
     }
 }

@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Plays jobs on a pool of processors, moment by moment, and keeps what happened. */
+/** Plays jobs on a number of processors, moment by moment, and keeps what happened. */
 final class Played {
     /** A job, and how long it will really take. */
     record Actual(QueuedJob job, long run) {}
@@ -20,12 +20,12 @@ final class Played {
 
     int inUseMax;
     private final JobQueue queue;
-    private final ProcessorPool pool;
+    private final ProcessorCapacity capacity;
     private final List<Actual> running = new ArrayList<>();
 
     private Played(QueueOrder order, Backfill backfill, int processors) {
         queue = new JobQueue(order, backfill);
-        pool = new ProcessorPool(processors, queue.predictsEnds());
+        capacity = new ProcessorCapacity(processors, queue.predictsEnds());
     }
 
     static Played of(QueueOrder order, Backfill backfill, int processors, List<Actual> jobs) {
@@ -54,7 +54,7 @@ final class Played {
                 }
                 running.add(Objects.requireNonNull(all.get(job.id())));
             }
-            inUseMax = Math.max(inUseMax, pool.total() - pool.free());
+            inUseMax = Math.max(inUseMax, capacity.total() - capacity.free());
             now++;
         }
     }
@@ -65,7 +65,7 @@ final class Played {
 
     private void end(Actual actual) {
         running.remove(actual);
-        pool.release(actual.job().id());
+        capacity.release(actual.job().id());
         queue.ended(actual.job(), actual.run());
     }
 
@@ -73,22 +73,22 @@ final class Played {
         return new Capacity() {
             @Override
             public boolean fits(QueuedJob job) {
-                return pool.fits(job);
+                return capacity.fits(job);
             }
 
             @Override
             public int freeAtMost() {
-                return pool.freeAtMost();
+                return capacity.freeAtMost();
             }
 
             @Override
             public void take(QueuedJob job, long now) {
-                pool.take(job, now);
+                capacity.take(job, now);
             }
 
             @Override
             public Optional<Reservation> reserve(QueuedJob head, long now, boolean tentative) {
-                Reservation reservation = pool.reserve(head, now, tentative).orElseThrow();
+                Reservation reservation = capacity.reserve(head, now, tentative).orElseThrow();
                 promises.computeIfAbsent(head.id(), absent -> new ArrayList<>()).add(reservation.at());
                 return Optional.of(reservation);
             }

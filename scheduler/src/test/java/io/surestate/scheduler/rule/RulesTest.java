@@ -11,23 +11,23 @@ import io.surestate.api.v1.Resources;
 import io.surestate.api.v1.RuleWeight;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.TypeRules;
+import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.PlacementView.NodeOffer;
 import io.surestate.scheduler.PlacementView.Reserved;
-import io.surestate.scheduler.PoolScheduler;
+import io.surestate.scheduler.capacity.ClusterConsumables;
+import io.surestate.scheduler.capacity.NodeRow;
+import io.surestate.scheduler.capacity.NodeRowBuilder;
 import io.surestate.scheduler.policy.Policies;
-import io.surestate.scheduler.pool.ClusterConsumables;
-import io.surestate.scheduler.pool.NodeRow;
-import io.surestate.scheduler.pool.NodeRowBuilder;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 class RulesTest {
-    private final PoolScheduler scheduler =
-            new PoolScheduler("default", new Policies().named("bestfit").orElseThrow(), new SplittableRandom(1));
+    private final DefaultScheduler scheduler =
+            new DefaultScheduler("default", new Policies().named("bestfit").orElseThrow(), new SplittableRandom(1));
 
     @Test
     void whatWasNotSaidIsAsInANewCluster() {

@@ -1,7 +1,7 @@
 package io.surestate.sim.batch;
 
 import io.surestate.scheduler.queue.JobQueue;
-import io.surestate.scheduler.queue.ProcessorPool;
+import io.surestate.scheduler.queue.ProcessorCapacity;
 import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.sim.Progress;
 import java.util.PriorityQueue;
@@ -31,7 +31,7 @@ public final class BatchReplay {
     public BatchReplay(ReplaySetting setting, JobLog log, Progress progress) {
         this(
                 setting,
-                new CountedMachine(new ProcessorPool(setting.processors(), setting.predictsEnds())),
+                new CountedMachine(new ProcessorCapacity(setting.processors(), setting.predictsEnds())),
                 log,
                 progress);
     }

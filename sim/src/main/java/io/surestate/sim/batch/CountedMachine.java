@@ -1,50 +1,50 @@
 package io.surestate.sim.batch;
 
-import io.surestate.scheduler.queue.ProcessorPool;
+import io.surestate.scheduler.queue.ProcessorCapacity;
 import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.queue.Reservation;
 import java.util.Optional;
 
 /** Equal processors that are only counted. Not thread-safe. */
 final class CountedMachine implements Machine {
-    private final ProcessorPool pool;
+    private final ProcessorCapacity capacity;
 
-    CountedMachine(ProcessorPool pool) {
-        this.pool = pool;
+    CountedMachine(ProcessorCapacity capacity) {
+        this.capacity = capacity;
     }
 
     @Override
     public int total() {
-        return pool.total();
+        return capacity.total();
     }
 
     @Override
     public int free() {
-        return pool.free();
+        return capacity.free();
     }
 
     @Override
     public boolean fits(QueuedJob job) {
-        return pool.fits(job);
+        return capacity.fits(job);
     }
 
     @Override
     public int freeAtMost() {
-        return pool.freeAtMost();
+        return capacity.freeAtMost();
     }
 
     @Override
     public void take(QueuedJob job, long now) {
-        pool.take(job, now);
+        capacity.take(job, now);
     }
 
     @Override
     public Optional<Reservation> reserve(QueuedJob head, long now, boolean tentative) {
-        return pool.reserve(head, now, tentative);
+        return capacity.reserve(head, now, tentative);
     }
 
     @Override
     public void release(QueuedJob job, long now) {
-        pool.release(job.id());
+        capacity.release(job.id());
     }
 }

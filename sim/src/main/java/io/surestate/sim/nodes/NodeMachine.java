@@ -5,11 +5,11 @@ import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Placement;
 import io.surestate.api.v1.Plan;
+import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.PendingGang;
-import io.surestate.scheduler.PoolScheduler;
 import io.surestate.scheduler.Schedule;
 import io.surestate.scheduler.policy.Policies;
-import io.surestate.scheduler.queue.ProcessorPool;
+import io.surestate.scheduler.queue.ProcessorCapacity;
 import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.queue.Reservation;
 import io.surestate.scheduler.virtual.VirtualCluster;
@@ -36,8 +36,8 @@ public final class NodeMachine implements Machine {
     private final int mostFree;
     private final VirtualCluster cluster;
     private final CachedPlacementViews offers = new CachedPlacementViews();
-    private final PoolScheduler scheduler;
-    private final ProcessorPool counted;
+    private final DefaultScheduler scheduler;
+    private final ProcessorCapacity counted;
     private final GangMeasures measures;
     private final Map<Long, Running> running = new LinkedHashMap<>();
     /** Gang sizes that did not fit since the last release. */
@@ -58,9 +58,9 @@ public final class NodeMachine implements Machine {
         this.form = form;
         this.mostFree = gangCluster.mostFree(form.pack());
         this.cluster = gangCluster.begin();
-        this.scheduler = new PoolScheduler(
+        this.scheduler = new DefaultScheduler(
                 Names.SCHEDULER_DEFAULT, new Policies().named(POLICY).orElseThrow(), new SplittableRandom(1));
-        this.counted = new ProcessorPool(gangCluster.total(), predicting);
+        this.counted = new ProcessorCapacity(gangCluster.total(), predicting);
         List<String> levels = gangCluster.levels();
         String innermost = levels.isEmpty() ? "" : levels.get(levels.size() - 1);
         this.measures = new GangMeasures(gangCluster, form.pack().isEmpty() ? innermost : form.pack());

@@ -1,12 +1,12 @@
 package io.surestate.sim.openb;
 
 import io.surestate.api.Names;
+import io.surestate.scheduler.capacity.ClusterCapacity;
+import io.surestate.scheduler.capacity.Shape;
 import io.surestate.scheduler.placer.Placer;
 import io.surestate.scheduler.placer.ScoredPlacement;
 import io.surestate.scheduler.policy.Policy;
 import io.surestate.scheduler.policy.PolicyFactory;
-import io.surestate.scheduler.pool.Pool;
-import io.surestate.scheduler.pool.Shape;
 import io.surestate.scheduler.virtual.ClusterRefusal;
 import io.surestate.sim.Progress;
 import java.util.ArrayList;
@@ -30,7 +30,7 @@ import org.HdrHistogram.Histogram;
  * After each pod two shares of all devices are noted: asked so far and in use. Column N of a result is the mean of "in use" over the pods
  * at which "asked so far" rounds to N percent.
  *
- * <p>Every run has a pool, policy and generator of its own, so that seeds may run on several threads; immutable itself.
+ * <p>Every run has a cluster, policy and generator of its own, so that seeds may run on several threads; immutable itself.
  */
 public final class InflationExperiment {
     /** The greatest load, as a multiple of the cluster's devices. */
@@ -121,7 +121,7 @@ public final class InflationExperiment {
         private final Histogram decisions;
         private final Progress progress;
         private final List<OpenbPod> arrivals;
-        private final Pool pool;
+        private final ClusterCapacity capacity;
         private final Policy policy;
         private final Placer placer;
         private final Optional<PodLedger> books;
@@ -134,10 +134,10 @@ public final class InflationExperiment {
             RandomGenerator generator = random.apply(seed);
             arrivals = Arrivals.of(pods, inflate * cluster.gpuMilli(), generator);
             OpenbCluster shuffled = cluster.shuffled(generator);
-            pool = shuffled.pool();
+            capacity = shuffled.capacity();
             books = ledger ? Optional.of(new PodLedger(shuffled.nodes())) : Optional.empty();
-            policy = factory.create(pool, generator);
-            placer = new Placer(pool, policy);
+            policy = factory.create(capacity, generator);
+            placer = new Placer(capacity, policy);
         }
 
         SeedRun run() {
@@ -155,7 +155,7 @@ public final class InflationExperiment {
                 columns.note(percent(requested), percent(used));
                 report(i + 1);
             }
-            books.ifPresent(all -> all.check(pool));
+            books.ifPresent(all -> all.check(capacity));
             return new SeedRun(seed, arrivals.size(), placed, columns.means());
         }
 
@@ -164,9 +164,10 @@ public final class InflationExperiment {
             long begun = nanos.getAsLong();
             policy.observe(shape);
             Optional<ScoredPlacement> placement = placer.best(shape);
-            placement.ifPresent(found -> pool.take(found.node(), found.fit()));
+            placement.ifPresent(found -> capacity.take(found.node(), found.fit()));
             decisions.recordValue(Math.min(DECISION_NANOS_MAX, Math.max(0, nanos.getAsLong() - begun)));
-            placement.ifPresent(found -> books.ifPresent(all -> all.placed(pod, pool.node(found.node()), found.fit())));
+            placement.ifPresent(
+                    found -> books.ifPresent(all -> all.placed(pod, capacity.node(found.node()), found.fit())));
             return placement.isPresent();
         }
 

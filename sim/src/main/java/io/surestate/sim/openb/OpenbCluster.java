@@ -1,10 +1,10 @@
 package io.surestate.sim.openb;
 
 import io.surestate.api.v1.DeviceKind;
-import io.surestate.scheduler.pool.DeviceRequirement;
-import io.surestate.scheduler.pool.NodeRow;
-import io.surestate.scheduler.pool.NodeRowBuilder;
-import io.surestate.scheduler.pool.Pool;
+import io.surestate.scheduler.capacity.ClusterCapacity;
+import io.surestate.scheduler.capacity.DeviceRequirement;
+import io.surestate.scheduler.capacity.NodeRow;
+import io.surestate.scheduler.capacity.NodeRowBuilder;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -49,9 +49,9 @@ final class OpenbCluster {
         return new OpenbCluster(renamed);
     }
 
-    /** A fresh pool. */
-    Pool pool() {
-        return new Pool(nodes.stream().map(OpenbCluster::row).toList());
+    /** The capacity of the empty cluster. */
+    ClusterCapacity capacity() {
+        return new ClusterCapacity(nodes.stream().map(OpenbCluster::row).toList());
     }
 
     private static NodeRow row(OpenbNode node) {

@@ -1,8 +1,8 @@
 package io.surestate.sim.openb;
 
 import io.surestate.api.v1.DeviceKind;
-import io.surestate.scheduler.pool.DeviceRequirement;
-import io.surestate.scheduler.pool.Shape;
+import io.surestate.scheduler.capacity.DeviceRequirement;
+import io.surestate.scheduler.capacity.Shape;
 import java.util.List;
 
 /**

@@ -1,9 +1,9 @@
 package io.surestate.sim.openb;
 
+import io.surestate.scheduler.capacity.Shape;
 import io.surestate.scheduler.policy.FragmentationPolicy;
 import io.surestate.scheduler.policy.Policies;
 import io.surestate.scheduler.policy.PolicyFactory;
-import io.surestate.scheduler.pool.Shape;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +35,7 @@ public final class OpenbPolicies {
     /** What makes the policy of that name, or empty. */
     public Optional<PolicyFactory> named(String name) {
         return switch (name) {
-            case REPORTED -> Optional.of((pool, random) -> new FragmentationPolicy(workload));
+            case REPORTED -> Optional.of((capacity, random) -> new FragmentationPolicy(workload));
             case LEARNED -> policies.named(REPORTED);
             default -> policies.named(name);
         };

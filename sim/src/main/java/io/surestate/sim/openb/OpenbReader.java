@@ -2,7 +2,7 @@ package io.surestate.sim.openb;
 
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.limits.NodeLimits;
-import io.surestate.scheduler.pool.DeviceRequirement;
+import io.surestate.scheduler.capacity.DeviceRequirement;
 import io.surestate.sim.trace.TraceBounds;
 import io.surestate.sim.trace.TraceException;
 import io.surestate.sim.trace.TraceRow;

@@ -16,10 +16,10 @@ import io.surestate.api.v1.Placement;
 import io.surestate.api.v1.Plan;
 import io.surestate.api.v1.Resources;
 import io.surestate.api.v1.TaskGroup;
-import io.surestate.scheduler.pool.Claims;
-import io.surestate.scheduler.pool.Fit;
-import io.surestate.scheduler.pool.NodeRow;
-import io.surestate.scheduler.pool.Pool;
+import io.surestate.scheduler.capacity.Claims;
+import io.surestate.scheduler.capacity.ClusterCapacity;
+import io.surestate.scheduler.capacity.Fit;
+import io.surestate.scheduler.capacity.NodeRow;
 import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.LinkedHashMap;
@@ -114,10 +114,10 @@ final class PodLedger {
         return request.build();
     }
 
-    /** Refuses a pool that has anything else free than the ledger. */
-    void check(Pool pool) {
-        for (int at = 0; at < pool.size(); at++) {
-            NodeRow row = pool.node(at);
+    /** Refuses a capacity that has anything else free than the ledger. */
+    void check(ClusterCapacity capacity) {
+        for (int at = 0; at < capacity.size(); at++) {
+            NodeRow row = capacity.node(at);
             NodeEntry entry = cluster.state().node(row.name()).orElseThrow();
             boolean same = row.memoryFreeBytes() == entry.free().memoryBytes()
                     && row.cpuFreeMilli() == entry.free().named().of(CPU);
@@ -126,7 +126,7 @@ final class PodLedger {
                 same = milli == row.deviceFreeMilli(position);
             }
             if (!same) {
-                throw new IllegalStateException("pool and ledger differ in what is free on node " + row.name());
+                throw new IllegalStateException("capacity and ledger differ in what is free on node " + row.name());
             }
         }
     }

@@ -1,7 +1,7 @@
 package io.surestate.sim.openb;
 
 import io.surestate.api.Names;
-import io.surestate.scheduler.pool.DeviceRequirement;
+import io.surestate.scheduler.capacity.DeviceRequirement;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

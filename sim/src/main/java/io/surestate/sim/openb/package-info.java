@@ -1,5 +1,5 @@
 /**
- * The published inflation experiment on the openb trace: readers of its files and the experiment itself, over the scheduler's own pool,
+ * The published inflation experiment on the openb trace: readers of its files and the experiment itself, over the scheduler's own capacity,
  * policies and placer. Start at {@link io.surestate.sim.openb.InflationExperiment}.
  */
 @NullMarked

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.surestate.api.v1.DeviceKind;
-import io.surestate.scheduler.pool.DeviceRequirement;
+import io.surestate.scheduler.capacity.DeviceRequirement;
 import io.surestate.sim.trace.TraceBounds;
 import io.surestate.sim.trace.TraceException;
 import java.io.IOException;

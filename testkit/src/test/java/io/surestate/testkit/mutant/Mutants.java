@@ -11,7 +11,7 @@ final class Mutants {
     /** A scheduler that does not see what its own plan took already. */
     private static final Edit TAKES_NOTHING = new Edit(
             "scheduler",
-            "io.surestate.scheduler.pool.ExactCores",
+            "io.surestate.scheduler.capacity.ExactCores",
             "free[position(fit.coreId(i))] = next(fit, i, sign);",
             "");
 

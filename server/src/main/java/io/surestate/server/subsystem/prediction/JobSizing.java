@@ -5,7 +5,7 @@ import io.surestate.api.v1.AutoSize;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.SizeReport;
 import io.surestate.api.v1.Task;
-import io.surestate.scheduler.PoolScheduler;
+import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.sizing.AutoSizer;
 import io.surestate.scheduler.sizing.SizeAdvice;
 import io.surestate.scheduler.sizing.SizeModel;
@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 /** Applies the size model to jobs. On the leader, any thread. */
 final class JobSizing {
     private final Supplier<SizeModel> model;
-    private final Feasibility feasibility = new Feasibility(PoolScheduler.probing());
+    private final Feasibility feasibility = new Feasibility(DefaultScheduler.probing());
 
     JobSizing(Supplier<SizeModel> model) {
         this.model = model;

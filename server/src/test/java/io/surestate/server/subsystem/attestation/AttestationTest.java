@@ -31,7 +31,7 @@ import io.surestate.log.v1.DeleteResources;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.HoldPlan;
 import io.surestate.log.v1.PutResources;
-import io.surestate.scheduler.PoolScheduler;
+import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.server.attestation.Appraisal;
 import io.surestate.server.error.Refused;
 import io.surestate.server.fixture.BatchCluster;
@@ -225,7 +225,7 @@ class AttestationTest {
                         .reason(cluster.view(), job)
                         .orElseThrow())
                 .contains("no suitable node has a valid attestation verdict");
-        assertThat(new Feasibility(PoolScheduler.probing())
+        assertThat(new Feasibility(DefaultScheduler.probing())
                         .refusal(cluster.view().state(), job))
                 .isEmpty();
 

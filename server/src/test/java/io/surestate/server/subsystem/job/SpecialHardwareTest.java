@@ -11,7 +11,7 @@ import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Placement;
 import io.surestate.log.v1.CommitPlan;
 import io.surestate.log.v1.Envelope;
-import io.surestate.scheduler.PoolScheduler;
+import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.server.fixture.BatchCluster;
 import io.surestate.server.fixture.LoneServer;
 import io.surestate.server.subsystem.scheduling.Feasibility;
@@ -81,7 +81,7 @@ class SpecialHardwareTest {
         assertThat(cluster.server.state().node("special").orElseThrow().allocations())
                 .extracting(allocation -> allocation.getClaim().getDevices(0).getOrdinal())
                 .containsExactly(1);
-        assertThat(new Feasibility(PoolScheduler.probing())
+        assertThat(new Feasibility(DefaultScheduler.probing())
                         .refusal(cluster.server.state(), never)
                         .orElseThrow())
                 .hasMessageContaining("capable of all-reduce");

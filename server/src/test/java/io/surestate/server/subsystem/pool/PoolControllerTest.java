@@ -25,7 +25,7 @@ import io.surestate.log.v1.PutResources;
 import io.surestate.log.v1.PutTenant;
 import io.surestate.log.v1.ScalePool;
 import io.surestate.log.v1.UncordonNode;
-import io.surestate.scheduler.PoolScheduler;
+import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.autoscale.Autoscaler;
 import io.surestate.server.ServerCore;
 import io.surestate.server.error.Refused;
@@ -255,7 +255,7 @@ class PoolControllerTest {
     void learnsItsHardwareFromOneNode() {
         pool(NodePool.Builder::clearTemplate);
         Job gang = cluster.submit("gang", nodes(3));
-        assertThat(new Feasibility(PoolScheduler.probing()).refusal(cluster.server.state(), gang))
+        assertThat(new Feasibility(DefaultScheduler.probing()).refusal(cluster.server.state(), gang))
                 .isEmpty();
         pass(10);
         assertThat(provider.added).extracting(request -> request.nodes().size()).containsExactly(1, 2);
@@ -268,7 +268,7 @@ class PoolControllerTest {
         Function<Consumer<JobSpec.Builder>, String> refusal = change -> {
             Job.Builder job = LoneServer.job("job", 1, 1).toBuilder();
             change.accept(job.getSpecBuilder());
-            return new Feasibility(PoolScheduler.probing())
+            return new Feasibility(DefaultScheduler.probing())
                     .refusal(cluster.server.state(), JobAdmission.admit(job.build(), "default", "anonymous"))
                     .map(Refused::getMessage)
                     .orElse("");

@@ -18,7 +18,7 @@ import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.Outcome;
 import io.surestate.log.v1.PutResources;
 import io.surestate.log.v1.RegisterNode;
-import io.surestate.scheduler.PoolScheduler;
+import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.server.fixture.BatchCluster;
 import io.surestate.server.fixture.LoneServer;
 import io.surestate.server.subsystem.scheduling.Feasibility;
@@ -115,7 +115,7 @@ class FabricPoolTest {
 
     @Test
     void aRequestThatNoPoolCanEverMeetIsRefused() {
-        Feasibility feasibility = new Feasibility(PoolScheduler.probing());
+        Feasibility feasibility = new Feasibility(DefaultScheduler.probing());
         Job storage = cluster.submit(
                 "storage",
                 spec -> spec.getGroupsBuilder(0).getResourcesBuilder().setPooledStorageBytes(GI));

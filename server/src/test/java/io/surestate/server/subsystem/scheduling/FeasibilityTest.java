@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Job;
-import io.surestate.scheduler.PoolScheduler;
+import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.policy.Policies;
 import io.surestate.server.error.Refused;
 import io.surestate.server.fixture.LoneServer;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class FeasibilityTest {
     private final LoneServer server = LoneServer.leading();
     private final Feasibility feasibility = new Feasibility(
-            new PoolScheduler("default", new Policies().named("bestfit").orElseThrow(), new SplittableRandom(1)));
+            new DefaultScheduler("default", new Policies().named("bestfit").orElseThrow(), new SplittableRandom(1)));
 
     private Optional<Refused> refusal(int tasks, long millicores) {
         return refusal(LoneServer.job("job", tasks, millicores));

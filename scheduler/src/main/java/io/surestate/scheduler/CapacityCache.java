@@ -1,0 +1,248 @@
+package io.surestate.scheduler;
+
+import io.surestate.api.JobTypes;
+import io.surestate.api.v1.Domain;
+import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.Telemetry;
+import io.surestate.scheduler.PlacementView.NodeOffer;
+import io.surestate.scheduler.capacity.ClusterCapacity;
+import io.surestate.scheduler.capacity.ClusterConsumables;
+import io.surestate.scheduler.capacity.Fit;
+import io.surestate.scheduler.capacity.NodeRow;
+import io.surestate.scheduler.capacity.NodeSet;
+import io.surestate.scheduler.capacity.Shape;
+import io.surestate.scheduler.fabric.Fabric;
+import io.surestate.scheduler.gang.GangRequest;
+import io.surestate.scheduler.gang.GangSearch;
+import io.surestate.scheduler.gang.GroupRequest;
+import io.surestate.scheduler.gang.GrowthRequest;
+import io.surestate.scheduler.gang.GrowthSearch;
+import io.surestate.scheduler.gang.TaskPlacement;
+import io.surestate.scheduler.placer.Placer;
+import io.surestate.scheduler.policy.Policy;
+import io.surestate.scheduler.policy.PolicyFactory;
+import io.surestate.scheduler.rule.Rules;
+import io.surestate.scheduler.rule.Weights;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.random.RandomGenerator;
+
+/**
+ * Keeps a scheduler's {@link ClusterCapacity} in sync with placement views. Nodes used by a plan are always refreshed, since only the
+ * next view shows whether it was committed. Not thread-safe.
+ */
+final class CapacityCache {
+    /** Version of what is not in the view. */
+    private static final Object MISSING = new Object();
+
+    private final PolicyFactory factory;
+    private final RandomGenerator random;
+    private final ClusterCapacity capacity = new ClusterCapacity(List.of());
+    private final Map<String, NodeOffer> shown = new LinkedHashMap<>();
+    private final Set<String> touched = new TreeSet<>();
+    private List<NodeOffer> last = List.of();
+    private NodeSet all = NodeSet.of();
+    /** The nodes of the scopes that were used since the last view. */
+    private final Map<NodeScope, NodeSet> scopes = new LinkedHashMap<>();
+
+    /** Cluster-wide resources, minus those used by the plan. */
+    private ClusterConsumables consumables = ClusterConsumables.NONE;
+
+    private Rules rules = Rules.STANDARD;
+
+    private Optional<Policy> policy = Optional.empty();
+    private Optional<GangSearch> search = Optional.empty();
+    private Optional<GrowthSearch> growth = Optional.empty();
+
+    CapacityCache(PolicyFactory factory, RandomGenerator random) {
+        this.factory = factory;
+        this.random = random;
+    }
+
+    /** Updates all rows from the view. */
+    void show(PlacementView view) {
+        boolean sameNodes = sameNodes(view.nodes());
+        boolean moved = !sameNodes && emptyMissing(view);
+        List<NodeRow> added = new ArrayList<>();
+        for (int i = 0; i < view.nodes().size(); i++) {
+            NodeOffer offer = view.nodes().get(i);
+            if (sameNodes && isThatOf(offer, last.get(i))) {
+                continue;
+            }
+            Optional<NodeOffer> before = Optional.ofNullable(shown.put(offer.name(), offer));
+            if (before.isEmpty()) {
+                added.add(offer.row().get());
+            } else if (!before.get().version().equals(offer.version())) {
+                capacity.replace(offer.row().get());
+                moved |= !before.get().domains().equals(offer.domains());
+            }
+        }
+        touched.forEach(name -> capacity.replace(offer(name).row().get()));
+        touched.clear();
+        last = view.nodes();
+        capacity.addAll(added);
+        all = NodeSet.range(0, capacity.size());
+        consumables = view.consumables();
+        rules = view.rules();
+        capacity.domains().show(view.domains());
+        scopes.clear();
+        if (moved || !added.isEmpty() || search.isEmpty()) {
+            Policy learned = policy.orElseGet(() -> factory.create(capacity, random));
+            policy = Optional.of(learned);
+            Placer placer = new Placer(capacity, learned);
+            Fabric fabric = fabric();
+            search = Optional.of(new GangSearch(capacity, placer, fabric));
+            growth = Optional.of(new GrowthSearch(capacity, placer, fabric));
+        }
+    }
+
+    /** The same offer instance means that the node is unchanged. */
+    @SuppressWarnings("ReferenceEquality")
+    private static boolean isThatOf(NodeOffer now, NodeOffer before) {
+        return now == before;
+    }
+
+    /** Whether these are the nodes of the last view, in their order. */
+    private boolean sameNodes(List<NodeOffer> nodes) {
+        boolean same = nodes.size() == last.size();
+        for (int i = 0; same && i < nodes.size(); i++) {
+            same = isThatOf(nodes.get(i), last.get(i))
+                    || nodes.get(i).name().equals(last.get(i).name());
+        }
+        return same;
+    }
+
+    /** An unschedulable node keeps its index with zero capacity; its domains are treated as changed. */
+    private boolean emptyMissing(PlacementView view) {
+        Set<String> present = new LinkedHashSet<>();
+        view.nodes().forEach(offer -> present.add(offer.name()));
+        List<NodeOffer> missing = shown.values().stream()
+                .filter(offer -> offer.version() != MISSING && !present.contains(offer.name()))
+                .toList();
+        for (NodeOffer offer : missing) {
+            NodeOffer empty = new NodeOffer(
+                    offer.name(),
+                    MISSING,
+                    List.of(),
+                    () -> NodeRow.builder(offer.name()).build());
+            shown.put(offer.name(), empty);
+            capacity.replace(empty.row().get());
+        }
+        return !missing.isEmpty();
+    }
+
+    private Fabric fabric() {
+        List<List<Domain>> paths = new ArrayList<>(capacity.size());
+        for (int node = 0; node < capacity.size(); node++) {
+            paths.add(offer(capacity.node(node).name()).domains());
+        }
+        return Fabric.of(paths);
+    }
+
+    /** A node's telemetry from the latest view, if any. */
+    Optional<Telemetry> telemetry(String name) {
+        return Optional.of(offer(name).telemetry()).filter(known -> !known.equals(Telemetry.getDefaultInstance()));
+    }
+
+    private NodeOffer offer(String name) {
+        return Optional.ofNullable(shown.get(name)).orElseThrow();
+    }
+
+    /** Takes the gang's resources, if it fits. */
+    List<TaskPlacement> place(GangRequest gang, NodeScope scope) {
+        for (GroupRequest group : gang.groups()) {
+            policy.orElseThrow().observe(group.shape());
+        }
+        capacity.domains().withhold(scope.withheld());
+        List<TaskPlacement> tasks = search.orElseThrow()
+                .find(gang, nodes(scope), consumables(scope))
+                .orElse(List.of());
+        touch(tasks);
+        gang.groups().forEach(group -> take(group.name(), group.shape(), tasks));
+        return tasks;
+    }
+
+    String reason(GangRequest gang, NodeScope scope) {
+        capacity.domains().withhold(scope.withheld());
+        return Optional.of(gang.smallest())
+                .filter(smallest -> smallest.groups().stream()
+                        .anyMatch(group -> capacity.domains().limits(group.shape())))
+                .flatMap(smallest -> capacity.domains().shortage(() -> trial(smallest, scope)))
+                .orElseGet(() -> search.orElseThrow().reason(gang, nodes(scope), consumables(scope)));
+    }
+
+    private List<Fit> trial(GangRequest gang, NodeScope scope) {
+        List<TaskPlacement> tasks = search.orElseThrow()
+                .find(gang, nodes(scope), consumables(scope))
+                .orElse(List.of());
+        undo(tasks, consumables);
+        return tasks.stream().map(task -> task.place().fit()).toList();
+    }
+
+    List<TaskPlacement> grow(GrowthRequest request, NodeScope scope) {
+        capacity.domains().withhold(scope.withheld());
+        GrowthRequest possible = request.upTo(consumables(scope).times(request.shape()));
+        List<TaskPlacement> tasks = growth.orElseThrow().place(possible, nodes(scope));
+        touch(tasks);
+        take(request.name(), request.shape(), tasks);
+        return tasks;
+    }
+
+    /** Returns what these tasks took. */
+    void undo(List<TaskPlacement> tasks, ClusterConsumables before) {
+        tasks.forEach(task -> capacity.release(task.place().node(), task.place().fit()));
+        consumables = before;
+    }
+
+    private void take(String group, Shape shape, List<TaskPlacement> tasks) {
+        if (!shape.others().ofCluster().isEmpty()) {
+            consumables = consumables.less(
+                    shape,
+                    tasks.stream().filter(task -> task.group().equals(group)).count());
+        }
+    }
+
+    ClusterConsumables consumables() {
+        return consumables;
+    }
+
+    /** The rule weights for the job. */
+    Weights weights(JobSpec spec) {
+        return rules.of(JobTypes.effective(spec));
+    }
+
+    /** Those that it would have without its classification. */
+    Weights fallbackWeights(JobSpec spec) {
+        return rules.of(spec.getType());
+    }
+
+    private ClusterConsumables consumables(NodeScope scope) {
+        return consumables.without(scope.withheld());
+    }
+
+    private NodeSet nodes(NodeScope scope) {
+        return scope.equals(NodeScope.ALL)
+                ? all
+                : scopes.computeIfAbsent(scope, same -> all.filter(node -> scope.allows(capacity.node(node))));
+    }
+
+    private void touch(List<TaskPlacement> tasks) {
+        tasks.forEach(task -> touched.add(row(task.place().node()).name()));
+    }
+
+    /** A node's index in the capacity, if it was in any view. */
+    OptionalInt indexOf(String node) {
+        return capacity.indexOf(node);
+    }
+
+    NodeRow row(int node) {
+        return capacity.node(node);
+    }
+}

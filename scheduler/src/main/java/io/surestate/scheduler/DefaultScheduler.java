@@ -1,0 +1,167 @@
+package io.surestate.scheduler;
+
+import io.surestate.api.Names;
+import io.surestate.api.v1.Claim;
+import io.surestate.api.v1.GangPlacement;
+import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.Placement;
+import io.surestate.api.v1.Plan;
+import io.surestate.api.v1.PlanMode;
+import io.surestate.scheduler.capacity.Claims;
+import io.surestate.scheduler.capacity.ClusterConsumables;
+import io.surestate.scheduler.capacity.NodeRow;
+import io.surestate.scheduler.gang.GangRequest;
+import io.surestate.scheduler.gang.TaskPlacement;
+import io.surestate.scheduler.policy.Policies;
+import io.surestate.scheduler.policy.PolicyFactory;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+
+/**
+ * The default scheduler: places gangs in the given order by policy and topology, each with at least its minimum size or
+ * not at all, and grows running gangs. Caches rows between views and refreshes only changed nodes. Not thread-safe.
+ */
+public final class DefaultScheduler implements Scheduler {
+    private final String name;
+    private final CapacityCache rows;
+    private List<TaskPlacement> lastTasks = List.of();
+    private ClusterConsumables consumablesBeforeLast = ClusterConsumables.NONE;
+
+    /**
+     * @param name the scheduler name that jobs ask for
+     * @param random for policies that draw; the same draws give the same plans
+     */
+    public DefaultScheduler(String name, PolicyFactory policy, RandomGenerator random) {
+        this.name = name;
+        this.rows = new CapacityCache(policy, random);
+    }
+
+    /** A scheduler that places jobs: its policy learns from them. */
+    public static DefaultScheduler placing(RandomGenerator random) {
+        return new DefaultScheduler(
+                Names.SCHEDULER_DEFAULT, new Policies().named("surestate").orElseThrow(), random);
+    }
+
+    /** A scheduler for asking whether jobs would fit; it neither learns nor draws. */
+    public static DefaultScheduler probing() {
+        return new DefaultScheduler(
+                Names.SCHEDULER_DEFAULT, new Policies().named("bestfit").orElseThrow(), () -> 0);
+    }
+
+    @Override
+    public Schedule place(PlacementView view, List<PendingGang> gangs) {
+        show(view);
+        Plan.Builder plan = Plan.newBuilder()
+                .setScheduler(name)
+                .setSeenRevision(view.revision())
+                .setMode(PlanMode.PLAN_MODE_PER_GROUP);
+        NodeScope unreserved = NodeScope.ALL.without(view.reserved());
+        Map<String, String> reasons = new LinkedHashMap<>();
+        for (PendingGang gang : gangs) {
+            NodeScope scope = gang.mayUseReservation() ? NodeScope.ALL : unreserved;
+            Optional<GangPlacement> placed = take(gang, scope);
+            placed.ifPresent(plan::addGangs);
+            if (placed.isEmpty() && gang.joined().isEmpty()) {
+                reasons.put(gang.jobUid(), reason(gang, scope));
+            }
+        }
+        return new Schedule(plan.build(), reasons);
+    }
+
+    /** Begins a plan that is built gang by gang, and discards the one before. */
+    public void show(PlacementView view) {
+        rows.show(view);
+        lastTasks = List.of();
+        consumablesBeforeLast = rows.consumables();
+    }
+
+    /** Places or grows a gang with the first alternative that fits. Later gangs of the plan cannot have its resources. */
+    public Optional<GangPlacement> take(PendingGang gang, NodeScope scope) {
+        if (gang.joined().isEmpty()) {
+            for (NodeScope preferred : gang.avoided().preferred(scope)) {
+                Optional<GangPlacement> placed = takeIn(gang, preferred);
+                // An elastic gang that started smaller would only grow onto the avoided nodes.
+                if (lastTasks.size() >= gang.fullSize()) {
+                    return placed;
+                }
+                undo();
+            }
+        }
+        return takeIn(gang, gang.avoided().allowed(scope));
+    }
+
+    private Optional<GangPlacement> takeIn(PendingGang gang, NodeScope scope) {
+        consumablesBeforeLast = rows.consumables();
+        lastTasks = List.of();
+        for (JobSpec variant : gang.variants()) {
+            lastTasks = gang.joined().isEmpty() ? start(variant, scope) : grow(gang, variant, scope);
+            if (!lastTasks.isEmpty()) {
+                return Optional.of(placement(gang, variant, lastTasks));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Undoes the last {@link #take}. */
+    public void undo() {
+        rows.undo(lastTasks, consumablesBeforeLast);
+        lastTasks = List.of();
+    }
+
+    /** Why a pending gang does not fit, by its first alternative. */
+    public String reason(PendingGang gang, NodeScope scope) {
+        if (gang.variants().isEmpty()) {
+            return "no accelerator model satisfies the request";
+        }
+        List<GangRequest> requests = requests(gang.variants().get(0));
+        return rows.reason(requests.get(requests.size() - 1), gang.avoided().allowed(scope));
+    }
+
+    private List<GangRequest> requests(JobSpec variant) {
+        return GangRequests.starts(variant, rows.consumables(), rows.weights(variant), rows.fallbackWeights(variant));
+    }
+
+    private List<TaskPlacement> start(JobSpec variant, NodeScope scope) {
+        for (GangRequest request : requests(variant)) {
+            List<TaskPlacement> tasks = rows.place(request, scope);
+            if (!tasks.isEmpty()) {
+                return tasks;
+            }
+        }
+        return List.of();
+    }
+
+    private List<TaskPlacement> grow(PendingGang gang, JobSpec variant, NodeScope scope) {
+        GrowthRequests requests = new GrowthRequests(
+                variant,
+                requested -> GangRequests.shape(requested, rows.consumables(), rows.weights(variant)),
+                gang.joined(),
+                rows::indexOf);
+        return requests.all().stream()
+                .flatMap(request -> rows.grow(request, scope).stream())
+                .toList();
+    }
+
+    private GangPlacement placement(PendingGang gang, JobSpec variant, List<TaskPlacement> tasks) {
+        GangPlacement.Builder placed = GangPlacement.newBuilder()
+                .setJobUid(gang.jobUid())
+                .setGeneration(gang.generation())
+                .setAttempt(gang.attempt());
+        for (TaskPlacement task : tasks) {
+            NodeRow row = rows.row(task.place().node());
+            Claim claim = GangRequests.claim(
+                    variant, task, Claims.of(row, task.place().fit()));
+            Placement.Builder placement = placed.addPlacementsBuilder()
+                    .setGroup(task.group())
+                    .setIndex(gang.joined().isEmpty() ? GangRequests.index(variant, task) : task.index())
+                    .setNode(row.name())
+                    .setNodeEpoch(row.epoch())
+                    .setClaim(claim);
+            rows.telemetry(row.name()).ifPresent(placement::setTelemetry);
+        }
+        return placed.build();
+    }
+}

@@ -1,0 +1,72 @@
+package io.surestate.scheduler.capacity;
+
+import io.surestate.api.v1.Claim;
+import io.surestate.api.v1.CoreShare;
+import io.surestate.api.v1.Countable;
+import io.surestate.api.v1.DeviceShare;
+import io.surestate.api.v1.NicShare;
+import io.surestate.api.v1.StorageShare;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Converts between fits, which address a row by position, and the claims of the API. Pure. */
+public final class Claims {
+    private Claims() {}
+
+    /** The fit as an API claim: core ids, bytes, device ordinals. */
+    public static Claim of(NodeRow node, Fit fit) {
+        Claim.Builder claim = Claim.newBuilder().setMemoryBytes(fit.memoryBytes());
+        for (int i = 0; i < fit.coreCount(); i++) {
+            claim.addCores(CoreShare.newBuilder().setCoreId(fit.coreId(i)).setMilli(fit.coreMilli(i)));
+        }
+        for (int i = 0; i < fit.deviceCount(); i++) {
+            claim.addDevices(DeviceShare.newBuilder()
+                    .setOrdinal(node.deviceOrdinal(fit.devicePosition(i)))
+                    .setMilli(fit.deviceMilli(i)));
+        }
+        for (ConsumableShare share : fit.named()) {
+            Consumable resource = node.named().at(share.at());
+            switch (resource.kind()) {
+                case NIC ->
+                    claim.addNics(NicShare.newBuilder().setNic(resource.name()).setBitsPerSecond(share.amount()));
+                case STORAGE ->
+                    claim.addStorage(StorageShare.newBuilder()
+                            .setStorage(resource.name())
+                            .setBytes(share.amount()));
+                case GENERIC ->
+                    claim.addCountables(
+                            Countable.newBuilder().setName(resource.name()).setAmount(share.amount()));
+            }
+        }
+        return claim.build();
+    }
+
+    /** What a claim takes of the row; names only cores and devices that the node has. */
+    static Fit fit(NodeRow node, Claim claim) {
+        CoreShares shares = new CoreShares(
+                claim.getCoresList().stream().mapToInt(CoreShare::getCoreId).toArray(),
+                claim.getCoresList().stream().mapToInt(CoreShare::getMilli).toArray());
+        return new Fit(
+                shares,
+                claim.getMemoryBytes(),
+                claim.getDevicesList().stream()
+                        .mapToInt(device -> node.devices().position(device.getOrdinal()))
+                        .toArray(),
+                claim.getDevicesList().stream().mapToInt(DeviceShare::getMilli).toArray(),
+                namedOf(node.named(), claim));
+    }
+
+    private static List<ConsumableShare> namedOf(NodeConsumables named, Claim claim) {
+        List<ConsumableShare> shares = new ArrayList<>();
+        claim.getNicsList()
+                .forEach(nic -> shares.add(new ConsumableShare(
+                        named.position(Consumable.Kind.NIC, nic.getNic()), nic.getBitsPerSecond())));
+        claim.getStorageList()
+                .forEach(storage -> shares.add(new ConsumableShare(
+                        named.position(Consumable.Kind.STORAGE, storage.getStorage()), storage.getBytes())));
+        claim.getCountablesList()
+                .forEach(consumable -> shares.add(new ConsumableShare(
+                        named.position(Consumable.Kind.GENERIC, consumable.getName()), consumable.getAmount())));
+        return List.copyOf(shares);
+    }
+}

@@ -1,0 +1,77 @@
+package io.surestate.scheduler.capacity;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/** What the placements since the last view have taken of its {@link DomainOffers}. Belongs to one cluster and its thread. */
+public final class DomainAccount {
+    private final Map<String, Long> taken = new TreeMap<>();
+    private Optional<DomainOffers> offers = Optional.empty();
+    private Set<String> withheld = Set.of();
+    private boolean enforced = true;
+
+    /** Starts again; without offers, nothing is limited. */
+    public void show(Optional<DomainOffers> shown) {
+        offers = shown;
+        taken.clear();
+    }
+
+    /** Nothing of these is available to the searches that follow. */
+    public void withhold(Set<String> labels) {
+        withheld = labels;
+    }
+
+    public boolean limits(Shape shape) {
+        return offers.isPresent() && offers.get().limits(shape.ofDomains());
+    }
+
+    /** The fit with what it needs. */
+    public Fit charged(NodeRow node, Shape shape, Fit fit) {
+        return fit.needing(offers.orElseThrow().needs(node.name(), Claims.of(node, fit), shape.ofDomains()));
+    }
+
+    /** The label of the first amount that does not cover a {@link #charged} fit. */
+    public Optional<String> lacking(Fit fit) {
+        return fit.needs().entrySet().stream()
+                .filter(need -> enforced && need.getValue() > available(need.getKey()))
+                .map(Map.Entry::getKey)
+                .findFirst();
+    }
+
+    public boolean concerns(String label, NodeRow node) {
+        return offers.orElseThrow().concerns(label, node.name());
+    }
+
+    private long available(String label) {
+        return withheld.contains(label) ? 0 : offers.orElseThrow().available(label) - taken.getOrDefault(label, 0L);
+    }
+
+    void add(Fit fit, int sign) {
+        fit.needs().forEach((label, amount) -> taken.merge(label, sign * amount, Long::sum));
+    }
+
+    /**
+     * Says which amount keeps a gang waiting; empty if none does.
+     *
+     * @param trial places the gang while nothing is limited, gives it back, and returns what it took
+     */
+    public Optional<String> shortage(Supplier<List<Fit>> trial) {
+        Map<String, Long> needs = new TreeMap<>();
+        enforced = false;
+        try {
+            trial.get().forEach(fit -> fit.needs().forEach((label, amount) -> needs.merge(label, amount, Long::sum)));
+        } finally {
+            enforced = true;
+        }
+        return needs.entrySet().stream()
+                .filter(need -> need.getValue() > available(need.getKey()))
+                .findFirst()
+                .map(need -> withheld.contains(need.getKey())
+                        ? need.getKey() + ": reserved for a job that comes before it"
+                        : offers.orElseThrow().shortage(need.getKey(), need.getValue(), available(need.getKey())));
+    }
+}

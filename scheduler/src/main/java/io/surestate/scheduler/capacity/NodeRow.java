@@ -1,0 +1,254 @@
+package io.surestate.scheduler.capacity;
+
+import io.surestate.api.DeviceCondition;
+import io.surestate.api.Names;
+import io.surestate.api.v1.NodeSpec;
+import io.surestate.scheduler.rule.Rule;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/**
+ * What is free on one node: cores by id (or, of planning nodes, a sum of millicores), bytes of memory, thousandths of each device, consumables. Mutable;
+ * changed only through its {@link ClusterCapacity}; one thread. Devices are addressed by their position here, ascending by ordinal.
+ */
+public final class NodeRow {
+    private final String name;
+    private final NodeSpec spec;
+    private final long epoch;
+    private final boolean attested;
+    private final List<DeviceCondition> deviceConditions;
+    private final int penalty;
+    private final Set<Rule> pressure;
+    private final Cores cores;
+    private final long memoryCapacityBytes;
+    private final Devices devices;
+    private final long devicesUsableMilli;
+    private final DeviceLinks links;
+    private final NodeConsumables named;
+    private final PcieSwitches switches;
+    private final int[] numaNodes;
+    private long memoryFreeBytes;
+
+    NodeRow(NodeRowBuilder from) {
+        name = from.name;
+        spec = from.spec;
+        epoch = from.epoch;
+        attested = from.attested;
+        deviceConditions = from.deviceConditions;
+        penalty = from.penalty;
+        pressure = from.pressure;
+        memoryCapacityBytes = from.memoryCapacityBytes;
+        memoryFreeBytes = from.memoryFreeBytes;
+        cores = from.buildCores();
+        numaNodes = from.numaNodes();
+        devices = from.buildDevices();
+        devicesUsableMilli = Math.max(from.devicesUsableMilli, devices.freeMilli());
+        links = from.buildLinks(devices);
+        named = new NodeConsumables(from.named);
+        switches = from.buildSwitches(devices, named);
+    }
+
+    /** A builder for a row, initially without resources. */
+    public static NodeRowBuilder builder(String name) {
+        return new NodeRowBuilder(name);
+    }
+
+    public String name() {
+        return name;
+    }
+
+    /** The node's labels and hardware. */
+    public NodeSpec spec() {
+        return spec;
+    }
+
+    public boolean isAttested() {
+        return attested;
+    }
+
+    public List<DeviceCondition> deviceConditions() {
+        return deviceConditions;
+    }
+
+    public long epoch() {
+        return epoch;
+    }
+
+    /** The node's penalty for a task of that shape; lower penalties win over any policy score. */
+    public int penalty(Shape shape) {
+        return pressure.isEmpty() ? penalty : penalty + shape.pressureWeights().penalty(pressure);
+    }
+
+    public long cpuCapacityMilli() {
+        return cores.capacityMilli();
+    }
+
+    public long cpuFreeMilli() {
+        return cores.freeMilli();
+    }
+
+    public long memoryCapacityBytes() {
+        return memoryCapacityBytes;
+    }
+
+    public long memoryFreeBytes() {
+        return memoryFreeBytes;
+    }
+
+    public int deviceCount() {
+        return devices.count();
+    }
+
+    public DeviceClass deviceClass(int position) {
+        return devices.classes().get(devices.classOf(position));
+    }
+
+    /** The classes of its devices, each once, in the order of first appearance. */
+    public List<DeviceClass> deviceClasses() {
+        return devices.classes();
+    }
+
+    public int deviceOrdinal(int position) {
+        return devices.ordinal(position);
+    }
+
+    /** Thousandths free of the device at that position, 0-1000. */
+    public int deviceFreeMilli(int position) {
+        return devices.free(position);
+    }
+
+    /** Thousandths free of all devices together. */
+    public long devicesFreeMilli() {
+        return devices.freeMilli();
+    }
+
+    /** Tasks of that class that were placed here, less those that went. */
+    public int held(Demand demand) {
+        return devices.held(demand);
+    }
+
+    /** Whether the node has anything to give, free or not. */
+    public boolean hasAnything() {
+        return cpuCapacityMilli() > 0 || memoryCapacityBytes > 0 || deviceCount() > 0;
+    }
+
+    Cores cores() {
+        return cores;
+    }
+
+    DeviceLinks links() {
+        return links;
+    }
+
+    PcieSwitches switches() {
+        return switches;
+    }
+
+    NodeConsumables named() {
+        return named;
+    }
+
+    Devices devices() {
+        return devices;
+    }
+
+    /** Whether all but the devices suffices. A node that is out of use has nothing, and takes not even what asks for nothing. */
+    public boolean fitsBesideDevices(Shape shape) {
+        return hasAnything()
+                && shape.memoryBytes() <= memoryFreeBytes
+                && cores.fits(shape.cpuMilli())
+                && named.fits(shape.others())
+                && shape.filtersAllow(this);
+    }
+
+    /** Whether all cores and memory are free. */
+    public boolean isIdle() {
+        return memoryFreeBytes == memoryCapacityBytes && cpuFreeMilli() == cpuCapacityMilli();
+    }
+
+    /** Whether no allocation holds a part of a usable device. */
+    public boolean hasAllDevicesFree() {
+        return devices.freeMilli() >= devicesUsableMilli;
+    }
+
+    /** The NUMA nodes that have cores. */
+    IntStream numaNodes() {
+        return Arrays.stream(numaNodes);
+    }
+
+    boolean coresFitIn(Shape shape, int numaNode) {
+        return cores.fitsIn(shape.cpuMilli(), numaNode);
+    }
+
+    /** Describes the consumables missing for this many tasks, if any. */
+    public List<String> missingNamed(Shape shape, long tasks) {
+        return named.missing(shape.others(), tasks);
+    }
+
+    /** How many tasks can have their consumables here beside each other, at most. */
+    public long timesNamed(Shape shape) {
+        return named.times(shape.others());
+    }
+
+    void take(Fit fit) {
+        change(fit, -1);
+    }
+
+    void release(Fit fit) {
+        change(fit, 1);
+    }
+
+    /** All or nothing: each side checks before it changes, and memory, which cannot fail after its check, goes last. */
+    private void change(Fit fit, int sign) {
+        long memory = memoryFreeBytes + sign * fit.memoryBytes();
+        if (memory < 0 || memory > memoryCapacityBytes) {
+            throw new IllegalArgumentException(Names.message(
+                    "memoryBytes", Long.toString(fit.memoryBytes()), "free stays in 0-" + memoryCapacityBytes));
+        }
+        changeCores(fit, sign);
+        try {
+            named.change(fit.named(), sign);
+        } catch (IllegalArgumentException refused) {
+            changeCores(fit, -sign);
+            throw refused;
+        }
+        try {
+            devices.change(fit, sign);
+        } catch (IllegalArgumentException refused) {
+            named.change(fit.named(), -sign);
+            changeCores(fit, -sign);
+            throw refused;
+        }
+        memoryFreeBytes = memory;
+    }
+
+    private void changeCores(Fit fit, int sign) {
+        if (sign < 0) {
+            cores.take(fit);
+        } else {
+            cores.release(fit);
+        }
+    }
+
+    /** Whether every shape fits, and scores, the same on both: the free amounts are equal, devices up to their order. */
+    public boolean sameState(NodeRow that) {
+        return memoryFreeBytes == that.memoryFreeBytes
+                && memoryCapacityBytes == that.memoryCapacityBytes
+                && cores.getClass() == that.cores.getClass()
+                && cores.capacityMilli() == that.cores.capacityMilli()
+                && cores.state() == that.cores.state()
+                && Arrays.equals(numaNodes, that.numaNodes)
+                && devicesUsableMilli == that.devicesUsableMilli
+                && named.sameState(that.named)
+                && devices.sameState(that.devices);
+    }
+
+    /** Equal for rows of {@link #sameState}. */
+    public long stateHash() {
+        long hash = devices.stateHash(memoryFreeBytes) * 31 + cores.state();
+        hash = (hash ^ (hash >>> 32)) * 0xD6E8FEB86659FD93L;
+        return hash ^ (hash >>> 32);
+    }
+}

@@ -1,0 +1,224 @@
+package io.surestate.scheduler.capacity;
+
+import io.surestate.api.DeviceCondition;
+import io.surestate.api.Names;
+import io.surestate.api.v1.DeviceKind;
+import io.surestate.api.v1.NodeSpec;
+import io.surestate.scheduler.rule.Rule;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+
+/** Describes a {@link NodeRow}. Not thread-safe. */
+public final class NodeRowBuilder {
+    record Device(int ordinal, DeviceClass type, int numaNode, int freeMilli) {}
+
+    record Joined(int one, int other, long bits) {}
+
+    record Switched(List<Integer> ordinals, List<String> nics) {}
+
+    final String name;
+    final List<int[]> coreFree = new ArrayList<>();
+    final List<Device> devices = new ArrayList<>();
+    final List<Joined> links = new ArrayList<>();
+    final List<Consumable> named = new ArrayList<>();
+    final List<Switched> switches = new ArrayList<>();
+    NodeSpec spec = NodeSpec.getDefaultInstance();
+    long epoch;
+    int penalty;
+    boolean attested;
+    List<DeviceCondition> deviceConditions = List.of();
+    Set<Rule> pressure = Set.of();
+    long flatCapacityMilli;
+    long flatFreeMilli;
+    long memoryCapacityBytes;
+    long memoryFreeBytes;
+    long devicesUsableMilli;
+
+    NodeRowBuilder(String name) {
+        this.name = name;
+    }
+
+    /** What node selectors are matched against. */
+    public NodeRowBuilder describedBy(NodeSpec value) {
+        spec = value;
+        return this;
+    }
+
+    /** Whether the node has an attestation verdict. */
+    public NodeRowBuilder attested(boolean value) {
+        attested = value;
+        return this;
+    }
+
+    public NodeRowBuilder deviceConditions(List<DeviceCondition> value) {
+        deviceConditions = value;
+        return this;
+    }
+
+    public NodeRowBuilder epoch(long value) {
+        epoch = value;
+        return this;
+    }
+
+    /** A base penalty for any placement; 0 = none. */
+    public NodeRowBuilder penalty(int value) {
+        penalty = value;
+        return this;
+    }
+
+    /** Pressure signals of the node, weighted by the placement rules. */
+    public NodeRowBuilder pressure(Set<Rule> value) {
+        pressure = value.isEmpty() ? Set.of() : Collections.unmodifiableSet(EnumSet.copyOf(value));
+        return this;
+    }
+
+    /** CPU as a sum of millicores, all free; cores named by {@link #core} win over it. */
+    public NodeRowBuilder flatCpu(long capacityMilli) {
+        flatCapacityMilli = capacityMilli;
+        flatFreeMilli = capacityMilli;
+        return this;
+    }
+
+    /** A core by its id, with what is free of it in thousandths. */
+    public NodeRowBuilder core(int id, int freeMilli) {
+        return core(id, freeMilli, DeviceChoice.ANYWHERE);
+    }
+
+    /** The same with its NUMA node. */
+    public NodeRowBuilder core(int id, int freeMilli, int numaNode) {
+        coreFree.add(new int[] {id, freeMilli, numaNode});
+        return this;
+    }
+
+    /** Memory, all free. */
+    public NodeRowBuilder memory(long capacityBytes) {
+        return memory(capacityBytes, capacityBytes);
+    }
+
+    public NodeRowBuilder memory(long capacityBytes, long freeBytes) {
+        if (freeBytes < 0 || freeBytes > capacityBytes) {
+            throw new IllegalArgumentException(
+                    Names.message("freeBytes", Long.toString(freeBytes), "0-" + capacityBytes));
+        }
+        memoryCapacityBytes = capacityBytes;
+        memoryFreeBytes = freeBytes;
+        return this;
+    }
+
+    /** A device by its node-local ordinal, with what is free of it in thousandths; 0 keeps it out of use. */
+    public NodeRowBuilder device(int ordinal, DeviceKind kind, String model, int freeMilli) {
+        return device(ordinal, new DeviceClass(kind, model), DeviceChoice.ANYWHERE, freeMilli);
+    }
+
+    /** The same with all that is known of it, and its NUMA node; -1 = unknown. */
+    public NodeRowBuilder device(int ordinal, DeviceClass type, int numaNode, int freeMilli) {
+        devices.add(new Device(ordinal, type, numaNode, freeMilli));
+        return this;
+    }
+
+    /** Thousandths of all devices that are free when the node has no allocation. Default: what is free now. */
+    public NodeRowBuilder devicesUsable(long milli) {
+        devicesUsableMilli = milli;
+        return this;
+    }
+
+    /** A link between two devices by their ordinals. */
+    public NodeRowBuilder link(int one, int other, long bitsPerSecond) {
+        links.add(new Joined(one, other, bitsPerSecond));
+        return this;
+    }
+
+    /** A NIC with its bandwidth and what is free of it, in bit/s. */
+    public NodeRowBuilder nic(String nic, long capacity, long free) {
+        named.add(new Consumable(Consumable.Kind.NIC, nic, capacity, free));
+        return this;
+    }
+
+    /** A PCIe switch with the ordinals of its devices and the names of its NICs. */
+    public NodeRowBuilder pcieSwitch(List<Integer> ordinals, List<String> nics) {
+        switches.add(new Switched(List.copyOf(ordinals), List.copyOf(nics)));
+        return this;
+    }
+
+    /** A local storage with its capacity and what is free of it, in bytes. */
+    public NodeRowBuilder storage(String storage, long capacity, long free) {
+        named.add(new Consumable(Consumable.Kind.STORAGE, storage, capacity, free));
+        return this;
+    }
+
+    /** A consumable resource with its capacity and free amount. */
+    public NodeRowBuilder consumable(String consumable, long capacity, long free) {
+        named.add(new Consumable(Consumable.Kind.GENERIC, consumable, capacity, free));
+        return this;
+    }
+
+    public NodeRow build() {
+        return new NodeRow(this);
+    }
+
+    Cores buildCores() {
+        coreFree.sort(Comparator.comparingInt(core -> core[0]));
+        return coreFree.isEmpty()
+                ? new FlatCores(flatCapacityMilli, flatFreeMilli)
+                : new ExactCores(
+                        coreFree.stream().mapToInt(core -> core[0]).toArray(),
+                        coreFree.stream().mapToInt(core -> core[1]).toArray(),
+                        coreFree.stream().mapToInt(core -> core[2]).toArray());
+    }
+
+    int[] numaNodes() {
+        return coreFree.stream().mapToInt(core -> core[2]).distinct().sorted().toArray();
+    }
+
+    Devices buildDevices() {
+        devices.sort(Comparator.comparingInt(Device::ordinal));
+        List<DeviceClass> classes =
+                devices.stream().map(Device::type).distinct().toList();
+        return new Devices(
+                classes,
+                devices.stream()
+                        .mapToInt(device -> classes.indexOf(device.type()))
+                        .toArray(),
+                devices.stream().mapToInt(Device::ordinal).toArray(),
+                devices.stream().mapToInt(Device::numaNode).toArray(),
+                devices.stream().mapToInt(Device::freeMilli).toArray());
+    }
+
+    PcieSwitches buildSwitches(Devices devices, NodeConsumables named) {
+        if (switches.isEmpty()) {
+            return new PcieSwitches(new int[0], new int[0]);
+        }
+        int[] ofDevices = new int[devices.count()];
+        int[] ofNamed = new int[named.count()];
+        Arrays.fill(ofDevices, PcieSwitches.NONE);
+        Arrays.fill(ofNamed, PcieSwitches.NONE);
+        for (int at = 0; at < switches.size(); at++) {
+            for (int ordinal : switches.get(at).ordinals()) {
+                ofDevices[devices.position(ordinal)] = at;
+            }
+            for (String nic : switches.get(at).nics()) {
+                ofNamed[named.position(Consumable.Kind.NIC, nic)] = at;
+            }
+        }
+        return new PcieSwitches(ofDevices, ofNamed);
+    }
+
+    DeviceLinks buildLinks(Devices devices) {
+        if (links.isEmpty()) {
+            return DeviceLinks.none(devices.count());
+        }
+        long[] bits = new long[devices.count() * devices.count()];
+        for (Joined pair : links) {
+            int one = devices.position(pair.one());
+            int other = devices.position(pair.other());
+            bits[one * devices.count() + other] += pair.bits();
+            bits[other * devices.count() + one] += pair.bits();
+        }
+        return new DeviceLinks(devices.count(), bits);
+    }
+}

@@ -1,0 +1,30 @@
+package io.surestate.scheduler.capacity;
+
+import io.surestate.api.v1.TaskGroup;
+import java.util.List;
+
+/**
+ * A node filter that a task group sets in its specification. It is part of the task's {@link Shape}, under which scores
+ * are cached, so it needs {@code equals} and {@code hashCode}, and {@link #allows} may depend only on the row.
+ */
+public interface TaskFilter extends NodeFilter {
+    /** Whether it ignores what runs on a node, so that waiting does not help. */
+    boolean isStatic();
+
+    /** Sets the fields that it was read from. */
+    void addTo(TaskGroup.Builder group);
+
+    /** Clears them. */
+    void removeFrom(TaskGroup.Builder group);
+
+    default Extent extent() {
+        return Extent.REQUEST;
+    }
+
+    /** How many of these nodes it excludes. A node that is out of use counts as excluded. */
+    default int countExcluded(List<NodeRow> nodes) {
+        return (int) nodes.stream()
+                .filter(node -> !node.hasAnything() || !allows(node))
+                .count();
+    }
+}

@@ -1,0 +1,157 @@
+package io.surestate.scheduler.queue;
+
+import io.surestate.api.Names;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeSet;
+
+/** A number of equal processors. Not thread-safe. */
+public final class ProcessorCapacity implements Capacity {
+    private final int total;
+    private final boolean predicting;
+    private final Map<Long, Running> running = new LinkedHashMap<>();
+    private final TreeSet<Running> byPredictedEnd = new TreeSet<>();
+    private final TreeSet<Running> byRequestedEnd = new TreeSet<>();
+    private int free;
+
+    /**
+     * @param total at least 1
+     * @param predicting whether predicted run times tell when running jobs end, rather than requested ones
+     */
+    public ProcessorCapacity(int total, boolean predicting) {
+        if (total < 1) {
+            throw new IllegalArgumentException(Names.message("processors", Integer.toString(total), "at least 1"));
+        }
+        this.total = total;
+        this.predicting = predicting;
+        this.free = total;
+    }
+
+    public int total() {
+        return total;
+    }
+
+    public int free() {
+        return free;
+    }
+
+    @Override
+    public boolean fits(QueuedJob job) {
+        return job.processors() <= free;
+    }
+
+    @Override
+    public int freeAtMost() {
+        return free;
+    }
+
+    @Override
+    public void take(QueuedJob job, long now) {
+        if (!fits(job)) {
+            throw new IllegalStateException("job " + job.id() + " does not fit");
+        }
+        Running started = new Running(now + job.predicted(), job.id(), now + job.requested(), job.processors());
+        if (running.putIfAbsent(job.id(), started) != null) {
+            throw new IllegalStateException("job " + job.id() + " runs already");
+        }
+        byPredictedEnd.add(started);
+        byRequestedEnd.add(started.atLimit());
+        free -= job.processors();
+    }
+
+    /** A running job ended. */
+    public void release(long id) {
+        Running ended = running.remove(id);
+        if (ended == null) {
+            throw new IllegalStateException("job " + id + " does not run");
+        }
+        byPredictedEnd.remove(ended);
+        byRequestedEnd.remove(ended.atLimit());
+        free += ended.processors;
+    }
+
+    @Override
+    public Optional<Reservation> reserve(QueuedJob head, long now, boolean tentative) {
+        if (head.processors() > total) {
+            throw new IllegalArgumentException(
+                    Names.message("processors", Integer.toString(head.processors()), "at most " + total));
+        }
+        boolean predicted = predicting || tentative;
+        correct(now);
+        long available = free;
+        long at = now;
+        for (Running job : predicted ? byPredictedEnd : byRequestedEnd) {
+            // Whatever ends at the same moment is there for the head too.
+            if (available >= head.processors() && job.end != at) {
+                break;
+            }
+            available += job.processors;
+            at = job.end;
+        }
+        return Optional.of(new Spare(at, tentative ? 0 : available - head.processors(), predicted));
+    }
+
+    /** A running job that outlived its prediction will take what it asked for. */
+    private void correct(long now) {
+        while (!byPredictedEnd.isEmpty()
+                && byPredictedEnd.first().end <= now
+                && byPredictedEnd.first().end < byPredictedEnd.first().requestedEnd) {
+            Running wrong = Objects.requireNonNull(byPredictedEnd.pollFirst());
+            Running corrected = wrong.atLimit();
+            byPredictedEnd.add(corrected);
+            running.put(wrong.id, corrected);
+        }
+    }
+
+    private record Running(long end, long id, long requestedEnd, int processors) implements Comparable<Running> {
+        Running atLimit() {
+            return new Running(requestedEnd, id, requestedEnd, processors);
+        }
+
+        @Override
+        public int compareTo(Running other) {
+            int byEnd = Long.compare(end, other.end);
+            return byEnd != 0 ? byEnd : Long.compare(id, other.id);
+        }
+    }
+
+    /** A head's start, and the processors that it leaves over then. */
+    private static final class Spare implements Reservation {
+        private final long at;
+        private final boolean predicted;
+        private long left;
+
+        Spare(long at, long left, boolean predicted) {
+            this.predicted = predicted;
+            this.at = at;
+            this.left = left;
+        }
+
+        @Override
+        public long at() {
+            return at;
+        }
+
+        @Override
+        public long endOf(QueuedJob job, long now) {
+            return now + (predicted ? job.predicted() : job.requested());
+        }
+
+        @Override
+        public boolean spares(QueuedJob job) {
+            return job.processors() <= left;
+        }
+
+        @Override
+        public long spareAtMost() {
+            return left;
+        }
+
+        @Override
+        public void spend(QueuedJob job) {
+            left -= job.processors();
+        }
+    }
+}
