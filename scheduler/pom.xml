@@ -18,7 +18,7 @@
       <artifactId>surestate-proto</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <!-- For the packages view, cluster, virtual and forecast: clients that embed placement do not get the state machine. -->
+    <!-- For the packages view, cluster, virtual and estimate: clients that embed placement do not get the state machine. -->
     <dependency>
       <groupId>io.surestate</groupId>
       <artifactId>surestate-statemachine</artifactId>

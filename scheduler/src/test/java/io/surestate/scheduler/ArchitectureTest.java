@@ -23,7 +23,7 @@ class ArchitectureTest {
                     "..scheduler.view",
                     "..scheduler.cluster",
                     "..scheduler.virtual",
-                    "..scheduler.forecast",
+                    "..scheduler.estimate",
                     "..scheduler.power",
                     "..scheduler.autoscale")
             .should()
@@ -33,7 +33,7 @@ class ArchitectureTest {
                     "..scheduler.view",
                     "..scheduler.cluster",
                     "..scheduler.virtual",
-                    "..scheduler.forecast",
+                    "..scheduler.estimate",
                     "..scheduler.power",
                     "..scheduler.autoscale");
 }

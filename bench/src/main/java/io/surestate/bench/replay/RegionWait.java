@@ -8,7 +8,7 @@ import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.Region;
 import io.surestate.bench.harness.BenchmarkFailed;
 import io.surestate.scheduler.cluster.ClusterQueue;
-import io.surestate.scheduler.forecast.Explainer;
+import io.surestate.scheduler.estimate.Explainer;
 import io.surestate.scheduler.region.RegionScores;
 import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.scheduler.virtual.VirtualScheduler;

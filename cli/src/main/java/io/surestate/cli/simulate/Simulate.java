@@ -156,7 +156,7 @@ public final class Simulate implements Callable<Integer> {
         if (workload.isEmpty()) {
             uses().checkNone();
             WhatIfSimulation simulation = question();
-            ForecastTable.print(context.out(), output.format(), simulation.forecasts(), simulation.revision());
+            OutcomeTable.print(context.out(), output.format(), simulation.outcomes(), simulation.revision());
             return;
         }
         TraceFile trace = TraceFile.of("--workload", workload, TraceFile.GANG_FORMATS);

@@ -2,7 +2,7 @@ package io.surestate.cli.simulate;
 
 import io.surestate.cli.CliException;
 import io.surestate.scheduler.virtual.VirtualCluster;
-import io.surestate.sim.whatif.JobForecast;
+import io.surestate.sim.whatif.JobOutcome;
 import io.surestate.sim.whatif.WhatIf;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +13,7 @@ final class WhatIfSimulation {
     private final VirtualCluster cluster;
     private final WhatIf whatIf;
     private final long revision;
-    private final List<JobForecast> forecasts = new ArrayList<>();
+    private final List<JobOutcome> outcomes = new ArrayList<>();
 
     /** @param cluster modified by each query */
     WhatIfSimulation(VirtualCluster cluster) {
@@ -35,19 +35,19 @@ final class WhatIfSimulation {
                 throw CliException.usage("--without: " + problem.get());
             }
         }
-        forecasts.addAll(whatIf.without(nodes));
+        outcomes.addAll(whatIf.without(nodes));
     }
 
     /** As if this job were submitted. */
     void submitted(LiveCluster.Checked job) {
-        forecasts.add(job.refusal()
-                .map(why -> JobForecast.refused(job.job(), why))
+        outcomes.add(job.refusal()
+                .map(why -> JobOutcome.refused(job.job(), why))
                 .orElseGet(() -> whatIf.submitted(job.job())));
     }
 
     /** Returns the predicted outcomes of the affected jobs. */
-    List<JobForecast> forecasts() {
-        return List.copyOf(forecasts);
+    List<JobOutcome> outcomes() {
+        return List.copyOf(outcomes);
     }
 
     /** Returns the state after the queries. */

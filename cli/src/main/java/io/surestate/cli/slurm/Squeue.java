@@ -103,7 +103,7 @@ final class Squeue extends SlurmCommand {
     private static void addExpectedStarts(Session session, Map<String, Long> byUid) {
         GetQueueRequest request = GetQueueRequest.newBuilder()
                 .setTenant(session.tenant())
-                .setLimit(SchedulingLimits.FORECAST_JOBS_MAX)
+                .setLimit(SchedulingLimits.ESTIMATED_JOBS_MAX)
                 .build();
         session.call(SchedulingGrpc.getGetQueueMethod(), request)
                 .getJobsList()

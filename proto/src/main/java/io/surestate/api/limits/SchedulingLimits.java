@@ -52,8 +52,8 @@ public interface SchedulingLimits {
     /** Tenants of one advance reservation. */
     int RESERVATION_TENANTS_MAX = 64;
 
-    /** Queued jobs that a forecast simulates and that {@code ssctl queue} lists. */
-    int FORECAST_JOBS_MAX = 500;
+    /** Queued jobs that an estimate simulates and that {@code ssctl queue} lists. */
+    int ESTIMATED_JOBS_MAX = 500;
 
     /** Finished jobs from which a new leader learns run times and past usage. */
     int LEARNED_JOBS_MAX = 20_000;

@@ -12,12 +12,12 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * What a forecast needs of a queue, for use on another thread.
+ * What an estimate needs of a queue, for use on another thread.
  *
  * @param clusterMillis when it was taken
  * @param history shared with the queue; only read
  * @param past a copy of its own
- * @param first the first jobs in queue order, at most {@link SchedulingLimits#FORECAST_JOBS_MAX}
+ * @param first the first jobs in queue order, at most {@link SchedulingLimits#ESTIMATED_JOBS_MAX}
  * @param selected the first of the jobs that were asked for
  * @param selectedJobs how many such jobs are queued
  */

@@ -40,7 +40,7 @@ final class SnapshotBuilder {
             int limit) {
         FairShare shares = tracker.fairShare(now);
         pending.queue()
-                .visit(now, shares, SchedulingLimits.FORECAST_JOBS_MAX, job -> visit(job, shares, selected, limit));
+                .visit(now, shares, SchedulingLimits.ESTIMATED_JOBS_MAX, job -> visit(job, shares, selected, limit));
         TenantReport report = new TenantReport(tracker.usage(), tracker.fairShare(now));
         pending.classes()
                 .forEach(requests -> report.addPending(requests.tenant(), requests.request(tracker), requests.jobs()));
@@ -61,7 +61,7 @@ final class SnapshotBuilder {
         PendingJobs.Entry entry = pending.of(queued);
         boolean feasible = entry.requests().infeasibleAt != tracker.inventory();
         visited++;
-        if (feasible && first.size() < SchedulingLimits.FORECAST_JOBS_MAX) {
+        if (feasible && first.size() < SchedulingLimits.ESTIMATED_JOBS_MAX) {
             first.add(position(entry.job(), true));
             shares.charge(queued.tenant(), entry.requests().request(tracker));
         }

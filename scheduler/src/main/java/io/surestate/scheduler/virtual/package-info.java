@@ -1,4 +1,4 @@
-/** A cluster in memory and virtual time, for forecasts and the simulator. */
+/** A cluster in memory and virtual time, for estimates and the simulator. */
 @NullMarked
 package io.surestate.scheduler.virtual;
 

@@ -10,7 +10,7 @@ import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.DeviceHealth;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobExplanation;
-import io.surestate.scheduler.forecast.Explainer;
+import io.surestate.scheduler.estimate.Explainer;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobExplanation;
-import io.surestate.scheduler.forecast.Explainer;
+import io.surestate.scheduler.estimate.Explainer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.v1.DeviceHealth;
 import io.surestate.api.v1.JobExplanation;
-import io.surestate.scheduler.forecast.Explainer;
+import io.surestate.scheduler.estimate.Explainer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -10,7 +10,7 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobExplanation;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.scheduler.cluster.TestCluster;
-import io.surestate.scheduler.forecast.Explainer;
+import io.surestate.scheduler.estimate.Explainer;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;

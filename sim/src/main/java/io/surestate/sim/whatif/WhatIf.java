@@ -7,8 +7,8 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.Task;
 import io.surestate.scheduler.virtual.VirtualCluster;
-import io.surestate.sim.whatif.JobForecast.Lost;
-import io.surestate.sim.whatif.JobForecast.NodeTasks;
+import io.surestate.sim.whatif.JobOutcome.Lost;
+import io.surestate.sim.whatif.JobOutcome.NodeTasks;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.ArrayList;
@@ -48,7 +48,7 @@ public final class WhatIf {
      * Removes nodes together: their tasks are lost, and gangs restart as their specs and capacity allow. Returns each
      * affected job, oldest first. No other job finishes meanwhile.
      */
-    public List<JobForecast> without(List<String> nodes) {
+    public List<JobOutcome> without(List<String> nodes) {
         Map<String, List<Lost>> lost = new LinkedHashMap<>();
         for (String node : nodes) {
             for (Allocation allocation :
@@ -77,12 +77,12 @@ public final class WhatIf {
      *
      * @throws io.surestate.scheduler.virtual.ClusterRefusal a cluster would not take it
      */
-    public JobForecast submitted(Job job) {
+    public JobOutcome submitted(Job job) {
         Job taken = cluster.submit(job);
         return fate(taken, List.of(), scheduling.run());
     }
 
-    private JobForecast fate(Job job, List<Lost> lost, Map<String, String> reasons) {
+    private JobOutcome fate(Job job, List<Lost> lost, Map<String, String> reasons) {
         Optional<JobEntry> now = cluster.state().job(job.getUid());
         Map<String, Integer> allocations = new LinkedHashMap<>();
         String reason = now.map(entry -> reason(entry, reasons)).orElse("it ends: no attempt is left");
@@ -93,14 +93,14 @@ public final class WhatIf {
                 }
             }
         }
-        return new JobForecast(
+        return new JobOutcome(
                 job.getTenant(),
                 job.getName(),
-                JobForecast.tasks(job),
+                JobOutcome.tasks(job),
                 lost,
                 now.isEmpty()
-                        ? JobForecast.Then.ENDS
-                        : reason.isEmpty() ? JobForecast.Then.PLACED : JobForecast.Then.WAITS,
+                        ? JobOutcome.Then.ENDS
+                        : reason.isEmpty() ? JobOutcome.Then.PLACED : JobOutcome.Then.WAITS,
                 allocations.entrySet().stream()
                         .map(allocation -> new NodeTasks(allocation.getKey(), allocation.getValue()))
                         .toList(),

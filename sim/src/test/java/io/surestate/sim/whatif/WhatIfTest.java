@@ -22,7 +22,7 @@ import io.surestate.api.v1.WatchEvent;
 import io.surestate.scheduler.virtual.ClusterRefusal;
 import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.sim.cluster.ClusterCopy;
-import io.surestate.sim.whatif.JobForecast.NodeTasks;
+import io.surestate.sim.whatif.JobOutcome.NodeTasks;
 import io.surestate.statemachine.state.Conservation;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -95,7 +95,7 @@ class WhatIfTest {
     void aJobThatFitsIsToldItsNodesAndTheClusterKeepsItsState() {
         long before = running.revision();
 
-        JobForecast fate = new WhatIf(copyOf(running)).submitted(job("new", 6));
+        JobOutcome fate = new WhatIf(copyOf(running)).submitted(job("new", 6));
 
         assertThat(fate.placed()).isTrue();
         assertThat(fate.places())
@@ -107,7 +107,7 @@ class WhatIfTest {
     void aJobThatWaitsIsToldWhy() {
         new WhatIf(running).submitted(job("first", 5));
 
-        JobForecast fate = new WhatIf(copyOf(running)).submitted(job("second", 2));
+        JobOutcome fate = new WhatIf(copyOf(running)).submitted(job("second", 2));
 
         assertThat(fate.placed()).isFalse();
         assertThat(fate.places()).isEmpty();
@@ -122,9 +122,9 @@ class WhatIfTest {
             return copy.build();
         });
 
-        JobForecast fate = new WhatIf(cordoned).submitted(job("new", 1));
+        JobOutcome fate = new WhatIf(cordoned).submitted(job("new", 1));
 
-        assertThat(fate.then()).isEqualTo(JobForecast.Then.WAITS);
+        assertThat(fate.then()).isEqualTo(JobOutcome.Then.WAITS);
         assertThat(fate.reason()).startsWith("no schedulable node").endsWith("; 3 nodes cordoned (upgrade)");
     }
 
@@ -134,7 +134,7 @@ class WhatIfTest {
         String node = now.submitted(job("moves", 2)).places().get(0).node();
         VirtualCluster copy = copyOf(running);
 
-        List<JobForecast> fates = new WhatIf(copy).without(List.of(node));
+        List<JobOutcome> fates = new WhatIf(copy).without(List.of(node));
 
         assertThat(fates).singleElement().satisfies(fate -> {
             assertThat(fate.name()).isEqualTo("moves");
@@ -152,7 +152,7 @@ class WhatIfTest {
                 Topology.newBuilder().setPack("rack").setRequired(true).build();
         new WhatIf(running).submitted(job("insists", 4, required));
 
-        List<JobForecast> fates = new WhatIf(copyOf(running)).without(List.of("n2"));
+        List<JobOutcome> fates = new WhatIf(copyOf(running)).without(List.of("n2"));
 
         assertThat(fates).singleElement().satisfies(fate -> {
             assertThat(fate.lost()).hasSize(2);

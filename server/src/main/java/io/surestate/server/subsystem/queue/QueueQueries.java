@@ -19,9 +19,9 @@ import io.surestate.scheduler.cluster.ClusterQueue;
 import io.surestate.scheduler.cluster.GateReason;
 import io.surestate.scheduler.cluster.JobFacts;
 import io.surestate.scheduler.cluster.QueueSnapshot;
+import io.surestate.scheduler.estimate.Explainer;
+import io.surestate.scheduler.estimate.StartEstimates;
 import io.surestate.scheduler.filter.PoolFilter;
-import io.surestate.scheduler.forecast.Explainer;
-import io.surestate.scheduler.forecast.Forecast;
 import io.surestate.scheduler.virtual.ClusterRefusal;
 import io.surestate.server.error.Refused;
 import io.surestate.server.subsystem.scheduling.SchedulingLoop;
@@ -36,7 +36,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Answers questions about the queue on the leader. Forecasts run on their own executor, one at a time. Thread-safe. */
+/** Answers questions about the queue on the leader. Estimates run on their own executor, one at a time. Thread-safe. */
 public final class QueueQueries {
     /** Queries that may wait for the executor. */
     public static final int WAITING_MAX = 32;
@@ -45,11 +45,11 @@ public final class QueueQueries {
     private static final String DRAFT_UID = "draft";
 
     private final SchedulingLoop scheduling;
-    private final Executor forecasts;
+    private final Executor executor;
 
-    public QueueQueries(SchedulingLoop scheduling, Executor forecasts) {
+    public QueueQueries(SchedulingLoop scheduling, Executor executor) {
         this.scheduling = scheduling;
-        this.forecasts = forecasts;
+        this.executor = executor;
     }
 
     /** @param tenant empty = all */
@@ -102,7 +102,7 @@ public final class QueueQueries {
                                         .orElse(job))));
     }
 
-    /** The queue's own forecast assumes that no node starts. */
+    /** The queue's own estimate assumes that no node starts. */
     private JobExplanation withNodeWait(QueueSnapshot snapshot, Job job, JobExplanation explanation) {
         NodeWait wait = scheduling.nodeWait(job.getUid()).orElse(null);
         if (wait == null
@@ -170,16 +170,16 @@ public final class QueueQueries {
             return CompletableFuture.supplyAsync(
                     () -> {
                         if (call.isCancelled()) {
-                            throw Refused.of(ErrorCode.ERROR_CODE_UNAVAILABLE, "forecast: the caller has gone");
+                            throw Refused.of(ErrorCode.ERROR_CODE_UNAVAILABLE, "estimate: the caller has gone");
                         }
                         return answer.apply(scheduling
                                 .snapshot(read)
                                 .orTimeout(SNAPSHOT_SECONDS_MAX, TimeUnit.SECONDS)
                                 .join());
                     },
-                    forecasts);
+                    executor);
         } catch (RejectedExecutionException busy) {
-            throw Refused.exhausted("forecasts: " + WAITING_MAX + " are waiting (expected: fewer; try again)");
+            throw Refused.exhausted("estimates: " + WAITING_MAX + " are waiting (expected: fewer; try again)");
         }
     }
 
@@ -201,19 +201,19 @@ public final class QueueQueries {
             }
         }
         if (!snapshot.selected().isEmpty()) {
-            Forecast forecast = new Forecast(snapshot);
-            forecast.run(snapshot.selected().stream()
+            StartEstimates estimates = new StartEstimates(snapshot);
+            estimates.run(snapshot.selected().stream()
                     .map(position -> position.job().getUid())
                     .collect(Collectors.toCollection(TreeSet::new)));
             snapshot.selected()
-                    .forEach(position -> response.addJobs(withNodeWait(entry(snapshot, position, forecast))));
+                    .forEach(position -> response.addJobs(withNodeWait(entry(snapshot, position, estimates))));
         }
         return response.build();
     }
 
-    private QueueEntry entry(QueueSnapshot snapshot, QueueSnapshot.Position position, Forecast forecast) {
+    private QueueEntry entry(QueueSnapshot snapshot, QueueSnapshot.Position position, StartEstimates estimates) {
         Job job = position.job();
-        Forecast.Start start = forecast.startOf(job.getUid(), position);
+        StartEstimates.Start start = estimates.startOf(job.getUid(), position);
         return QueueEntry.newBuilder()
                 .setPosition(position.position())
                 .setName(job.getName())

@@ -11,15 +11,15 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 
-/** The queue with its forecasts and explanations, tenants and advance reservations. */
+/** The queue with its estimates and explanations, tenants and advance reservations. */
 public final class QueueSubsystem implements Subsystem {
     private final QueueQueries queries;
     private final SchedulingService service;
 
     public QueueSubsystem(
             ServerContext server, SchedulingLoop scheduling, BiFunction<ClusterState, Job, Job> classify) {
-        Executor forecasts = server.threads().worker("surestate-forecast", QueueQueries.WAITING_MAX);
-        queries = new QueueQueries(scheduling, forecasts);
+        Executor executor = server.threads().worker("surestate-estimate", QueueQueries.WAITING_MAX);
+        queries = new QueueQueries(scheduling, executor);
         service = new SchedulingService(server.mutations(), queries, classify, server.api());
     }
 

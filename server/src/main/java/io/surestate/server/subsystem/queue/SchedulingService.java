@@ -229,7 +229,7 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
     public void getQueue(GetQueueRequest request, StreamObserver<GetQueueResponse> caller) {
         Replies.read(caller, () -> {
             String tenant = Authorizer.tenantFilter(request.getTenant());
-            Problems.range("limit", request.getLimit(), 0, SchedulingLimits.FORECAST_JOBS_MAX);
+            Problems.range("limit", request.getLimit(), 0, SchedulingLimits.ESTIMATED_JOBS_MAX);
             return onLeader(
                     SchedulingGrpc.getGetQueueMethod(), request, view -> queries.queue(tenant, request.getLimit()));
         });

@@ -34,7 +34,7 @@ final class Router {
     private static final long RETRY_MILLIS = 5_000;
     private static final long REVIEW_MILLIS = 15_000;
 
-    /** Each comparison costs every region a forecast. */
+    /** Each comparison costs every region an estimate. */
     private static final long REVIEW_GAP_MILLIS = 500;
 
     private final Origin.Environment at;

@@ -47,7 +47,7 @@ export function jobView(context) {
     update(state, badge(job.status.phase), placed && link('Show on fabric', 'fabric', { job: job.uid, colour: 'job' }));
     update(actions, jobActions(context, job).map((action) => actionButton(action, signal, () => load().catch(() => {}))));
     update(overview, describe(job));
-    // The full explanation takes a forecast, which can be slow.
+    // The full explanation takes an estimate, which can be slow.
     if (waits(job) && explanation.element.hidden) explanation.show({ reason: job.pendingReason, partial: true });
     const usage = placed ? await get(path`jobs/${job.uid}/usage`, query, signal) : {};
     const live = new Map(usage.tasks?.map((task) => [`${task.group}/${task.index}`, task.usage]));

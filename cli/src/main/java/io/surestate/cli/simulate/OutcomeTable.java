@@ -7,7 +7,7 @@ import io.surestate.cli.output.OutputFormat;
 import io.surestate.cli.output.Printer;
 import io.surestate.cli.output.Resource;
 import io.surestate.cli.output.Table;
-import io.surestate.sim.whatif.JobForecast;
+import io.surestate.sim.whatif.JobOutcome;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
@@ -15,75 +15,75 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /** Prints the predicted outcome of each job. */
-final class ForecastTable {
+final class OutcomeTable {
     private static final int NODES_SHOWN = 8;
 
-    private ForecastTable() {}
+    private OutcomeTable() {}
 
     /** @param revision the snapshot's revision */
-    static void print(PrintStream out, OutputFormat format, List<JobForecast> forecasts, long revision) {
+    static void print(PrintStream out, OutputFormat format, List<JobOutcome> outcomes, long revision) {
         new Printer(out, format)
                 .many(
                         "jobs",
-                        forecasts.stream()
-                                .map(forecast -> new Resource(
-                                        forecast.name(), (writer, json) -> fields(forecast, revision, json)))
+                        outcomes.stream()
+                                .map(outcome ->
+                                        new Resource(outcome.name(), (writer, json) -> fields(outcome, revision, json)))
                                 .toList(),
-                        () -> table(forecasts, revision));
+                        () -> table(outcomes, revision));
     }
 
-    private static void fields(JobForecast forecast, long revision, JsonGenerator json) throws IOException {
-        json.writeStringField("name", forecast.name());
-        json.writeStringField("tenant", forecast.tenant());
+    private static void fields(JobOutcome outcome, long revision, JsonGenerator json) throws IOException {
+        json.writeStringField("name", outcome.name());
+        json.writeStringField("tenant", outcome.tenant());
         json.writeNumberField("revision", revision);
-        json.writeNumberField("tasks", forecast.tasks());
+        json.writeNumberField("tasks", outcome.tasks());
         json.writeArrayFieldStart("lost");
-        for (JobForecast.Lost lost : forecast.lost()) {
+        for (JobOutcome.Lost lost : outcome.lost()) {
             json.writeStartObject();
             json.writeStringField("task", label(lost.task()));
             json.writeStringField("node", lost.node());
             json.writeEndObject();
         }
         json.writeEndArray();
-        json.writeStringField("then", then(forecast));
-        json.writeBooleanField("placed", forecast.placed());
+        json.writeStringField("then", then(outcome));
+        json.writeBooleanField("placed", outcome.placed());
         json.writeArrayFieldStart("places");
-        for (JobForecast.NodeTasks place : forecast.places()) {
+        for (JobOutcome.NodeTasks place : outcome.places()) {
             json.writeStartObject();
             json.writeStringField("node", place.node());
             json.writeNumberField("tasks", place.tasks());
             json.writeEndObject();
         }
         json.writeEndArray();
-        json.writeStringField("reason", forecast.reason());
+        json.writeStringField("reason", outcome.reason());
     }
 
-    private static String then(JobForecast forecast) {
-        return forecast.then().name().toLowerCase(Locale.ROOT);
+    private static String then(JobOutcome outcome) {
+        return outcome.then().name().toLowerCase(Locale.ROOT);
     }
 
     private static String label(TaskRef task) {
         return task.getGroup() + "/" + task.getIndex();
     }
 
-    private static String table(List<JobForecast> forecasts, long revision) {
+    private static String table(List<JobOutcome> outcomes, long revision) {
         String note = "  (a copy of the cluster at revision " + revision + "; nothing was changed)\n";
-        if (forecasts.isEmpty()) {
+        if (outcomes.isEmpty()) {
             return "No job would lose a task.\n" + note;
         }
         Table table = new Table("JOB", "TASKS", "LOST", "THEN", "WHERE, OR WHY NOT");
-        for (JobForecast forecast : forecasts) {
+        for (JobOutcome outcome : outcomes) {
             table.row(
-                    forecast.name(),
-                    forecast.tasks(),
-                    forecast.lost().isEmpty() ? "" : forecast.lost().size(),
-                    then(forecast),
-                    forecast.placed() ? places(forecast.places()) : forecast.reason());
+                    outcome.name(),
+                    outcome.tasks(),
+                    outcome.lost().isEmpty() ? "" : outcome.lost().size(),
+                    then(outcome),
+                    outcome.placed() ? places(outcome.places()) : outcome.reason());
         }
         return table + note;
     }
 
-    private static String places(List<JobForecast.NodeTasks> places) {
+    private static String places(List<JobOutcome.NodeTasks> places) {
         String shown = places.stream()
                 .limit(NODES_SHOWN)
                 .map(place -> place.node() + " x " + place.tasks())

@@ -1,4 +1,4 @@
-package io.surestate.scheduler.forecast;
+package io.surestate.scheduler.estimate;
 
 import static io.surestate.scheduler.cluster.TestCluster.HOUR;
 import static io.surestate.scheduler.cluster.TestCluster.MINUTE;
@@ -127,7 +127,7 @@ class ExplainerTest {
     }
 
     @Test
-    void forecastsTheEndOfAReservationAndOfADependency() {
+    void estimatesTheEndOfAReservationAndOfADependency() {
         cluster.reserve(AdvanceReservation.newBuilder()
                 .setName("firmware")
                 .addNodes("h-0")
@@ -217,7 +217,7 @@ class ExplainerTest {
         return state.apply(changes);
     }
 
-    /** With exact time limits and no further jobs, one tenant's forecast is what happens. */
+    /** With exact time limits and no further jobs, one tenant's estimate is what happens. */
     @Property(tries = 12, seed = "20261226")
     @Tag("scheduling")
     void anExpectedStartComesTrue(@ForAll long seed) {

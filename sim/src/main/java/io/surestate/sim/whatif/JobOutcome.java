@@ -13,7 +13,7 @@ import java.util.List;
  * @param places where its tasks are then, node by node in the order of ranks; none where it is not placed
  * @param reason why it is not placed; empty = it is
  */
-public record JobForecast(
+public record JobOutcome(
         String tenant, String name, int tasks, List<Lost> lost, Then then, List<NodeTasks> places, String reason) {
     /** What happens next. */
     public enum Then {
@@ -32,8 +32,8 @@ public record JobForecast(
     public record NodeTasks(String node, int tasks) {}
 
     /** Of a job that is not taken. */
-    public static JobForecast refused(Job job, String reason) {
-        return new JobForecast(job.getTenant(), job.getName(), tasks(job), List.of(), Then.REFUSED, List.of(), reason);
+    public static JobOutcome refused(Job job, String reason) {
+        return new JobOutcome(job.getTenant(), job.getName(), tasks(job), List.of(), Then.REFUSED, List.of(), reason);
     }
 
     static int tasks(Job job) {
@@ -42,7 +42,7 @@ public record JobForecast(
                 .sum();
     }
 
-    public JobForecast {
+    public JobOutcome {
         lost = List.copyOf(lost);
         places = List.copyOf(places);
     }

@@ -1,4 +1,4 @@
-package io.surestate.scheduler.forecast;
+package io.surestate.scheduler.estimate;
 
 import io.surestate.api.Dependency;
 import io.surestate.api.DependencyKind;
@@ -144,8 +144,8 @@ public final class Explainer {
 
     /** When each dependency is expected to be satisfied. */
     private List<OptionalLong> ends(List<Dependency> dependencies) {
-        Forecast forecast = new Forecast(snapshot);
-        forecast.run(dependencies.stream()
+        StartEstimates estimates = new StartEstimates(snapshot);
+        estimates.run(dependencies.stream()
                 .map(Dependency::job)
                 .filter(uid -> snapshot.state()
                         .job(uid)
@@ -155,18 +155,18 @@ public final class Explainer {
         return dependencies.stream()
                 .map(dependency -> snapshot.state()
                         .job(dependency.job())
-                        .map(entry -> end(dependency, entry.job(), forecast))
+                        .map(entry -> end(dependency, entry.job(), estimates))
                         .orElse(OptionalLong.of(0)))
                 .toList();
     }
 
-    private OptionalLong end(Dependency dependency, Job other, Forecast forecast) {
+    private OptionalLong end(Dependency dependency, Job other, StartEstimates estimates) {
         if (other.getStatus().getPhase() != JobPhase.JOB_PHASE_PENDING) {
             return dependency.kind() == DependencyKind.AFTER
                     ? OptionalLong.of(0)
-                    : Forecast.expectedEnd(snapshot, other);
+                    : StartEstimates.expectedEnd(snapshot, other);
         }
-        long start = forecast.simulated(other.getUid()).time();
+        long start = estimates.simulated(other.getUid()).time();
         OptionalLong run = dependency.kind() == DependencyKind.AFTER ? OptionalLong.of(0) : snapshot.predict(other);
         return start == 0 || run.isEmpty() ? OptionalLong.empty() : OptionalLong.of(start + run.getAsLong());
     }
@@ -216,7 +216,7 @@ public final class Explainer {
         } else {
             explanation.setBindingConstraint(binding(effects, filters, head.isPresent(), suggestion));
         }
-        forecast(closed, effects);
+        estimateStart(closed, effects);
     }
 
     private String binding(
@@ -245,15 +245,15 @@ public final class Explainer {
                 .orElse("count");
     }
 
-    private void forecast(List<Window> closed, ConstraintEffects effects) {
-        Forecast forecast = new Forecast(snapshot);
-        forecast.run(Set.of(job.getUid()));
-        Forecast.Start start = snapshot.selected().stream()
+    private void estimateStart(List<Window> closed, ConstraintEffects effects) {
+        StartEstimates estimates = new StartEstimates(snapshot);
+        estimates.run(Set.of(job.getUid()));
+        StartEstimates.Start start = snapshot.selected().stream()
                 .findFirst()
-                .map(position -> forecast.startOf(job.getUid(), position))
-                .orElseGet(() -> forecast.simulated(job.getUid()));
+                .map(position -> estimates.startOf(job.getUid(), position))
+                .orElseGet(() -> estimates.simulated(job.getUid()));
         explanation.setExpectedStartMillis(start.time()).setStartBasis(start.basis());
-        if (start.time() == snapshot.now() && start.after().stream().anyMatch(Forecast.End::preempted)) {
+        if (start.time() == snapshot.now() && start.after().stream().anyMatch(StartEstimates.End::preempted)) {
             explanation
                     .setReason("nothing: it can start now, by preemption")
                     .setStartBasis(StartBasis.START_BASIS_NOW)
@@ -271,14 +271,14 @@ public final class Explainer {
                 .forEach(explanation::addWaitsFor);
     }
 
-    private String describe(Forecast.End end) {
+    private String describe(StartEstimates.End end) {
         String name = JobFacts.nameFor(job, end.job());
         return end.preempted()
                 ? "the preemption of " + name
                 : "the end of " + name + ", predicted for " + Instant.ofEpochSecond(end.time() / 1_000);
     }
 
-    private Stream<String> otherwise(Forecast.Start start, ConstraintEffects effects) {
+    private Stream<String> otherwise(StartEstimates.Start start, ConstraintEffects effects) {
         if (start.basis() == StartBasis.START_BASIS_EXTRAPOLATED) {
             return Stream.of(Words.counted(explanation.getPosition() - 1L, "job") + " ahead of it");
         }
@@ -310,7 +310,7 @@ public final class Explainer {
                 .map(JobEntry::job)
                 .filter(other -> other.getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING
                         && !other.getStatus().hasArray())
-                .filter(other -> Forecast.expectedEnd(snapshot, other).isEmpty())
+                .filter(other -> StartEstimates.expectedEnd(snapshot, other).isEmpty())
                 .toList();
         return unknown.isEmpty()
                 ? Stream.of("a change of " + explanation.getBindingConstraint()

@@ -1,4 +1,4 @@
-package io.surestate.scheduler.forecast;
+package io.surestate.scheduler.estimate;
 
 import io.surestate.api.Quotas;
 import io.surestate.api.v1.Job;

@@ -1,4 +1,4 @@
-package io.surestate.scheduler.forecast;
+package io.surestate.scheduler.estimate;
 
 import io.surestate.api.JobGates;
 import io.surestate.api.limits.JobLimits;
@@ -32,7 +32,7 @@ import java.util.Set;
  * Expected starts: runs the queue forward with predicted run times, assuming that no job arrives and no node changes.
  * Times are timestamps. Single use.
  */
-public final class Forecast {
+public final class StartEstimates {
     /** A step costs time in proportion to the nodes. */
     private static final int NODE_STEPS_MAX = 100_000;
 
@@ -77,7 +77,7 @@ public final class Forecast {
     /** Whether nothing more would happen. */
     private boolean complete;
 
-    public Forecast(QueueSnapshot snapshot) {
+    public StartEstimates(QueueSnapshot snapshot) {
         this.snapshot = snapshot;
         this.offset = snapshot.state().meta().getWallOffsetMillis();
         this.cluster = VirtualCluster.of(snapshot.state());
@@ -111,7 +111,7 @@ public final class Forecast {
                 scheduler.settle(this::committing);
             }
         } catch (ClusterRefusal limitReached) {
-            // The forecast ends here; later starts are extrapolated.
+            // The simulation ends here; later starts are extrapolated.
         }
     }
 
@@ -243,8 +243,8 @@ public final class Forecast {
     /** The expected start of a queued job; beyond the horizon, by the work ahead of it at the present throughput. */
     public Start startOf(String uid, QueueSnapshot.Position position) {
         Start simulated = simulated(uid);
-        boolean inSample = position.position() <= SchedulingLimits.FORECAST_JOBS_MAX
-                || snapshot.first().size() < SchedulingLimits.FORECAST_JOBS_MAX;
+        boolean inSample = position.position() <= SchedulingLimits.ESTIMATED_JOBS_MAX
+                || snapshot.first().size() < SchedulingLimits.ESTIMATED_JOBS_MAX;
         if (simulated.basis() == StartBasis.START_BASIS_NOW
                 || (inSample && (simulated.time() != 0 || ends.isEmpty()))) {
             return simulated;
