@@ -4,7 +4,7 @@ import io.fabric8.kubernetes.model.annotation.Group;
 import io.fabric8.kubernetes.model.annotation.Plural;
 import io.fabric8.kubernetes.model.annotation.Version;
 
-/** One custom resource for each resource kind of {@code ssctl apply}, named {@code Surestate} and the kind. */
+/** One custom resource for each resource kind of {@code ssctl apply} that has revisions, named {@code Surestate} and the kind. */
 public final class ConfigKinds {
     private ConfigKinds() {}
 
