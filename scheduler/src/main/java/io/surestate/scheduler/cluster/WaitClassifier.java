@@ -7,7 +7,7 @@ import io.surestate.scheduler.AvoidedNodes;
 import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView.Reserved;
-import io.surestate.scheduler.PoolScheduler;
+import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.view.NodeSignals;
 import io.surestate.scheduler.view.PlacementViews;
@@ -25,7 +25,7 @@ final class WaitClassifier {
 
     private final UsageTracker tracker;
     private final BackfillPlanner planner;
-    private final PoolScheduler present = PoolScheduler.probing();
+    private final DefaultScheduler present = DefaultScheduler.probing();
     private long shownAt = -1;
     private long impairedAt = -1;
     private boolean impaired;
