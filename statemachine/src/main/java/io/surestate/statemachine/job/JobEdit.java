@@ -46,7 +46,7 @@ public final class JobEdit {
     }
 
     /** Records how the attempt ends, and with it the job unless that is retried. */
-    void terminate(Termination end) {
+    public void terminate(Termination end) {
         if (txn.hasLevel(FeatureLevels.END_CODES)) {
             status().setTermination(end);
         }
