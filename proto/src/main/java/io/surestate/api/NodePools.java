@@ -1,4 +1,5 @@
 package io.surestate.api;
+import io.surestate.api.v1.NodeTemplate;
 
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.NodePool;
@@ -65,4 +66,16 @@ public final class NodePools {
     public static boolean hasHardware(NodeSpec node) {
         return node.getNumaCount() > 0;
     }
+
+    /** Whether its template has a field that servers below feature level 9 ignore. */
+    public static boolean hasExtendedTemplate(NodePool pool) {
+        NodeTemplate template = pool.getTemplate();
+        return template.getDomainsCount() > 0
+                || template.hasPower()
+                || template.getGpuMaxWatts() != 0
+                || template.getGpuMinWatts() != 0
+                || template.getAttachesPools()
+                || template.getAttested();
+    }
+
 }

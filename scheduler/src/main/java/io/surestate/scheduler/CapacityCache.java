@@ -1,4 +1,5 @@
 package io.surestate.scheduler;
+import io.surestate.scheduler.capacity.DomainAccount;
 
 import io.surestate.api.JobTypes;
 import io.surestate.api.v1.Domain;
@@ -170,12 +171,20 @@ final class CapacityCache {
     }
 
     String reason(GangRequest gang, NodeScope scope) {
+        return shortage(gang, scope)
+                .map(DomainAccount.Shortage::reason)
+                .orElseGet(() -> search.orElseThrow().reason(gang, nodes(scope), consumables(scope)));
+    }
+
+    Optional<DomainAccount.Shortage> shortage(GangRequest gang, NodeScope scope) {
         capacity.domains().withhold(scope.withheld());
         return Optional.of(gang.smallest())
-                .filter(smallest -> smallest.groups().stream()
-                        .anyMatch(group -> capacity.domains().limits(group.shape())))
-                .flatMap(smallest -> capacity.domains().shortage(() -> trial(smallest, scope)))
-                .orElseGet(() -> search.orElseThrow().reason(gang, nodes(scope), consumables(scope)));
+                .filter(smallest -> smallest.groups().stream().anyMatch(group -> capacity.domains().limits(group.shape())))
+                .flatMap(smallest -> capacity.domains().shortage(() -> trial(smallest, scope)));
+    }
+
+    long left(String label) {
+        return capacity.domains().left(label);
     }
 
     private List<Fit> trial(GangRequest gang, NodeScope scope) {

@@ -1,4 +1,5 @@
 package io.surestate.scheduler;
+import io.surestate.scheduler.capacity.DomainAccount;
 
 import io.surestate.api.Names;
 import io.surestate.api.v1.Claim;
@@ -118,6 +119,20 @@ public final class DefaultScheduler implements Scheduler {
         }
         List<GangRequest> requests = requests(gang.variants().get(0));
         return rows.reason(requests.get(requests.size() - 1), gang.avoided().allowed(scope));
+    }
+
+    /** The budget or fabric pool but for which a pending gang would fit, by its first alternative. */
+    public Optional<DomainAccount.Shortage> shortage(PendingGang gang, NodeScope scope) {
+        if (gang.variants().isEmpty()) {
+            return Optional.empty();
+        }
+        List<GangRequest> requests = requests(gang.variants().get(0));
+        return rows.shortage(requests.get(requests.size() - 1), gang.avoided().allowed(scope));
+    }
+
+    /** What the plan has left of a budget or fabric pool. */
+    public long left(String label) {
+        return rows.left(label);
     }
 
     private List<GangRequest> requests(JobSpec variant) {

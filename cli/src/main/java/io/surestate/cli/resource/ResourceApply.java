@@ -1,4 +1,5 @@
 package io.surestate.cli.resource;
+import io.surestate.api.NodePools;
 
 import io.surestate.api.AttestationPolicies;
 import io.surestate.api.v1.ApplyResourcesRequest;
@@ -70,6 +71,12 @@ public final class ResourceApply extends ClusterCommand {
 
     /** An older server would drop the fields that it does not know, and report success. */
     private static void requireLevel(Session session, List<ConfigResource> resources) {
+        if (resources.stream().map(ConfigResource::getPool).anyMatch(NodePools::hasExtendedTemplate)
+                && session.status().getMeta().getFeatureLevel() < FeatureLevels.BOOT_FAULTS) {
+            throw CliException.refused(
+                    "ILLEGAL_STATE: pool: a template with power, domains, attachesPools or attested, which older servers ignore (expected: a cluster at feature level "
+                            + FeatureLevels.BOOT_FAULTS + ")");
+        }
         int level = FeatureLevels.SNP_LAUNCH_RULES;
         if (resources.stream().map(ConfigResource::getAttestation).anyMatch(AttestationPolicies::hasLaunchRules)
                 && session.status().getMeta().getFeatureLevel() < level) {

@@ -30,6 +30,9 @@ final class SlurmReasons {
             case WAIT_CODE_NODES_UNAVAILABLE -> NODES + "Nodes down or drained";
             case WAIT_CODE_DEVICES_UNAVAILABLE -> NODES + "Devices not ready";
             case WAIT_CODE_NODES_STARTING -> NODES + "Nodes powering up";
+            case WAIT_CODE_POWER_BUDGET -> "PowerNotAvail";
+            case WAIT_CODE_FABRIC_POOL -> "BurstBufferResources";
+            case WAIT_CODE_NODE_POOL -> NODES + "Pool " + wait.getSubject() + " cannot grow";
             case WAIT_CODE_INFEASIBLE -> "BadConstraints";
             case WAIT_CODE_QUEUED,
                     WAIT_CODE_TASKS_STARTING,

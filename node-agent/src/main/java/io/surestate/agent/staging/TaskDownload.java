@@ -40,6 +40,10 @@ final class TaskDownload {
     /** Long enough for an election, or for the restart of an agent that has an input. */
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
+    /** For a node pool to start a node that has an input. */
+    private static final Duration BOOT_PATIENCE = Duration.ofMinutes(45);
+
+    private static final Duration BOOT_POLL = Duration.ofSeconds(2);
     private static final int FETCH_ATTEMPTS_MAX = 8;
     private static final Logger LOG = LoggerFactory.getLogger(TaskDownload.class);
 
@@ -73,7 +77,7 @@ final class TaskDownload {
                 upload();
             }
             step = "inputs";
-            for (InputSource source : sources()) {
+            for (InputSource source : awaitSources()) {
                 step = "input " + source.getDirectory();
                 input(source);
             }
@@ -107,6 +111,23 @@ final class TaskDownload {
             unpack(in, directory.files());
         }
         Files.delete(archive);
+    }
+
+    private List<InputSource> awaitSources() throws IOException {
+        for (long polls = BOOT_PATIENCE.dividedBy(BOOT_POLL); polls > 0; polls--) {
+            List<InputSource> sources = sources();
+            if (sources.stream().noneMatch(InputSource::getNodeStarting)) {
+                return sources;
+            }
+            requireWanted();
+            try {
+                Thread.sleep(BOOT_POLL.toMillis());
+            } catch (InterruptedException stopped) {
+                Thread.currentThread().interrupt();
+                throw new IOException("the agent is stopping", stopped);
+            }
+        }
+        throw new IOException("a node that has them is off, and its pool did not start it within " + Quantity.formatDuration(BOOT_PATIENCE.toMillis()));
     }
 
     private List<InputSource> sources() {

@@ -1,4 +1,5 @@
 package io.surestate.operator.spec;
+import io.surestate.api.NodePools;
 
 import io.surestate.api.AttestationPolicies;
 import io.surestate.api.v1.ConfigResource;
@@ -19,6 +20,7 @@ public record Release(String version, int featureLevel) {
 
     private static final int SECRETS_LEVEL = 8;
     private static final int SNP_LAUNCH_RULES_LEVEL = 9;
+    private static final int EXTENDED_TEMPLATE_LEVEL = 9;
 
     /** The release of this version; a {@link Problem} if there is none. */
     public static Release of(String version) {
@@ -49,6 +51,12 @@ public record Release(String version, int featureLevel) {
                     "Refused",
                     "minLaunchTcb, requireAliasCheck and mitigations need feature level " + SNP_LAUNCH_RULES_LEVEL
                             + ". Upgrade the cluster to " + supporting(SNP_LAUNCH_RULES_LEVEL) + ".");
+        }
+        if (NodePools.hasExtendedTemplate(object.getPool()) && clusterLevel.getAsInt() < EXTENDED_TEMPLATE_LEVEL) {
+            throw new Problem(
+                    "Refused",
+                    "A template with power, domains, attachesPools or attested needs feature level " + EXTENDED_TEMPLATE_LEVEL
+                            + ". Upgrade the cluster to " + supporting(EXTENDED_TEMPLATE_LEVEL) + ".");
         }
     }
 

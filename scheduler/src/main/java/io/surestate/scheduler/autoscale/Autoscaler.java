@@ -1,4 +1,10 @@
 package io.surestate.scheduler.autoscale;
+import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.pool.ExpectedNodes;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobPhase;
+import java.util.OptionalLong;
+import java.util.TreeSet;
 
 import io.surestate.api.NodePools;
 import io.surestate.api.Ranges;
@@ -62,37 +68,82 @@ public final class Autoscaler {
         return queue.snapshot(job -> true, PoolLimits.JOBS_PER_PASS_MAX);
     }
 
-    /** Its commands must be applied or refused before the next snapshot is taken. */
-    public Decision decide(QueueSnapshot queue) {
+    /**
+     * Its commands must be applied or refused before the next snapshot is taken.
+     *
+     * @param results the nodes that have the inputs of each job which has yet to copy them, by its uid
+     */
+    public Decision decide(QueueSnapshot queue, Map<String, Set<String>> results) {
         now = queue.clusterMillis();
         next = Long.MAX_VALUE;
-        List<PoolView> pools = PoolView.of(queue.state());
-        followIdle(pools);
-        GrowthPass pass = new GrowthPass(queue, pools, scheduler);
-        Set<String> needed = new LinkedHashSet<>();
-        pass.placed().values().forEach(needed::addAll);
-        pass.head().ifPresent(head -> needed.addAll(dueSoon(queue, head, pools)));
-        Map<String, Integer> ahead = ForecastSizes.of(queue.state(), pools, forecast);
+        ClusterState state = queue.state();
+        Set<String> resultNodes = results.values().stream().flatMap(Set::stream).collect(Collectors.toCollection(TreeSet::new));
+List<PoolView> pools = PoolView.of(state, resultNodes);
+        followIdle(state, pools);
+        ExpectedNodes expected = new ExpectedNodes(state);
+        PoolPower power = new PoolPower(state, pools, expected);
+        GrowthPass pass = new GrowthPass(queue, pools, scheduler, expected, power);
+        Set<String> needed = needed(queue, pools, pass, results, power);
+        Map<String, Integer> ahead = ForecastSizes.of(state, pools, forecast);
+        List<PoolDemand> demands = new ArrayList<>();
         List<ScalePool> commands = new ArrayList<>();
         for (PoolView pool : pools) {
+            PoolDemand demand = new PoolDemand(pool, expected, power.domains());
+            demands.add(demand);
             int floor = Math.max(pool.pool().getMinimum(), ahead.getOrDefault(pool.name(), 0));
-            if (pool.hardware().isEmpty()
-                    && pass.unplaced().stream().anyMatch(job -> NodePools.admits(job.getSpec(), pool.name()))) {
+            if (pass.unplaced().stream().map(Job::getSpec).anyMatch(demand::needsFirstBoot)) {
                 floor = Math.max(1, floor);
             }
             ScalePool.Builder command = ScalePool.newBuilder();
-            expire(pool, command);
-            if (!command.getBackoff()) {
-                resize(pool, needed, floor, command);
+            FaultyNodes faulty = new FaultyNodes(state, pool, expected, pass);
+            expire(state, pool, command);
+            stopFaulty(pool, faulty, resultNodes, command);
+            if (command.getChangesCount() == 0) {
+                new PoolResize(pool, needed, power, faulty, this::idleSince, this::isDue, now).decide(floor, command);
             }
-            if (command.getChangesCount() > 0 || command.hasBackoff()) {
+            if (command.getChangesCount() + command.getRetriedCount() > 0 || command.hasBackoff()) {
                 commands.add(command.setPool(pool.name()).build());
             }
             if (pool.pool().getForecast()) {
                 next = Math.min(next, now + FORECAST_MILLIS);
             }
         }
-        return new Decision(commands, new NodeWaits(queue, pools).of(pass), next);
+        return new Decision(commands, new NodeWaits(queue, demands).of(pass), next);
+    }
+
+    /** The nodes that jobs need: to run on, to copy results from, or for a reservation. Budgets serve them in this order. */
+    private Set<String> needed(
+            QueueSnapshot queue, List<PoolView> pools, GrowthPass pass, Map<String, Set<String>> results, PoolPower power) {
+        ClusterState state = queue.state();
+        Set<String> needed = new LinkedHashSet<>();
+        pass.placed().values().forEach(needed::addAll);
+        Set<String> wanted = new LinkedHashSet<>();
+        results.forEach((uid, nodes) -> {
+            boolean starts = pass.placed().containsKey(uid)
+                    || state.job(uid).filter(job -> job.job().getStatus().getPhase() != JobPhase.JOB_PHASE_PENDING).isPresent();
+            nodes.stream()
+                    .filter(name -> starts || state.node(name).filter(entry -> PoolMembers.phase(entry) != PoolPhase.POOL_PHASE_OFF).isPresent())
+                    .forEach(wanted::add);
+        });
+        pass.head().ifPresent(head -> wanted.addAll(dueSoon(queue, head, pools)));
+        for (String name : wanted) {
+            if (!needed.contains(name) && state.node(name).filter(power::keep).isPresent()) {
+                needed.add(name);
+            }
+        }
+        return needed;
+    }
+
+    /** A node with results that a job needs stays, since switching it off may lose them. */
+    private void stopFaulty(PoolView pool, FaultyNodes faulty, Set<String> resultNodes, ScalePool.Builder command) {
+        for (NodeEntry entry : pool.in(PoolPhase.POOL_PHASE_ON)) {
+            OptionalLong since = idleSince(entry);
+            if (since.isPresent() && !resultNodes.contains(entry.node().getName())) {
+                faulty.of(entry)
+                        .filter(fault -> isDue(since.getAsLong() + faulty.graceMillis()))
+                        .ifPresent(fault -> faulty.stop(entry, fault, now, command));
+            }
+        }
     }
 
     /** The change of one node, which applies only while the node is in the phase that it has here. */
@@ -112,12 +163,12 @@ public final class Autoscaler {
                 : Set.of();
     }
 
-    private void followIdle(List<PoolView> pools) {
+    private void followIdle(ClusterState state, List<PoolView> pools) {
         Map<String, Idle> before = idle;
         idle = new LinkedHashMap<>();
         for (PoolView pool : pools) {
             for (NodeEntry entry : pool.in(PoolPhase.POOL_PHASE_ON)) {
-                if (ScalePoolHandler.mayStop(entry) && !isLost(entry)) {
+                if (ScalePoolHandler.mayStop(state, entry) && !isLost(entry)) {
                     long reports = entry.node().getStatus().getReportSequence();
                     Idle known = before.get(entry.node().getName());
                     idle.put(
@@ -128,8 +179,8 @@ public final class Autoscaler {
         }
     }
 
-    /** Gives up nodes that are lost or take too long, and ends a back-off. */
-    private void expire(PoolView pool, ScalePool.Builder command) {
+    /** Gives up nodes that are lost or take too long, and ends a backoff and faults. */
+    private void expire(ClusterState state, PoolView pool, ScalePool.Builder command) {
         long backoffUntil = pool.pool().getStatus().getBackoffUntilMillis();
         if (backoffUntil != 0 && isDue(backoffUntil)) {
             command.setBackoff(false);
@@ -137,6 +188,9 @@ public final class Autoscaler {
         long timeout = pool.pool().getBootTimeoutMillis();
         for (NodeEntry entry : pool.members()) {
             PoolMember member = PoolMembers.member(entry);
+            if (member.hasFault() && isDue(member.getFault().getRetryMillis())) {
+                command.addRetried(entry.node().getName());
+            }
             boolean starts = member.getPhase() == PoolPhase.POOL_PHASE_STARTING;
             boolean stops = member.getPhase() == PoolPhase.POOL_PHASE_STOPPING && member.getFailedMillis() == 0;
             if ((starts || stops) && isDue(member.getSinceMillis() + timeout)) {
@@ -148,53 +202,21 @@ public final class Autoscaler {
                 }
             } else if (member.getPhase() == PoolPhase.POOL_PHASE_ON
                     && isLost(entry)
-                    && ScalePoolHandler.mayStop(entry)) {
+                    && ScalePoolHandler.mayStop(state, entry)) {
                 command.addChanges(change(entry, PoolPhase.POOL_PHASE_STOPPING));
             }
         }
     }
 
-    private void resize(PoolView pool, Set<String> needed, int floor, ScalePool.Builder command) {
-        List<NodeEntry> starting = pool.in(PoolPhase.POOL_PHASE_STARTING);
-        List<NodeEntry> on = pool.in(PoolPhase.POOL_PHASE_ON).stream()
-                .filter(entry -> !isLost(entry))
-                .toList();
-        Predicate<NodeEntry> isNeeded = entry -> needed.contains(entry.node().getName());
-        List<NodeEntry> spare = on.stream()
-                .filter(entry -> idle.containsKey(entry.node().getName()) && !isNeeded.test(entry))
-                .sorted(Comparator.comparingLong(this::idleSince))
-                .toList();
-        Map<Boolean, List<NodeEntry>> off = pool.dormant().stream()
-                .filter(entry -> PoolMembers.phase(entry) == PoolPhase.POOL_PHASE_OFF)
-                .collect(Collectors.partitioningBy(isNeeded));
-        List<NodeEntry> forJobs = off.getOrDefault(true, List.of());
-        int size = on.size() + starting.size() + forJobs.size();
-        int reserve = pool.pool().getWarmReserve();
-        long warm = spare.size() + starting.stream().filter(isNeeded.negate()).count();
-        long more = Math.max(0, Math.max(floor - size, reserve - warm));
-        Stream.concat(
-                        forJobs.stream(),
-                        off.getOrDefault(false, List.of()).stream().limit(more))
-                .forEach(entry -> command.addChanges(change(entry, PoolPhase.POOL_PHASE_STARTING)));
-        // The reserve is the nodes that have been empty longest, so that a node that a job has just left stays its
-        // time.
-        for (int at = spare.size() - 1; at >= 0; at--) {
-            NodeEntry entry = spare.get(at);
-            if (size > pool.pool().getMaximum()
-                    || (size > floor
-                            && at >= reserve
-                            && isDue(idleSince(entry) + pool.pool().getIdleTimeMillis()))) {
-                command.addChanges(change(entry, PoolPhase.POOL_PHASE_STOPPING));
-                size--;
-            }
-        }
+
+
+    /** Empty unless it is on and may be switched off. */
+    private OptionalLong idleSince(NodeEntry entry) {
+        Idle known = idle.get(entry.node().getName());
+        return known == null ? OptionalLong.empty() : OptionalLong.of(known.since());
     }
 
-    private long idleSince(NodeEntry entry) {
-        return Objects.requireNonNull(idle.get(entry.node().getName())).since();
-    }
-
-    private static boolean isLost(NodeEntry entry) {
+    static boolean isLost(NodeEntry entry) {
         return entry.node().getStatus().getState() == NodeState.NODE_STATE_LOST;
     }
 

@@ -1,4 +1,6 @@
 package io.surestate.scheduler.autoscale;
+import io.surestate.scheduler.capacity.DomainAccount;
+import io.surestate.statemachine.pool.ExpectedNodes;
 
 import io.surestate.api.GroupSize;
 import io.surestate.api.NodePools;
@@ -52,36 +54,47 @@ final class GrowthPass {
     private final QueueSnapshot queue;
     private final ClusterState state;
     private final DefaultScheduler scheduler;
+    private final ExpectedNodes expected;
     private final QuotaMeter meter;
     private final TenantUsage quota;
     private final ReservationCalendar calendar;
     private final long bootMillis;
     private final Map<Restrictions, NodeScope> scopes = new LinkedHashMap<>();
-    private final Set<Request> failed = new LinkedHashSet<>();
+    private final Map<Request, Optional<DomainAccount.Shortage>> failed = new LinkedHashMap<>();
 
     /** The nodes that are off, and that no job has got so far. */
     private final Set<String> untouched = new LinkedHashSet<>();
 
     private final Map<String, Set<String>> placed = new LinkedHashMap<>();
+    /** The first job that each node has got, by the node's name. */
+    private final Map<String, Job> firstJobs = new LinkedHashMap<>();
+
     private final List<Job> unplaced = new ArrayList<>();
+    private final List<Job> lackingNodes = new ArrayList<>();
+    /** Of the unplaced jobs, by uid. */
+    private final Map<String, DomainAccount.Shortage> shortages = new LinkedHashMap<>();
     private Optional<BackfillReservation> head;
 
     /** @param pools the cheapest first */
-    GrowthPass(QueueSnapshot queue, List<PoolView> pools, DefaultScheduler scheduler) {
+    GrowthPass(QueueSnapshot queue, List<PoolView> pools, DefaultScheduler scheduler, ExpectedNodes expected, PoolPower power) {
         this.queue = queue;
         this.state = queue.state();
         this.scheduler = scheduler;
+        this.expected = expected;
         this.meter = new QuotaMeter(state.meta().getAcceleratorsList());
         this.quota = new TenantUsage(new TenantTree(state.policy().tenants()));
         this.calendar = ReservationCalendar.at(state.policy().reservations(), queue.now())
                 .with(queue.preallocated());
         this.bootMillis = pools.stream().mapToLong(PoolView::bootMillis).max().orElse(0);
         this.head = queue.head();
-        if (!queue.selected().isEmpty()) {
-            scheduler.show(view(pools));
-            countUsage();
-            queue.selected().forEach(position -> place(position.job()));
+        if (queue.selected().isEmpty()) {
+            power.placed(power.domains()::available);
+            return;
         }
+        scheduler.show(view(pools).withDomains(Optional.of(power.domains())));
+        countUsage();
+        queue.selected().forEach(position -> place(position.job()));
+        power.placed(scheduler::left);
     }
 
     /** The nodes of each job that fits, by its uid. */
@@ -99,6 +112,20 @@ final class GrowthPass {
         return unplaced;
     }
 
+    /** Those jobs, and the jobs that have got nodes which are not on yet. */
+    List<Job> lackingNodes() {
+        return lackingNodes;
+    }
+
+    Optional<Job> placedOn(String node) {
+        return Optional.ofNullable(firstJobs.get(node));
+    }
+
+    /** The budget or fabric pool but for which an unplaced job would fit. */
+    Optional<DomainAccount.Shortage> shortage(Job job) {
+        return Optional.ofNullable(shortages.get(job.getUid()));
+    }
+
     private PlacementView view(List<PoolView> pools) {
         Map<String, Integer> ranks = new LinkedHashMap<>();
         for (int rank = 1; rank <= pools.size(); rank++) {
@@ -107,7 +134,7 @@ final class GrowthPass {
                 if (member.getPhase() == PoolPhase.POOL_PHASE_STARTING) {
                     ranks.put(entry.node().getName(), 0);
                 } else if (member.getPhase() == PoolPhase.POOL_PHASE_OFF) {
-                    ranks.put(entry.node().getName(), member.getFailedMillis() == 0 ? rank : rank + pools.size());
+                    ranks.put(entry.node().getName(), PoolMembers.isSuspect(entry) ? rank + pools.size() : rank);
                     untouched.add(entry.node().getName());
                 }
             }
@@ -116,9 +143,13 @@ final class GrowthPass {
         for (NodeEntry entry : state.nodes()) {
             Integer rank = ranks.get(entry.node().getName());
             if (entry.schedulable()) {
-                offers.add(PlacementViews.offer(entry, NodeSignals.NONE));
+                // A node that has just booted keeps its job while its drivers load, or else the next one would start.
+                NodeEntry settled = PoolMembers.phase(entry) == PoolPhase.POOL_PHASE_ON && entry.allocations().isEmpty()
+                        ? expected.settled(entry)
+                        : entry;
+                offers.add(settled.equals(entry) ? PlacementViews.offer(entry, NodeSignals.NONE) : PlacementViews.dormantOffer(settled, 0));
             } else if (rank != null && NodePools.hasHardware(entry.node().getSpec())) {
-                offers.add(PlacementViews.dormantOffer(entry, rank));
+                offers.add(PlacementViews.dormantOffer(expected.next(entry), rank));
             }
         }
         return PlacementViews.ofOffers(state, offers, Reserved.NOTHING);
@@ -144,15 +175,21 @@ final class GrowthPass {
         }
         Restrictions restrictions = restrictions(job);
         Request request = new Request(job.getTenant(), JobFacts.needs(job.getSpec()), restrictions);
-        Optional<GangPlacement> found = failed.contains(request) ? Optional.empty() : search(job, restrictions);
+        Optional<GangPlacement> found = failed.containsKey(request) ? Optional.empty() : search(job, restrictions);
         if (found.isEmpty()) {
-            failed.add(request);
+            failed.computeIfAbsent(request, first -> state.domains().isEmpty() ? Optional.empty() : scheduler.shortage(gang(job), scope(job, restrictions)))
+                    .ifPresent(shortage -> shortages.put(job.getUid(), shortage));
             unplaced.add(job);
+            lackingNodes.add(job);
             return;
         }
         Set<String> nodes = new TreeSet<>();
         found.get().getPlacementsList().forEach(task -> nodes.add(task.getNode()));
         placed.put(job.getUid(), nodes);
+        nodes.forEach(node -> firstJobs.putIfAbsent(node, job));
+        if (nodes.stream().anyMatch(node -> !state.node(node).orElseThrow().registered())) {
+            lackingNodes.add(job);
+        }
         untouched.removeAll(nodes);
         head = head.filter(reservation -> !reservation.job().getUid().equals(job.getUid()));
     }
@@ -166,15 +203,22 @@ final class GrowthPass {
                         .isPresent());
     }
 
-    private Optional<GangPlacement> search(Job job, Restrictions restrictions) {
-        NodeScope scope = scopes.computeIfAbsent(
+    private NodeScope scope(Job job, Restrictions restrictions) {
+        return scopes.computeIfAbsent(
                 restrictions,
                 same -> NodeScope.of(NodeFilters.ofJob(
                         same.closed(),
                         Set.of(),
                         head.filter(other -> same.backfill()).map(other -> other.filterFor(job)))));
-        PendingGang gang =
-                new PendingGang(job.getUid(), 1, 1, state.accelerators().alternatives(job.getSpec()), List.of(), true);
+    }
+
+    private PendingGang gang(Job job) {
+        return new PendingGang(job.getUid(), 1, 1, state.accelerators().alternatives(job.getSpec()), List.of(), true);
+    }
+
+    private Optional<GangPlacement> search(Job job, Restrictions restrictions) {
+        NodeScope scope = scope(job, restrictions);
+        PendingGang gang = gang(job);
         Optional<GangPlacement> found = Optional.empty();
         if (GroupSize.places(job.getSpec()) > 1 && !untouched.isEmpty()) {
             // A gang's wish to be close together is no reason to start further nodes.
@@ -193,7 +237,7 @@ final class GrowthPass {
         Quantities taken = found.get().getPlacementsList().stream()
                 .map(task -> meter.of(
                         task.getClaim(),
-                        state.node(task.getNode()).orElseThrow().node().getSpec()))
+                        expected.next(state.node(task.getNode()).orElseThrow()).node().getSpec()))
                 .reduce(Quantities.ZERO, Quantities::plus);
         if (quota.violation(job.getTenant(), taken).isPresent()) {
             scheduler.undo();

@@ -1,4 +1,14 @@
 package io.surestate.scheduler.autoscale;
+import io.surestate.api.v1.BootFault;
+import io.surestate.statemachine.pool.BootHistory;
+import java.util.Collections;
+import java.util.Comparator;
+import io.surestate.scheduler.capacity.DomainAccount;
+import io.surestate.scheduler.view.DomainViews;
+import io.surestate.api.v1.JobSpec;
+import io.surestate.statemachine.pool.NodeSize;
+import io.surestate.api.v1.WaitCode;
+import io.surestate.api.WaitReasons;
 
 import io.surestate.api.NodePools;
 import io.surestate.api.Words;
@@ -20,20 +30,22 @@ import java.util.stream.Stream;
 /** Says what pending jobs wait for from node pools. Single use. */
 final class NodeWaits {
     private final QueueSnapshot queue;
-    private final List<PoolView> pools;
+    private final List<PoolDemand> pools;
 
     /** Until a node of each pool is expected; the boot timeout, as long as none has booted. */
     private final Map<String, Long> bootMillis = new LinkedHashMap<>();
 
-    private final Map<String, String> obstacles = new LinkedHashMap<>();
+    /** Why a pool starts no node for any job, by its name. */
+    private final Map<String, NodeWait> obstacles = new LinkedHashMap<>();
 
-    NodeWaits(QueueSnapshot queue, List<PoolView> pools) {
+    NodeWaits(QueueSnapshot queue, List<PoolDemand> pools) {
         this.queue = queue;
         this.pools = pools;
-        for (PoolView pool : pools) {
+        for (PoolDemand demand : pools) {
+            PoolView pool = demand.pool();
             long measured = pool.bootMillis();
             bootMillis.put(pool.name(), measured == 0 ? pool.pool().getBootTimeoutMillis() : measured);
-            obstacle(pool).ifPresent(text -> obstacles.put(pool.name(), "pool " + pool.name() + " " + text));
+            obstacle(pool).ifPresent(wait -> obstacles.put(pool.name(), wait));
         }
     }
 
@@ -42,13 +54,48 @@ final class NodeWaits {
         Map<String, NodeWait> waits = new LinkedHashMap<>();
         pass.placed().forEach((uid, nodes) -> starting(nodes).ifPresent(wait -> waits.put(uid, wait)));
         for (Job job : pass.unplaced()) {
-            pools.stream()
-                    .filter(pool -> NodePools.admits(job.getSpec(), pool.name()))
-                    .flatMap(pool -> Stream.ofNullable(obstacles.get(pool.name())))
-                    .findFirst()
-                    .ifPresent(text -> waits.put(job.getUid(), new NodeWait(text, 0)));
+            firstBoot(job.getSpec())
+                    .or(() -> pass.shortage(job).flatMap(this::amount))
+                    .or(() -> pools.stream().flatMap(pool -> obstacle(pool, job.getSpec()).stream()).findFirst())
+                    .ifPresent(wait -> waits.put(job.getUid(), wait));
         }
         return waits;
+    }
+
+    private Optional<NodeWait> firstBoot(JobSpec job) {
+        return pools.stream()
+                .filter(demand -> !demand.pool().dormant().isEmpty() && demand.needsFirstBoot(job))
+                .findFirst()
+                .map(demand -> blocked(demand.pool(), "is starting a node to learn its hardware"));
+    }
+
+    private Optional<NodeWait> amount(DomainAccount.Shortage shortage) {
+        return DomainViews.waitReason(queue.state(), shortage).map(code -> new NodeWait(code, shortage.reason(), 0));
+    }
+
+    private Optional<NodeWait> obstacle(PoolDemand demand, JobSpec job) {
+        Optional<NodeWait> general = Optional.ofNullable(obstacles.get(demand.pool().name()));
+        BootHistory history = demand.history();
+        if ((general.isEmpty() && !history.doubtsTemplate()) || !demand.couldServe(job)) {
+            return Optional.empty();
+        }
+        return smallerThanTemplate(demand.pool(), history, job).or(() -> general);
+    }
+
+    private static Optional<NodeWait> smallerThanTemplate(PoolView pool, BootHistory history, JobSpec job) {
+        if (!history.doubtsTemplate()) {
+            return Optional.empty();
+        }
+        NodeEntry largest = Collections.max(history.booted(), Comparator.comparing(entry -> NodeSize.of(entry.node().getSpec())));
+        return job.getGroupsList().stream()
+                .filter(group -> NodePools.admits(group, pool.name()))
+                .flatMap(group -> NodeChecks.lacking(largest, PoolDemand.amounts(group)).stream())
+                .findFirst()
+                .map(lack -> blocked(pool, "has smaller nodes than its template: the largest " + lack));
+    }
+
+    private static NodeWait blocked(PoolView pool, String text) {
+        return new NodeWait(WaitReasons.of(WaitCode.WAIT_CODE_NODE_POOL, pool.name()), "pool " + pool.name() + " " + text, 0);
     }
 
     private Optional<NodeWait> starting(Set<String> nodes) {
@@ -70,30 +117,32 @@ final class NodeWaits {
         return count == 0
                 ? Optional.empty()
                 : Optional.of(new NodeWait(
+WaitReasons.of(WaitCode.WAIT_CODE_NODES_STARTING),
                         "the start of " + Words.counted(count, "node") + " of pool " + String.join(" and ", names)
                                 + (due == queue.clusterMillis() ? ", overdue" : ", due by " + instant(due)),
                         timestamp(due)));
     }
 
-    private Optional<String> obstacle(PoolView pool) {
+    private Optional<NodeWait> obstacle(PoolView pool) {
         NodePoolStatus status = pool.pool().getStatus();
         if (status.getBackoffUntilMillis() != 0) {
-            return Optional.of("does not grow until " + instant(status.getBackoffUntilMillis()) + " ("
-                    + status.getLastError() + ")");
+            return Optional.of(blocked(pool, "does not grow until " + instant(status.getBackoffUntilMillis()) + " (" + status.getLastError() + ")"));
         }
-        if (pool.hardware().isEmpty() && !pool.dormant().isEmpty()) {
-            return Optional.of("is starting a node to learn its hardware");
+        int maximum = pool.pool().getMaximum();
+        if (pool.dormant().isEmpty() && pool.in(PoolPhase.POOL_PHASE_ON).size() >= maximum) {
+            NodeWait full = blocked(pool, "is at its maximum of " + Words.counted(maximum, "node"));
+            return Optional.of(maximum == 0 ? full : new NodeWait(WaitReasons.NONE, full.reason(), 0));
+        }
+        for (NodeEntry entry : pool.members()) {
+            BootFault fault = PoolMembers.member(entry).getFault();
+            if (fault.getRetryMillis() != 0 && PoolMembers.phase(entry) != PoolPhase.POOL_PHASE_ON) {
+                return Optional.of(blocked(pool, "avoids node " + entry.node().getName() + " until " + instant(fault.getRetryMillis()) + ": it " + fault.getReason()));
+            }
         }
         int stopping = pool.in(PoolPhase.POOL_PHASE_STOPPING).size();
-        if (stopping > 0) {
-            return Optional.of("is switching off " + Words.counted(stopping, "node") + " that it can start afterwards");
-        }
-        return pool.dormant().isEmpty()
-                        && pool.in(PoolPhase.POOL_PHASE_ON).size()
-                                >= pool.pool().getMaximum()
-                ? Optional.of(
-                        "is at its maximum of " + Words.counted(pool.pool().getMaximum(), "node"))
-                : Optional.empty();
+        return stopping == 0
+                ? Optional.empty()
+                : Optional.of(blocked(pool, "is switching off " + Words.counted(stopping, "node") + " that it can start afterwards"));
     }
 
     private long timestamp(long clusterMillis) {

@@ -1,4 +1,5 @@
 package io.surestate.scheduler.autoscale;
+import java.util.Set;
 
 import io.surestate.api.NodePools;
 import io.surestate.api.v1.NodePool;
@@ -17,13 +18,20 @@ import java.util.Optional;
  * @param dormant the members that are not on but can be soon, in the order in which they are started
  */
 record PoolView(NodePool pool, List<NodeEntry> members, List<NodeEntry> dormant) {
-    /** The cheapest first. */
-    static List<PoolView> of(ClusterState state) {
+    /**
+     * The cheapest first.
+     *
+     * @param preferred nodes that are started first if the maximum does not allow all
+     */
+    static List<PoolView> of(ClusterState state, Set<String> preferred) {
         return PoolMembers.elastic(state).stream()
                 .sorted(Comparator.comparing(NodePools::price))
                 .map(pool -> {
                     List<NodeEntry> members = PoolMembers.of(state, pool);
-                    return new PoolView(pool, members, PoolMembers.dormant(pool, members));
+                    List<NodeEntry> ordered = members.stream()
+                            .sorted(Comparator.comparing(entry -> !preferred.contains(entry.node().getName())))
+                            .toList();
+                    return new PoolView(pool, members, PoolMembers.dormant(pool, ordered));
                 })
                 .toList();
     }
@@ -54,4 +62,13 @@ record PoolView(NodePool pool, List<NodeEntry> members, List<NodeEntry> dormant)
                 .max()
                 .orElse(0);
     }
+
+    /** The first member whose hardware is known, or else the first; empty = it has none. */
+    Optional<NodeEntry> sample() {
+        return members.stream()
+                .filter(entry -> NodePools.hasHardware(entry.node().getSpec()))
+                .findFirst()
+                .or(() -> members.stream().findFirst());
+    }
+
 }

@@ -125,14 +125,14 @@ public final class ClusterCapacity {
     /** Takes what the fit names; refuses, changing nothing, what is not free. */
     public void take(int node, Fit fit) {
         nodes.get(node).take(fit);
-        domains.add(fit, 1);
+        domains.add(nodes.get(node), fit, 1);
         touch(node);
     }
 
     /** Gives back what the fit names: the exact undo of {@link #take}. */
     public void release(int node, Fit fit) {
         nodes.get(node).release(fit);
-        domains.add(fit, -1);
+        domains.add(nodes.get(node), fit, -1);
         touch(node);
     }
 

@@ -1,4 +1,5 @@
 package io.surestate.scheduler.capacity;
+import java.util.Collections;
 
 import java.util.List;
 import java.util.Map;
@@ -9,7 +10,17 @@ import java.util.function.Supplier;
 
 /** What the placements since the last view have taken of its {@link DomainOffers}. Belongs to one cluster and its thread. */
 public final class DomainAccount {
+    /**
+     * An amount that keeps a gang waiting.
+     *
+     * @param reserved it is withheld for another job
+     */
+    public record Shortage(String label, boolean reserved, String reason) {}
+
     private final Map<String, Long> taken = new TreeMap<>();
+    /** How many of these placements each node has, by name. */
+    private final Map<String, Integer> tasks = new TreeMap<>();
+
     private Optional<DomainOffers> offers = Optional.empty();
     private Set<String> withheld = Set.of();
     private boolean enforced = true;
@@ -18,6 +29,7 @@ public final class DomainAccount {
     public void show(Optional<DomainOffers> shown) {
         offers = shown;
         taken.clear();
+        tasks.clear();
     }
 
     /** Nothing of these is available to the searches that follow. */
@@ -31,7 +43,15 @@ public final class DomainAccount {
 
     /** The fit with what it needs. */
     public Fit charged(NodeRow node, Shape shape, Fit fit) {
-        return fit.needing(offers.orElseThrow().needs(node.name(), Claims.of(node, fit), shape.ofDomains()));
+        DomainOffers shown = offers.orElseThrow();
+        Map<String, Long> needs = shown.needs(node.name(), Claims.of(node, fit), shape.ofDomains());
+        Map<String, Long> startup = tasks.getOrDefault(node.name(), 0) > 0 ? Collections.emptyMap() : shown.startup(node.name());
+        if (startup.isEmpty()) {
+            return fit.needing(needs);
+        }
+        Map<String, Long> both = new TreeMap<>(needs);
+        startup.forEach((label, amount) -> both.merge(label, amount, Long::sum));
+        return fit.needing(both);
     }
 
     /** The label of the first amount that does not cover a {@link #charged} fit. */
@@ -47,10 +67,18 @@ public final class DomainAccount {
     }
 
     private long available(String label) {
-        return withheld.contains(label) ? 0 : offers.orElseThrow().available(label) - taken.getOrDefault(label, 0L);
+        return withheld.contains(label) ? 0 : left(label);
     }
 
-    void add(Fit fit, int sign) {
+    /** What the placements have left of an amount. */
+    public long left(String label) {
+        return offers.orElseThrow().available(label) - taken.getOrDefault(label, 0L);
+    }
+
+    void add(NodeRow node, Fit fit, int sign) {
+        if (!fit.needs().isEmpty()) {
+            tasks.merge(node.name(), sign, Integer::sum);
+        }
         fit.needs().forEach((label, amount) -> taken.merge(label, sign * amount, Long::sum));
     }
 
@@ -59,7 +87,7 @@ public final class DomainAccount {
      *
      * @param trial places the gang while nothing is limited, gives it back, and returns what it took
      */
-    public Optional<String> shortage(Supplier<List<Fit>> trial) {
+    public Optional<Shortage> shortage(Supplier<List<Fit>> trial) {
         Map<String, Long> needs = new TreeMap<>();
         enforced = false;
         try {
@@ -71,7 +99,7 @@ public final class DomainAccount {
                 .filter(need -> need.getValue() > available(need.getKey()))
                 .findFirst()
                 .map(need -> withheld.contains(need.getKey())
-                        ? need.getKey() + ": reserved for a job that comes before it"
-                        : offers.orElseThrow().shortage(need.getKey(), need.getValue(), available(need.getKey())));
+                        ? new Shortage(need.getKey(), true, need.getKey() + ": reserved for a job that comes before it")
+                        : new Shortage(need.getKey(), false, offers.orElseThrow().shortage(need.getKey(), need.getValue(), available(need.getKey()))));
     }
 }

@@ -12,6 +12,9 @@ public interface DomainOffers {
     /** What a task needs with this claim on this node, by label. */
     Map<String, Long> needs(String node, Claim claim, Resources request);
 
+    /** What the first task on a node needs besides, because the node has to be on for it; by label. */
+    Map<String, Long> startup(String node);
+
     boolean concerns(String label, String node);
 
     long available(String label);

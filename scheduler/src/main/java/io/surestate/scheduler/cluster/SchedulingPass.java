@@ -280,7 +280,7 @@ final class SchedulingPass implements Capacity, Reservation {
         WaitReason code = violation
                 .map(exceeded -> WaitReasons.of(WaitCode.WAIT_CODE_QUOTA, exceeded.resource()))
                 .orElseGet(() ->
-                        parts.waits().classify(entry, closedTo(requests, JobFacts.limit(entry.job())), behindHead));
+                        parts.waits().classify(entry, closedTo(requests, JobFacts.limit(entry.job())), behindHead, () -> parts.scheduler().shortage(entry.gang(tracker), scope)));
         requests.failed(
                 tracker.releases(), restrictions, new RequestClass.Failure(reason, code, violation, behindHead));
     }

@@ -1,4 +1,7 @@
 package io.surestate.scheduler.cluster;
+import io.surestate.scheduler.capacity.DomainAccount;
+import io.surestate.scheduler.view.DomainViews;
+import java.util.function.Supplier;
 
 import io.surestate.api.WaitReasons;
 import io.surestate.api.v1.WaitCode;
@@ -40,10 +43,18 @@ final class WaitClassifier {
      *
      * @param closed the reservation windows that do not admit the job
      * @param behindHead whether it may not use the backfill reservation
+     * @param shortage searches for the budget or fabric pool but for which it would fit
      */
-    WaitReason classify(PendingJobs.Entry job, List<Window> closed, boolean behindHead) {
+    WaitReason classify(
+            PendingJobs.Entry job, List<Window> closed, boolean behindHead, Supplier<Optional<DomainAccount.Shortage>> shortage) {
         if (job.requests().infeasibleAt == tracker.inventory()) {
             return WaitReasons.of(WaitCode.WAIT_CODE_INFEASIBLE);
+        }
+        Optional<WaitReason> amount = tracker.state().domains().isEmpty()
+                ? Optional.empty()
+                : shortage.get().flatMap(found -> DomainViews.waitReason(tracker.state(), found));
+        if (amount.isPresent()) {
+            return amount.get();
         }
         if (isHardwareImpaired() && !planner.fitsUsableHardware(job)) {
             return WaitReasons.of(

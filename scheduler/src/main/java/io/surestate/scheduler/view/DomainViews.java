@@ -1,4 +1,12 @@
 package io.surestate.scheduler.view;
+import io.surestate.scheduler.capacity.DomainAccount;
+import io.surestate.statemachine.pool.ExpectedNodes;
+import io.surestate.api.v1.FabricPool;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import io.surestate.api.v1.WaitCode;
+import io.surestate.api.v1.WaitReason;
+import io.surestate.api.WaitReasons;
 
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
@@ -30,20 +38,49 @@ public final class DomainViews implements DomainOffers {
 
     private final ClusterState state;
     private final ToLongFunction<DomainAmount> available;
+    private final UnaryOperator<NodeEntry> expected;
+    private final Predicate<NodeEntry> unpowered;
+    private final Map<String, Node> nodes = new LinkedHashMap<>();
     private final Map<String, List<DomainAmount>> byNode = new LinkedHashMap<>();
 
-    private DomainViews(ClusterState state, ToLongFunction<DomainAmount> available) {
+    private DomainViews(
+            ClusterState state,
+            ToLongFunction<DomainAmount> available,
+            UnaryOperator<NodeEntry> expected,
+            Predicate<NodeEntry> unpowered) {
         this.state = state;
         this.available = available;
+        this.expected = expected;
+        this.unpowered = unpowered;
     }
 
     public static Optional<DomainOffers> of(ClusterState state, ToLongFunction<DomainAmount> available) {
-        return Optional.of(new DomainViews(state, available));
+        return Optional.of(new DomainViews(state, available, new ExpectedNodes(state)::next, entry -> !entry.registered()));
+    }
+
+    /**
+     * For a caller that chooses which nodes are on.
+     *
+     * @param unpowered the nodes whose idle power is part of what is available, and is charged to their first task
+     */
+    public static DomainViews switching(
+            ClusterState state, ToLongFunction<DomainAmount> available, ExpectedNodes expected, Predicate<NodeEntry> unpowered) {
+        return new DomainViews(state, available, expected::next, unpowered);
+    }
+
+    /** The code for a job that waits for an amount; empty if it waits for another job, or its node has no such amount. */
+    public static Optional<WaitReason> waitReason(ClusterState state, DomainAccount.Shortage shortage) {
+        return state.domains()
+                .get(shortage.label())
+                .filter(amount -> !shortage.reserved())
+                .map(amount -> amount.object() instanceof PowerBudget budget
+                        ? WaitReasons.of(WaitCode.WAIT_CODE_POWER_BUDGET, budget.getName())
+                        : WaitReasons.of(WaitCode.WAIT_CODE_FABRIC_POOL, ((FabricPool) amount.object()).getName()));
     }
 
     /** A budget changes from day to day, so a job waits for one instead of being refused. */
-    static Optional<DomainOffers> ofHardware(ClusterState state) {
-        return of(state, amount -> amount.isBudget() ? Long.MAX_VALUE : amount.total());
+    static Optional<DomainOffers> ofHardware(ClusterState state, ExpectedNodes expected) {
+        return Optional.of(new DomainViews(state, amount -> amount.isBudget() ? Long.MAX_VALUE : amount.total(), expected::declared, entry -> false));
     }
 
     /** Once these allocations and those being released have ended, and the planned ones have started. */
@@ -106,9 +143,25 @@ public final class DomainViews implements DomainOffers {
         return needs;
     }
 
-    /** A node that the state lacks is one that a pool may start. */
+    @Override
+    public Map<String, Long> startup(String name) {
+        if (state.node(name).filter(unpowered).isEmpty()) {
+            return Collections.emptyMap();
+        }
+        Map<String, Long> watts = new TreeMap<>();
+        amountsOf(name).stream().filter(DomainAmount::isBudget).forEach(budget -> watts.put(budget.label(), budget.idle(node(name))));
+        return watts;
+    }
+
+    /** Whether a budget would let nothing start on the node, because it does not know what the node draws. */
+    public boolean lacksRating(String name) {
+        return amountsOf(name).stream()
+                .anyMatch(amount -> amount.need(node(name), Allocation.getDefaultInstance()) >= DomainAmount.UNKNOWN);
+    }
+
     private Node node(String name) {
-        return state.node(name).map(NodeEntry::node).orElse(Node.getDefaultInstance());
+        return nodes.computeIfAbsent(
+                name, first -> state.node(name).map(expected).map(ExpectedNodes::asRegistered).orElse(Node.getDefaultInstance()));
     }
 
     private List<DomainAmount> amountsOf(String name) {

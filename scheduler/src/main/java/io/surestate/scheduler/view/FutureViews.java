@@ -1,4 +1,5 @@
 package io.surestate.scheduler.view;
+import io.surestate.statemachine.pool.ExpectedNodes;
 
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
@@ -61,6 +62,7 @@ public final class FutureViews {
         this.nodes = state.nodes().stream()
                 .filter(entry ->
                         entry.schedulable() || dormant.contains(entry.node().getName()))
+.map(new ExpectedNodes(state)::next)
                 .toList();
         this.unchanged = nodes.stream().map(entry -> offer(entry, Set.of())).toList();
         nodes.forEach(entry -> positions.put(entry.node().getName(), positions.size()));

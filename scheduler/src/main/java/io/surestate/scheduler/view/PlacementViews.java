@@ -1,4 +1,5 @@
 package io.surestate.scheduler.view;
+import io.surestate.statemachine.pool.ExpectedNodes;
 
 import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.Allocation;
@@ -69,17 +70,19 @@ public final class PlacementViews {
     /** All registered nodes, and those that pools may start, as if empty and ready. */
     public static PlacementView empty(ClusterState state) {
         Set<String> startable = PoolMembers.startable(state);
+        ExpectedNodes expected = new ExpectedNodes(state);
         return new PlacementView(
                 state.revision(),
                 state.nodes().stream()
                         .filter(entry -> entry.registered()
                                 || startable.contains(entry.node().getName()))
-                        .map(PlacementViews::emptyOffer)
+                        .map(expected::declared)
+.map(PlacementViews::emptyOffer)
                         .toList(),
                 consumables(state, state.consumables().capacity()),
                 Reserved.NOTHING,
                 rules(state),
-                DomainViews.ofHardware(state));
+                DomainViews.ofHardware(state, expected));
     }
 
     /**
@@ -149,7 +152,8 @@ public final class PlacementViews {
                 state.revision(),
                 nodes.filter(entry -> entry.schedulable()
                                 || dormant.contains(entry.node().getName()))
-                        .map(offer)
+                        .map(new ExpectedNodes(state)::next)
+.map(offer)
                         .toList(),
                 consumables(state, consumables),
                 Reserved.NOTHING,
@@ -238,7 +242,7 @@ public final class PlacementViews {
     public static NodeOffer dormantOffer(NodeEntry entry, int rank) {
         return new NodeOffer(
                 entry.node().getName(),
-                List.of(entry, rank),
+                List.of(entry.node(), rank),
                 entry.node().getSpec().getDomainsList(),
                 () -> row(entry, entry.usableBeside(List.of()))
                         .penalty(2 * LAST_RESORT + 1 + rank)

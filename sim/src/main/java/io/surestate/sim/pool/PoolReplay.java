@@ -188,7 +188,7 @@ public final class PoolReplay {
     }
 
     private long scale(PoolSetting pool) {
-        Autoscaler.Decision decision = autoscaler.decide(Autoscaler.snapshot(queue));
+        Autoscaler.Decision decision = autoscaler.decide(Autoscaler.snapshot(queue), Map.of());
         for (ScalePool command : decision.commands()) {
             cluster.apply(Envelope.newBuilder().setScalePool(command));
             for (PoolChange change : command.getChangesList()) {

@@ -124,6 +124,9 @@ public final class FeatureLevels {
     /** A put accepts a reservation that has ended, and any reservation while the cluster has no nodes. */
     public static final int RESTORED_RESERVATIONS = 9;
 
+    /** Pools switch faulty nodes off and avoid them, and a template can state power, domains and attestation. */
+    public static final int BOOT_FAULTS = 9;
+
     /** Highest level whose entries this build applies; of new clusters. */
     public static final int NEWEST = 9;
 

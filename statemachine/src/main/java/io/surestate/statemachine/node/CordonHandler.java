@@ -1,4 +1,5 @@
 package io.surestate.statemachine.node;
+import io.surestate.statemachine.pool.BootFaults;
 
 import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.Cordon;
@@ -83,6 +84,7 @@ public final class CordonHandler {
             status.clearCordon();
         }
         NodeStarts.clear(status);
+        BootFaults.reset(txn, opened);
         new HealthEdit(txn, status).reset().commit();
         return put(txn, node, opened);
     }

@@ -1,4 +1,5 @@
 package io.surestate.statemachine.node;
+import io.surestate.statemachine.pool.BootFaults;
 
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.ErrorCode;
@@ -139,6 +140,7 @@ public final class RegisterNodeHandler {
                     .commit();
         }
         PoolMembership.carryOver(txn, heard);
+        BootFaults.registered(txn, before, heard);
         Node node = txn.put(heard);
         PoolMembership.learn(txn, before, node);
         reports.apply(txn, hello.getNodeName(), hello.getInventoryList());

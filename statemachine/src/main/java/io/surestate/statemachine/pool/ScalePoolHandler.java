@@ -1,4 +1,5 @@
 package io.surestate.statemachine.pool;
+import io.surestate.statemachine.state.ClusterState;
 
 import io.surestate.api.NodePools;
 import io.surestate.api.Roles;
@@ -43,15 +44,16 @@ public final class ScalePoolHandler {
             return Outcomes.rejected(ErrorCode.ERROR_CODE_NOT_FOUND, "pool", command.getPool(), "one with a provider");
         }
         command.getChangesList().forEach(change -> change(txn, pool, change));
-        NodePoolStatus status = status(txn, pool, command);
-        if (!status.equals(pool.getStatus())) {
-            // The revision stays, so that an operator's put with an expected revision does not race with the leader.
-            txn.add(new Change.ResourcePut(
-                    KindCase.POOL,
-                    pool.getName(),
-                    pool.toBuilder().setStatus(status).build()));
-        }
+        command.getRetriedList().forEach(node -> BootFaults.retry(txn, pool, node));
+        setStatus(txn, pool, status(txn, pool, command));
         return Outcomes.accepted();
+    }
+
+    /** The revision stays, so that an operator's put with an expected revision does not race with the leader. */
+    static void setStatus(StateTransaction txn, NodePool pool, NodePoolStatus status) {
+        if (!status.equals(pool.getStatus())) {
+            txn.add(new Change.ResourcePut(KindCase.POOL, pool.getName(), pool.toBuilder().setStatus(status).build()));
+        }
     }
 
     private static NodePoolStatus status(StateTransaction txn, NodePool pool, ScalePool command) {
@@ -96,8 +98,10 @@ public final class ScalePoolHandler {
         if (change.getTo() == PoolPhase.POOL_PHASE_STARTING && from == PoolPhase.POOL_PHASE_OFF && !entry.cordoned()) {
             txn.put(enter(txn, entry.node().toBuilder(), PoolPhase.POOL_PHASE_STARTING));
         } else if (change.getTo() == PoolPhase.POOL_PHASE_STOPPING
-                && (mayStop(entry) || (from == PoolPhase.POOL_PHASE_OFF && !entry.cordoned()))) {
-            stop(txn, pool, entry.node().toBuilder(), change.getFailed());
+                && (mayStop(txn.state(), entry) || (from == PoolPhase.POOL_PHASE_OFF && !entry.cordoned()))) {
+            Node.Builder node = entry.node().toBuilder();
+            BootFaults.stopping(txn, entry, change, node.getStatusBuilder().getPoolMemberBuilder());
+            stop(txn, pool, node, change.getFailed());
         } else if (change.getTo() == PoolPhase.POOL_PHASE_OFF
                 && from == PoolPhase.POOL_PHASE_STOPPING
                 && !entry.ready()
@@ -107,7 +111,7 @@ public final class ScalePoolHandler {
     }
 
     /** Whether a node holds nothing, and neither an operator nor a repair is at work on it. */
-    public static boolean mayStop(NodeEntry entry) {
+    public static boolean mayStop(ClusterState state, NodeEntry entry) {
         NodeStatus status = entry.node().getStatus();
         return switch (PoolMembers.phase(entry)) {
             case POOL_PHASE_STARTING, POOL_PHASE_STOPPING -> true;
@@ -116,7 +120,7 @@ public final class ScalePoolHandler {
                         && (!entry.cordoned()
                                 || (status.getCordon().getAutomatic()
                                         && status.getHealth().getRepairId() == 0
-                                        && status.getState() == NodeState.NODE_STATE_LOST));
+                                        && (status.getState() == NodeState.NODE_STATE_LOST || state.meta().getFeatureLevel() >= FeatureLevels.BOOT_FAULTS)));
             default -> false;
         };
     }

@@ -1,4 +1,5 @@
 package io.surestate.statemachine.resource;
+import io.surestate.statemachine.pool.ExpectedNodes;
 
 import com.google.protobuf.UnknownFieldSet;
 import io.surestate.api.Names;
@@ -56,6 +57,7 @@ public final class BudgetKind extends ResourceKind<PowerBudget> {
                         .setFreeWatts(amount.free())
                         .setExcessWatts(Math.max(0, amount.excess()))
                         .setNodes(amount.load().nodes())
+.setOffNodes(new ExpectedNodes(state).offMembers(amount))
                         .setUnratedNodes(amount.load().unrated()));
         return Optional.of(shown.build());
     }

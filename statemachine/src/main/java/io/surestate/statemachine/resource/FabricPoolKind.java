@@ -1,4 +1,5 @@
 package io.surestate.statemachine.resource;
+import io.surestate.statemachine.pool.ExpectedNodes;
 
 import com.google.protobuf.UnknownFieldSet;
 import io.surestate.api.Names;
@@ -73,7 +74,8 @@ public final class FabricPoolKind extends ResourceKind<FabricPool> {
                 .ifPresent(amount -> shown.getStatusBuilder()
                         .setAllocatedBytes(amount.total() + amount.excess())
                         .setFreeBytes(amount.free())
-                        .setNodes(amount.load().nodes()));
+                        .setNodes(amount.load().nodes())
+.setOffNodes(new ExpectedNodes(state).offMembers(amount)));
         return Optional.of(shown.build());
     }
 }

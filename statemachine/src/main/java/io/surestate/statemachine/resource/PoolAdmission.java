@@ -1,4 +1,7 @@
 package io.surestate.statemachine.resource;
+import io.surestate.api.limits.BudgetLimits;
+import io.surestate.api.v1.Domain;
+import io.surestate.api.v1.NodePower;
 
 import static io.surestate.statemachine.resource.ResourceKind.require;
 
@@ -106,6 +109,22 @@ final class PoolAdmission {
             text("template.labels", label.getKey(), 1);
             text("template.labels", label.getValue(), 0);
         }
+        require(Ranges.problem("template.domains", template.getDomainsCount(), 0, BudgetLimits.DOMAINS_MAX));
+        Set<String> levels = new TreeSet<>();
+        for (Domain domain : template.getDomainsList()) {
+            require(Names.labelProblem("template.domains.level", domain.getLevel()));
+            text("template.domains.name", domain.getName(), 1);
+            if (!levels.add(domain.getLevel())) {
+                throw invalid("template.domains.level", domain.getLevel(), "each level once");
+            }
+        }
+        NodePower power = template.getPower();
+        long max = BudgetLimits.PART_WATTS_MAX;
+        require(Ranges.problem("template.power.base (watts)", power.getBaseWatts(), template.hasPower() ? 1 : 0, max));
+        require(Ranges.problem("template.power.cpuMax (watts)", power.getCpuMaxWatts(), 0, max));
+        require(Ranges.problem("template.power.cpuMin (watts)", power.getCpuMinWatts(), 0, power.getCpuMaxWatts()));
+        require(Ranges.problem("template.gpuMaxPower (watts)", template.getGpuMaxWatts(), 0, max));
+        require(Ranges.problem("template.gpuMinPower (watts)", template.getGpuMinWatts(), 0, template.getGpuMaxWatts()));
     }
 
     private static void text(String field, String value, int charsMin) {

@@ -1,4 +1,5 @@
 package io.surestate.statemachine.resource;
+import io.surestate.statemachine.decision.FeatureLevels;
 
 import io.surestate.api.NodePools;
 import io.surestate.api.limits.NodeLimits;
@@ -29,6 +30,11 @@ public final class PoolKind extends ResourceKind<NodePool> {
     @Override
     public NodePool admit(NodePool pool) {
         return PoolAdmission.admit(pool);
+    }
+
+    @Override
+    public int levelOf(NodePool pool) {
+        return NodePools.hasExtendedTemplate(pool) ? FeatureLevels.BOOT_FAULTS : level();
     }
 
     @Override

@@ -94,16 +94,7 @@ public record DomainAmount(String label, Message object, List<Domain> domains, L
         Node node = entry.node();
         Load sum = Load.NONE;
         if (hasMember(node)) {
-            boolean rated = PowerDraw.isRated(node.getSpec());
-            sum = object instanceof PowerBudget budget
-                    ? new Load(
-                            rated ? PowerDraw.idleWatts(node.getSpec()) : budget.getUnratedNodeWatts(),
-                            0,
-                            0,
-                            0,
-                            1,
-                            rated ? 0 : 1)
-                    : new Load(0, 0, 0, 0, 1, 0);
+            sum = new Load(idle(node), 0, 0, 0, 1, isBudget() && !PowerDraw.isRated(node.getSpec()) ? 1 : 0);
         } else if (isBudget()) {
             return sum;
         }
@@ -111,6 +102,14 @@ public record DomainAmount(String label, Message object, List<Domain> domains, L
             sum = sum.plus(Load.of(allocation.getState(), charge(node, allocation)), 1);
         }
         return sum;
+    }
+
+    /** What a member takes while it is on, without its allocations. */
+    public long idle(Node member) {
+        if (!(object instanceof PowerBudget budget)) {
+            return 0;
+        }
+        return PowerDraw.isRated(member.getSpec()) ? PowerDraw.idleWatts(member.getSpec()) : budget.getUnratedNodeWatts();
     }
 
     /** What an allocation on this node takes. A pool's amount stays charged if the node ceases to be a member. */

@@ -209,7 +209,8 @@ public final class NodeEntry {
         return tally;
     }
 
-    NodeEntry with(Node changed) {
+    /** The same allocations on a changed node. */
+    public NodeEntry with(Node changed) {
         Amounts has = changed.getSpec().equals(node.getSpec()) ? capacity : Amounts.capacity(changed.getSpec());
         return new NodeEntry(changed, allocations, has, tally, quarantine(changed));
     }

@@ -19,6 +19,7 @@ public final class PoolMembers {
     /** Nodes that are under way come first, and those that have failed last. */
     private static final Comparator<NodeEntry> START_ORDER = Comparator.comparing(
                     (NodeEntry entry) -> phase(entry) == PoolPhase.POOL_PHASE_OFF)
+            .thenComparing(PoolMembers::isSuspect)
             .thenComparingLong(entry -> member(entry).getFailedMillis());
 
     private PoolMembers() {}
@@ -48,15 +49,25 @@ public final class PoolMembers {
         return member(entry).getPhase();
     }
 
+    /** Whether something was wrong with it at its last start. */
+    public static boolean isSuspect(NodeEntry entry) {
+        PoolMember member = member(entry);
+        return member.getFailedMillis() != 0
+                || member.getFaults() > 0
+                || member.hasEarlier()
+                || entry.node().getStatus().getQuarantinedCount() > 0;
+    }
+
     /** The members that are not on but can be soon, in the order in which they are started, within the maximum. */
     public static List<NodeEntry> dormant(NodePool pool, List<NodeEntry> members) {
         boolean backsOff = pool.getStatus().getBackoffUntilMillis() != 0;
         return withinMaximum(pool, members, entry -> switch (phase(entry)) {
-            case POOL_PHASE_OFF -> !backsOff && !entry.cordoned();
+            case POOL_PHASE_OFF -> !backsOff && !entry.cordoned() && !member(entry).getFault().getUnhealthy();
             case POOL_PHASE_STARTING -> !entry.cordoned();
             case POOL_PHASE_STOPPING ->
                 !backsOff
                         && member(entry).getFailedMillis() == 0
+&& !member(entry).getFault().getUnhealthy()
                         && entry.node().getStatus().getCordon().getPool();
             default -> false;
         });

@@ -168,13 +168,20 @@ final class SimPool implements PoolProvider {
             if (boot.equals(powered.get(name)) && !world.operator().keepsOff(name)) {
                 world.events().note("pool-on " + name);
                 SimHardware hardware = machine(name).hardware();
-                hardware.keep(fault("boots-without-devices") ? 0 : hardware.devices());
+                // The pool has no template, so its first boot is all that it can know.
+                hardware.keep(hasRegistered() && fault("boots-without-devices") ? 0 : hardware.devices());
                 machine(name).powerOn();
                 if (world.faults().over()) {
                     unused.add(name);
                 }
             }
         });
+    }
+
+    private boolean hasRegistered() {
+        return world.leader().stream()
+                .flatMap(leader -> leader.applyLoop().views().newest().state().nodes().stream())
+                .anyMatch(entry -> PoolMembers.member(entry).getBootMillis() > 0 && entry.node().getSpec().getDevicesCount() > 0);
     }
 
     private void powerOff(String name) {

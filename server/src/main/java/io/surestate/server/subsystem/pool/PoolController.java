@@ -1,4 +1,5 @@
 package io.surestate.server.subsystem.pool;
+import io.surestate.statemachine.Decision;
 
 import io.surestate.api.HostRanges;
 import io.surestate.api.NodePools;
@@ -44,6 +45,7 @@ public final class PoolController implements Controller {
     private final class Term {
         private final long number = at.proposals().term();
         private final Autoscaler autoscaler = new Autoscaler(demand);
+        private final ResultNodes results = new ResultNodes();
         private final NodeTimeMeter meter = new NodeTimeMeter(at.clock().millis());
         private final Map<String, ProviderCalls> calls = new TreeMap<>();
         private long nextStep;
@@ -118,7 +120,7 @@ public final class PoolController implements Controller {
         present.decidedRevision = revision;
         var unused = scheduling
                 .snapshot(Autoscaler::snapshot)
-                .thenApplyAsync(present.autoscaler::decide, planning)
+                .thenApplyAsync(queue -> present.autoscaler.decide(queue, present.results.of(at.views().newest())), planning)
                 .whenComplete((decision, failure) ->
                         at.proposals().onLoop(present.number, () -> decided(present, decision, failure)));
     }

@@ -1,4 +1,5 @@
 package io.surestate.server.subsystem.scheduling;
+import io.surestate.statemachine.pool.ExpectedNodes;
 
 import io.surestate.api.GroupSize;
 import io.surestate.api.Names;
@@ -112,13 +113,16 @@ public final class Feasibility {
                                         + "; or --allow-future")));
     }
 
-    /** Not before any node is, nor while a pool that the job may use has yet to learn its hardware. */
+    /** Not before any node is, nor while a pool that the job may use has yet to learn what the job depends on. */
     private static boolean isHardwareKnown(ClusterState state, JobSpec spec) {
         Set<String> startable = PoolMembers.startable(state);
+        ExpectedNodes expected = new ExpectedNodes(state);
         return (!startable.isEmpty() || state.nodes().stream().anyMatch(NodeEntry::registered))
                 && startable.stream()
-                        .map(name -> state.node(name).orElseThrow().node().getSpec())
-                        .allMatch(node -> NodePools.hasHardware(node) || !NodePools.admits(spec, node.getPool()));
+                        .flatMap(name -> state.node(name).stream())
+                        .filter(entry -> entry.node().getStatus().hasPoolMember())
+                        .map(entry -> entry.node().getSpec())
+                        .noneMatch(node -> expected.history(node.getPool()).needsFirstBoot(spec, node));
     }
 
     /** Also checks preferred levels, so that a misspelt name is not silently ignored. */
@@ -137,7 +141,8 @@ public final class Feasibility {
             return Optional.empty();
         }
         Set<String> named = new TreeSet<>();
-        state.nodes()
+        state.nodes().stream()
+                .map(new ExpectedNodes(state)::declared)
                 .forEach(entry ->
                         entry.node().getSpec().getDomainsList().forEach(domain -> named.add(domain.getLevel())));
         return wanted.stream()

@@ -104,10 +104,10 @@ public final class SchedulingLoop implements Controller {
             return Optional.of(
                     WaitReasons.of(WaitCode.WAIT_CODE_SCHEDULER, job.getSpec().getScheduler()));
         }
-        boolean starting =
-                nodeWait(job.getUid()).filter(wait -> wait.dueMillis() != 0).isPresent();
-        return queue.map(
-                present -> starting ? WaitReasons.of(WaitCode.WAIT_CODE_NODES_STARTING) : present.waitReason(job));
+        return queue.map(present -> nodeWait(job.getUid())
+                .map(NodeWait::code)
+                .filter(code -> code.getCode() != WaitCode.WAIT_CODE_UNSPECIFIED)
+                .orElseGet(() -> present.waitReason(job)));
     }
 
     /** What a job waits for from node pools. Any thread. */

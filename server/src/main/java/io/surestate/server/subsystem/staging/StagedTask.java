@@ -1,4 +1,8 @@
 package io.surestate.server.subsystem.staging;
+import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.NodeEntry;
+import io.surestate.api.v1.NodeStatus;
+import io.surestate.api.v1.PoolPhase;
 
 import io.surestate.api.ElementName;
 import io.surestate.api.IndexSet;
@@ -76,7 +80,7 @@ record StagedTask(StateView view, Job job, TaskGroup group) {
         JobInput input = group.getInputs(position);
         JobLookup.Found found = find(input.getJob());
         if (!found.job().getSpec().hasArray()) {
-            return tasksOf(position, found, input.getName());
+            return tasksOf(view.state(), position, found, input.getName());
         }
         IndexSet indices = IndexSet.parse(found.job().getSpec().getArray().getIndices());
         Problems.range("elements of " + input.getName(), indices.size(), 1, StagingLimits.SOURCES_MAX);
@@ -91,12 +95,12 @@ record StagedTask(StateView view, Job job, TaskGroup group) {
         }
         return succeeded.stream()
                 .flatMap(element -> tasksOf(
-                        position,
+                        view.state(), position,
                         element,
                         input.getName() + "/" + element.job().getElement().getIndex()));
     }
 
-    static Stream<InputSource> tasksOf(int position, JobLookup.Found found, String directory) {
+    static Stream<InputSource> tasksOf(ClusterState state, int position, JobLookup.Found found, String directory) {
         RemoteJobs.requireLocalInput(found.job());
         return found.tasks().stream()
                 .filter(task -> task.getState() == TaskState.TASK_STATE_SUCCEEDED)
@@ -105,11 +109,20 @@ record StagedTask(StateView view, Job job, TaskGroup group) {
                         .setJobUid(task.getJobUid())
                         .setGroup(task.getGroup())
                         .setIndex(task.getIndex())
+.setNodeStarting(state.node(task.getNode()).filter(StagedTask::willStart).isPresent())
                         .setDirectory(
                                 found.tasks().size() == 1
                                         ? directory
                                         : directory + "/" + task.getGroup() + "-" + task.getIndex())
                         .build());
+    }
+
+    /** A pool starts the nodes whose results a task needs, unless an operator has cordoned them. */
+    private static boolean willStart(NodeEntry node) {
+        NodeStatus status = node.node().getStatus();
+        return status.hasPoolMember()
+                && status.getPoolMember().getPhase() != PoolPhase.POOL_PHASE_ON
+                && (!status.hasCordon() || status.getCordon().getPool());
     }
 
     /** The task that a source names; refused unless it belongs to the input. */

@@ -51,116 +51,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-class PoolControllerTest {
-    private static final int CORES = 4;
-    private static final int IDLE_SECONDS = 30;
-    private static final int BOOT_TIMEOUT_SECONDS = 60;
-    private static final int BACKOFF_SECONDS = 40;
-    private static final int TIME_LIMIT_SECONDS = 20;
-
-    private final FakeProvider provider = new FakeProvider();
-    private final Queue<Runnable> calls = new ArrayDeque<>();
-    private final Set<String> booted = new TreeSet<>();
-    private final BatchCluster cluster = new BatchCluster(FeatureLevels.NEWEST, server());
-    private boolean hangs;
-    private boolean boots = true;
-    private long expectedMillicores;
-
-    private LoneServer server() {
-        LoneServer server = new LoneServer();
-        ServerCore core = server.core();
-        core.controllers()
-                .add(new PoolController(
-                        core.controllerContext(),
-                        core.scheduling(),
-                        (resource, ahead) -> expectedMillicores,
-                        Runnable::run,
-                        Map.of("p", new ProviderRunner(provider, calls::add, Duration.ofSeconds(TIME_LIMIT_SECONDS)))));
-        server.log().lead(1);
-        server.settle();
-        return server;
-    }
-
-    @AfterEach
-    void theLedgerIsConsistent() {
-        cluster.assertConsistent();
-    }
-
-    private void pass(int seconds) {
-        for (int second = 0; second < seconds; second++) {
-            cluster.advanceSeconds(1);
-            while (!hangs && !calls.isEmpty()) {
-                calls.remove().run();
-            }
-            booted.stream().filter(node -> !provider.running.contains(node)).forEach(cluster::silence);
-            booted.retainAll(provider.running);
-            provider.running.stream()
-                    .filter(node -> boots && booted.add(node))
-                    .forEach(node -> cluster.node(node, CORES));
-        }
-    }
-
-    private void newLeader() {
-        cluster.newLeader();
-        booted.forEach(node -> cluster.node(node, CORES));
-    }
-
-    private Outcome put(String name, Consumer<NodePool.Builder> more) {
-        NodePool.Builder pool = NodePool.newBuilder()
-                .setName(name)
-                .setProvider("p")
-                .setNodePrefix(name)
-                .setMaximum(4)
-                .setIdleTimeMillis(IDLE_SECONDS * 1_000)
-                .setBootTimeoutMillis(BOOT_TIMEOUT_SECONDS * 1_000)
-                .setBackoffMillis(BACKOFF_SECONDS * 1_000)
-                .setTemplate(NodeTemplate.newBuilder().setCores(CORES).setMemoryBytes(1L << 30));
-        more.accept(pool);
-        return cluster.run(Envelope.newBuilder()
-                .setPutResources(PutResources.newBuilder()
-                        .addResources(ResourceKinds.POOL.wrap(ResourceKinds.POOL.admit(pool.build())))));
-    }
-
-    private void pool(Consumer<NodePool.Builder> more) {
-        assertThat(put("n", more).getRejected().getMessage()).isEmpty();
-    }
-
-    private Outcome delete() {
-        return cluster.run(Envelope.newBuilder()
-                .setDeleteResources(DeleteResources.newBuilder()
-                        .addResources(ResourceRef.newBuilder().setKind("pool").setName("n"))));
-    }
-
-    private static Consumer<JobSpec.Builder> nodes(int count) {
-        return spec ->
-                spec.getGroupsBuilder(0).setCount(count).getResourcesBuilder().setCpuMillicores(CORES * 1_000);
-    }
-
-    private NodePoolStatus status() {
-        ClusterState state = cluster.server.state();
-        return PoolMembers.status(
-                state, Objects.requireNonNull(PoolMembers.pools(state).get("n")));
-    }
-
-    private PoolPhase phase(String node) {
-        return cluster.server.node(node).getStatus().getPoolMember().getPhase();
-    }
-
-    private String reason(String job) {
-        return cluster.server
-                .core()
-                .scheduling()
-                .reason(cluster.view(), cluster.job(job))
-                .orElseThrow();
-    }
-
-    private void untilStopping(String node) {
-        for (int second = 0; phase(node) != PoolPhase.POOL_PHASE_STOPPING; second++) {
-            assertThat(second).isLessThan(300);
-            pass(1);
-        }
-    }
-
+class PoolControllerTest extends PoolFixture {
     @Test
     void withoutAPoolNothingIsCalledOrLogged() {
         hangs = true;
@@ -196,9 +87,7 @@ class PoolControllerTest {
         assertThat(NodePools.cost(pool()).longValue()).isEqualTo(status().getPoweredMillis() / 1_000);
     }
 
-    private NodePool pool() {
-        return PoolMembers.elastic(cluster.server.state()).get(0);
-    }
+
 
     @Test
     void doesNotGrowForJobsThatMoreNodesWouldNotStart() {

@@ -1,4 +1,5 @@
 package io.surestate.server.subsystem.staging;
+import io.surestate.statemachine.state.ClusterState;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -21,7 +22,7 @@ class StagedTaskTest {
                 .setDispatchId("d1");
         JobLookup.Found found = new JobLookup.Found(job.build(), List.of(Task.getDefaultInstance()), false);
 
-        assertThatThrownBy(() -> StagedTask.tasksOf(0, found, "count/1").toList())
+        assertThatThrownBy(() -> StagedTask.tasksOf(ClusterState.empty(), 0, found, "count/1").toList())
                 .isInstanceOf(Refused.class)
                 .hasMessageContainingAll("count_1", "region west");
     }

@@ -1,0 +1,123 @@
+package io.surestate.scheduler.autoscale;
+import io.surestate.statemachine.pool.NodeSize;
+import io.surestate.api.limits.ApiLimits;
+import io.surestate.api.v1.BootFault;
+import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.pool.ExpectedNodes;
+import io.surestate.statemachine.decision.FeatureLevels;
+import java.util.IntSummaryStatistics;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobSpec;
+import java.util.List;
+import io.surestate.statemachine.state.NodeEntry;
+import io.surestate.api.NodePools;
+import java.util.Optional;
+import io.surestate.statemachine.state.PoolMembers;
+import io.surestate.api.v1.PoolPhase;
+import io.surestate.log.v1.ScalePool;
+import io.surestate.api.v1.TaskGroup;
+
+/** Finds the empty nodes of one pool that are of no use as they have booted. Single use. */
+final class FaultyNodes {
+    /** The time to retry doubles this often. */
+    private static final int DOUBLINGS_MAX = 6;
+
+    private static final int GROUPS_MAX = 64;
+    private static final long GRACE_MILLIS_MIN = 10_000;
+    private static final long GRACE_MILLIS_MAX = 180_000;
+
+    /** @param unhealthy as in {@link BootFault} */
+    record Fault(String reason, boolean unhealthy) {}
+
+    private final PoolView pool;
+    private final ExpectedNodes expected;
+    private final GrowthPass pass;
+    private final boolean enabled;
+    /** The groups of the first jobs that wait for further nodes, and may use this pool. */
+    private final List<TaskGroup> waiting;
+
+    FaultyNodes(ClusterState state, PoolView pool, ExpectedNodes expected, GrowthPass pass) {
+        this.pool = pool;
+        this.expected = expected;
+        this.pass = pass;
+        this.enabled = state.meta().getFeatureLevel() >= FeatureLevels.BOOT_FAULTS;
+        this.waiting = pass.lackingNodes().stream()
+                .flatMap(job -> job.getSpec().getGroupsList().stream())
+                .filter(group -> NodePools.admits(group, pool.name()))
+                .map(group -> TaskGroup.newBuilder()
+                        .setResources(group.getResources())
+                        .setTrusted(group.getTrusted())
+                        .addAllNodeSelector(group.getNodeSelectorList())
+                        .build())
+                .distinct()
+                .limit(GROUPS_MAX)
+                .toList();
+    }
+
+    /** How long an empty node may be faulty: drivers load, and attestation completes, after the agent has registered. */
+    long graceMillis() {
+        long idle = Math.max(GRACE_MILLIS_MIN, Math.min(GRACE_MILLIS_MAX, pool.pool().getIdleTimeMillis()));
+        return Math.min(idle, pool.pool().getBootTimeoutMillis());
+    }
+
+    /** A reason to switch an empty node off before its idle time is over. */
+    Optional<Fault> of(NodeEntry node) {
+        if (!enabled) {
+            return Optional.empty();
+        }
+        Optional<JobSpec> placed = pass.placedOn(node.node().getName()).map(Job::getSpec);
+        return NodeChecks.unhealthy(node)
+                .or(() -> placed.flatMap(job -> NodeChecks.notReady(node, job)))
+                .map(reason -> new Fault(reason, true))
+                .or(() -> (placed.isPresent() ? unattested(node, placed.get()) : tooSmall(node))
+                        .map(reason -> new Fault(reason, false)));
+    }
+
+    private static Optional<String> unattested(NodeEntry node, JobSpec job) {
+        return job.getTrusted() && !node.attested() ? Optional.of("is not attested") : Optional.empty();
+    }
+
+    private Optional<String> tooSmall(NodeEntry node) {
+        if (PoolMembers.member(node).hasFault()) {
+            return Optional.empty();
+        }
+        NodeEntry believed = expected.believed(node);
+        if (believed.equals(node)) {
+            return Optional.empty();
+        }
+        boolean lostDevices = NodeSize.of(node.node().getSpec()).devices() < NodeSize.of(believed.node().getSpec()).devices();
+        return waiting.stream()
+                .filter(group -> NodeChecks.lacking(believed, group).isEmpty())
+                .flatMap(group -> NodeChecks.lacking(node, group).stream())
+                .findFirst()
+                .or(() -> lostDevices ? NodeChecks.shortOf(node, believed) : Optional.empty());
+    }
+
+    /** The fault of a node that is switched off anyway. Without one, it could be started again for the jobs that it did not serve. */
+    Optional<Fault> atStop(NodeEntry node) {
+        return of(node).or(() -> !enabled || waiting.isEmpty() || PoolMembers.member(node).hasFault()
+                ? Optional.empty()
+                : NodeChecks.shortOf(node, expected.declared(node)).map(reason -> new Fault(reason, false)));
+    }
+
+    /** Adds the stop of a faulty node. If all other nodes that have booted were faulty too, the cause is a common one. */
+    void stop(NodeEntry node, Fault fault, long now, ScalePool.Builder command) {
+        IntSummaryStatistics others = expected.history(pool.name()).booted().stream()
+                .filter(other -> !other.equals(node))
+                .mapToInt(other -> PoolMembers.member(other).getFaults())
+                .summaryStatistics();
+        boolean common = others.getCount() > 0 && others.getMin() > 0;
+        int before = Math.min(DOUBLINGS_MAX, Math.max(PoolMembers.member(node).getFaults(), common ? others.getMax() : 0));
+        String reason = fault.reason().substring(0, Math.min(fault.reason().length(), ApiLimits.NAME_CHARS_MAX));
+        command.addChanges(Autoscaler.change(node, PoolPhase.POOL_PHASE_STOPPING)
+                        .setFaults(before + 1)
+                        .setFault(BootFault.newBuilder()
+                                .setReason(reason)
+                                .setUnhealthy(fault.unhealthy())
+                                .setRetryMillis(now + (pool.pool().getBackoffMillis() << before))))
+                .setError("node " + node.node().getName() + " " + reason);
+        if (common && fault.unhealthy()) {
+            command.setBackoff(true);
+        }
+    }
+}

@@ -1,0 +1,101 @@
+package io.surestate.scheduler.autoscale;
+import io.surestate.api.v1.Cordon;
+import io.surestate.api.DeviceCondition;
+import io.surestate.api.v1.DeviceRequest;
+import io.surestate.manifest.dialect.EnumNames;
+import io.surestate.api.v1.JobSpec;
+import io.surestate.api.LabelSelector;
+import io.surestate.statemachine.state.NodeEntry;
+import io.surestate.statemachine.pool.NodeSize;
+import io.surestate.api.v1.NodeSpec;
+import java.util.Optional;
+import io.surestate.api.PowerDraw;
+import io.surestate.manifest.Quantity;
+import io.surestate.api.v1.Resources;
+import io.surestate.api.v1.TaskGroup;
+import io.surestate.api.Words;
+
+/** Says what is wrong with a node, in words that follow its name. Pure. */
+final class NodeChecks {
+    private NodeChecks() {}
+
+    /** Why it takes no task at all. */
+    static Optional<String> unhealthy(NodeEntry node) {
+        Cordon cordon = node.node().getStatus().getCordon();
+        if (cordon.getAutomatic()) {
+            return Optional.of("is unhealthy: " + cordon.getReason());
+        }
+        return node.diskFull() ? Optional.of("has a full disk") : Optional.empty();
+    }
+
+    /** The condition that keeps the job's tasks off it. */
+    static Optional<String> notReady(NodeEntry node, JobSpec job) {
+        return job.getGroupsList().stream()
+                .flatMap(group -> DeviceCondition.blocking(node.node().getStatus(), group).stream())
+                .findFirst()
+                .map(condition -> "has the condition " + condition.getName() + ": " + condition.getReason());
+    }
+
+    /** What it lacks for one task of the group. It errs towards nothing, since it does not search. */
+    static Optional<String> lacking(NodeEntry node, TaskGroup group) {
+        NodeSpec spec = node.node().getSpec();
+        NodeSize size = NodeSize.of(spec);
+        Resources needs = group.getResources();
+        for (DeviceRequest request : needs.getDevicesList()) {
+            long devices = spec.getDevicesList().stream()
+                    .filter(device -> device.getKind() == request.getKind() && !node.quarantined(device.getOrdinal()))
+                    .count();
+            int count = Math.max(1, request.getCount());
+            if (devices < count) {
+                return less(Words.counted(devices, EnumNames.shortName(request.getKind().getValueDescriptor())) + " in service", count);
+            }
+            if (size.deviceMemoryBytes() < request.getMemoryBytes()) {
+                return less(bytes(size.deviceMemoryBytes(), "device memory"), Quantity.formatBytes(request.getMemoryBytes()));
+            }
+        }
+        if (size.cores() * 1_000L < needs.getCpuMillicores()) {
+            return less(Words.counted(size.cores(), "core"), Quantity.formatMilli(needs.getCpuMillicores()));
+        }
+        if (size.memoryBytes() < needs.getMemoryBytes()) {
+            return less(bytes(size.memoryBytes(), "memory"), Quantity.formatBytes(needs.getMemoryBytes()));
+        }
+        if (needs.getPooledMemoryBytes() + needs.getPooledStorageBytes() > 0 && !spec.getAttachesPools()) {
+            return Optional.of("has no attach hook");
+        }
+        if (group.getTrusted() && !node.attested()) {
+            return Optional.of("is not attested");
+        }
+        LabelSelector selector = LabelSelector.of(group.getNodeSelectorList());
+        return selector.matches(node.node().getName(), spec) ? Optional.empty() : Optional.of("does not match " + selector);
+    }
+
+    private static Optional<String> less(String has, Object needed) {
+        return Optional.of("has " + has + " (needed: " + needed + ")");
+    }
+
+    /** The first thing of which it has less than expected. */
+    static Optional<String> shortOf(NodeEntry node, NodeEntry expected) {
+        NodeSize has = NodeSize.of(node.node().getSpec());
+        NodeSize should = NodeSize.of(expected.node().getSpec());
+        int devices = Math.max(0, has.devices() - node.node().getStatus().getQuarantinedCount());
+        if (devices < should.devices()) {
+            return Optional.of("has " + Words.counted(devices, "device") + " in service instead of " + should.devices());
+        }
+        if (has.cores() < should.cores()) {
+            return Optional.of("has " + Words.counted(has.cores(), "core") + " instead of " + should.cores());
+        }
+        if (has.memoryBytes() < should.memoryBytes()) {
+            return Optional.of("has " + bytes(has.memoryBytes(), "memory") + " instead of " + Quantity.formatBytes(should.memoryBytes()));
+        }
+        if (!PowerDraw.isRated(node.node().getSpec()) && PowerDraw.isRated(expected.node().getSpec())) {
+            return Optional.of("has no power rating");
+        }
+        return node.node().getSpec().equals(expected.node().getSpec())
+                ? Optional.empty()
+                : Optional.of("lacks domains, labels, hooks, device memory or power ratings of its template");
+    }
+
+    private static String bytes(long bytes, String what) {
+        return Quantity.formatBytes(bytes) + " of " + what;
+    }
+}

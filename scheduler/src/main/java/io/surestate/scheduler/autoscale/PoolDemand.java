@@ -1,0 +1,71 @@
+package io.surestate.scheduler.autoscale;
+import io.surestate.statemachine.pool.BootHistory;
+import java.util.Collection;
+import io.surestate.scheduler.view.DomainViews;
+import io.surestate.statemachine.pool.ExpectedNodes;
+import io.surestate.api.v1.JobSpec;
+import java.util.Map;
+import io.surestate.statemachine.state.NodeEntry;
+import io.surestate.api.NodePools;
+import io.surestate.statemachine.pool.NodeSize;
+import java.util.Optional;
+import io.surestate.api.v1.TaskGroup;
+import java.util.TreeMap;
+
+/** Judges which jobs a pool could serve at all. It looks at single tasks, and errs towards yes. Single use. */
+final class PoolDemand {
+    private final PoolView pool;
+    private final BootHistory history;
+    private final Optional<NodeEntry> sample;
+    private final boolean lacksRating;
+    private final ExpectedNodes expected;
+    /** One member of each size, as declared. Filled on first use. */
+    private final Map<NodeSize, NodeEntry> declared = new TreeMap<>();
+
+    PoolDemand(PoolView pool, ExpectedNodes expected, DomainViews domains) {
+        this.pool = pool;
+        this.history = expected.history(pool.name());
+        this.sample = pool.sample();
+        this.lacksRating = history.booted().isEmpty()
+                && sample.filter(entry -> domains.lacksRating(entry.node().getName())).isPresent();
+        this.expected = expected;
+    }
+
+    PoolView pool() {
+        return pool;
+    }
+
+    BootHistory history() {
+        return history;
+    }
+
+    /** Whether a node of the pool could hold a task of the job. */
+    boolean couldServe(JobSpec job) {
+        return job.getGroupsList().stream()
+                .filter(group -> NodePools.admits(group, pool.name()))
+                .map(PoolDemand::amounts)
+                .anyMatch(group -> pool.hardware().isEmpty()
+                        || declared().stream().anyMatch(node -> NodeChecks.lacking(node, group).isEmpty()));
+    }
+
+    private Collection<NodeEntry> declared() {
+        if (declared.isEmpty()) {
+            pool.members().stream().map(expected::declared).forEach(entry -> declared.putIfAbsent(NodeSize.of(entry.node().getSpec()), entry));
+        }
+        return declared.values();
+    }
+
+    /** Nodes of one size can differ in all the rest. */
+    static TaskGroup amounts(TaskGroup group) {
+        return TaskGroup.newBuilder()
+                .setResources(group.getResources().toBuilder().clearPooledMemoryBytes().clearPooledStorageBytes())
+                .build();
+    }
+
+    /** Whether a first node has to boot to show if the job could run. */
+    boolean needsFirstBoot(JobSpec job) {
+        return history.booted().isEmpty()
+                && sample.filter(entry -> lacksRating || history.needsFirstBoot(job, entry.node().getSpec())).isPresent()
+                && couldServe(job);
+    }
+}

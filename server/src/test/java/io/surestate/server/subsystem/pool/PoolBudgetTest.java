@@ -1,0 +1,140 @@
+package io.surestate.server.subsystem.pool;
+import org.junit.jupiter.api.BeforeEach;
+import io.surestate.api.v1.ConfigResource;
+import java.util.function.Consumer;
+import io.surestate.api.v1.Domain;
+import io.surestate.log.v1.Envelope;
+import io.surestate.api.v1.FabricPool;
+import io.surestate.api.v1.FabricPoolType;
+import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.Members;
+import io.surestate.api.v1.NodePower;
+import io.surestate.api.v1.PowerBudget;
+import io.surestate.log.v1.PutResources;
+import io.surestate.statemachine.resource.ResourceKinds;
+import org.junit.jupiter.api.Test;
+import io.surestate.api.v1.WaitCode;
+import io.surestate.api.WaitReasons;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Node pools with power budgets and fabric pools. */
+class PoolBudgetTest extends PoolFixture {
+    private static final NodePower POWER = NodePower.newBuilder().setBaseWatts(1_000).build();
+
+    @BeforeEach
+    void ratedMachines() {
+        hardware = (node, spec) -> spec.setPower(POWER).setAttachesPools(true);
+    }
+
+    private void apply(ConfigResource.Builder resource) {
+        assertThat(cluster.run(Envelope.newBuilder().setPutResources(PutResources.newBuilder().addResources(resource)))
+                        .getRejected()
+                        .getMessage())
+                .isEmpty();
+    }
+
+    private void budget(long watts) {
+        apply(ResourceKinds.BUDGET.wrap(ResourceKinds.BUDGET.admit(PowerBudget.newBuilder().setName("row").setLimitWatts(watts).build())));
+    }
+
+    private void ratedPool(int minimum) {
+        pool(pool -> pool.setMinimum(minimum).getTemplateBuilder().setPower(POWER));
+    }
+
+    @Test
+    void startsNoNodeForAGangThatItsBudgetWouldNotRun() {
+        ratedPool(0);
+        budget(2_500);
+        cluster.submit("gang", nodes(3));
+        pass(3 * IDLE_SECONDS);
+        assertThat(starts()).isEmpty();
+        assertThat(code("gang")).isEqualTo(WaitReasons.of(WaitCode.WAIT_CODE_POWER_BUDGET, "row"));
+        assertThat(reason("gang")).isEqualTo("budget row: 3003 W (free: 2500 W of 2500 W)");
+
+        budget(3_003);
+        pass(5);
+        assertThat(cluster.running()).containsExactly("gang");
+        assertThat(starts()).hasSize(3);
+    }
+
+    @Test
+    void chargesANodesIdlePowerOnceForAllItsTasks() {
+        ratedPool(0);
+        budget(1_000 + CORES);
+        cluster.submit("small", spec -> spec.getGroupsBuilder(0).setCount(CORES).getResourcesBuilder().setCpuMillicores(1_000));
+        pass(5);
+        assertThat(cluster.running()).containsExactly("small");
+    }
+
+    @Test
+    void emptyNodesOfTheMinimumGiveWayToAJobAndComeBack() {
+        ratedPool(3);
+        budget(3_000);
+        pass(5);
+        assertThat(provider.running).hasSize(3);
+        cluster.submit("job", nodes(1));
+        pass(IDLE_SECONDS);
+        assertThat(cluster.running()).containsExactly("job");
+        pass(3 * IDLE_SECONDS);
+        assertThat(provider.running).hasSize(2);
+        assertThat(starts()).hasSize(3);
+
+        cluster.succeed("job");
+        pass(10);
+        assertThat(provider.running).hasSize(3);
+    }
+
+    @Test
+    void aCutSwitchesEmptyNodesOffAtOnceAndTheMinimumWaitsForTheBudget() {
+        ratedPool(4);
+        pass(5);
+        budget(2_000);
+        pass(5);
+        assertThat(provider.running).hasSize(2);
+        pass(3 * IDLE_SECONDS);
+        assertThat(starts()).hasSize(4);
+    }
+
+    @Test
+    void learnsRatingsFromOneBootIfTheTemplateHasNone() {
+        pool(pool -> {});
+        budget(2_500);
+        cluster.submit("gang", nodes(3));
+        pass(5 * IDLE_SECONDS);
+        assertThat(starts()).hasSize(1);
+        assertThat(reason("gang")).startsWith("budget row: 3003 W");
+    }
+
+    @Test
+    void aJobWithPooledStorageStartsNodesAsFarAsTheFabricPoolServesIt() {
+        pool(pool -> {});
+        apply(ResourceKinds.FABRIC_POOL.wrap(ResourceKinds.FABRIC_POOL.admit(FabricPool.newBuilder()
+                .setName("nvme")
+                .setType(FabricPoolType.FABRIC_POOL_TYPE_STORAGE)
+                .setCapacityBytes(2L << 30)
+                .build())));
+        Consumer<JobSpec.Builder> pooled = spec -> spec.getGroupsBuilder(0).getResourcesBuilder().setPooledStorageBytes(1L << 30);
+        cluster.submit("first", nodes(2).andThen(pooled));
+        cluster.submit("second", nodes(1).andThen(pooled));
+        pass(10);
+        assertThat(cluster.running()).containsExactly("first");
+        assertThat(starts()).hasSize(2);
+        assertThat(code("second")).isEqualTo(WaitReasons.of(WaitCode.WAIT_CODE_FABRIC_POOL, "nvme"));
+    }
+
+    @Test
+    void aTemplatesDomainsDecideWhichBudgetsItsNodesAreIn() {
+        Domain rack = Domain.newBuilder().setLevel("rack").setName("r7").build();
+        pool(pool -> pool.getTemplateBuilder().setPower(POWER).addDomains(rack));
+        PowerBudget budget = ResourceKinds.BUDGET.admit(PowerBudget.newBuilder()
+                .setName("r7")
+                .setLimitWatts(900)
+                .setMembers(Members.newBuilder().addDomain(rack))
+                .build());
+        apply(ResourceKinds.BUDGET.wrap(budget));
+        cluster.submit("job", nodes(1));
+        pass(10);
+        assertThat(starts()).isEmpty();
+        assertThat(ResourceKinds.BUDGET.visible(cluster.server.state(), budget, "").orElseThrow().getStatus().getOffNodes()).isEqualTo(4);
+    }
+}

@@ -1,0 +1,87 @@
+package io.surestate.statemachine.pool;
+import io.surestate.api.v1.JobSpec;
+import java.util.List;
+import io.surestate.statemachine.state.NodeEntry;
+import io.surestate.api.v1.NodePool;
+import io.surestate.api.NodePools;
+import io.surestate.api.v1.NodeSpec;
+import io.surestate.api.v1.NodeTemplate;
+import java.util.Optional;
+import io.surestate.api.v1.PoolMember;
+import io.surestate.statemachine.state.PoolMembers;
+import io.surestate.api.v1.Topology;
+
+/**
+ * What the members of one pool have shown when they were on.
+ *
+ * @param booted the members that have ever registered
+ * @param largest of those
+ * @param attested whether the template says so, or any of them was
+ * @param believed the template, less what its members have turned out not to have
+ */
+public record BootHistory(
+        NodePool pool, List<NodeEntry> booted, Optional<NodeSpec> largest, boolean attested, NodeTemplate believed) {
+    /** One node may be broken. If this many agree and none has ever had more, the template is in doubt. */
+    private static final int WITNESSES_MIN = 2;
+
+    static BootHistory of(NodePool pool, List<NodeEntry> members) {
+        List<NodeEntry> booted = members.stream().filter(BootHistory::hasBooted).toList();
+        NodeSize seen = new NodeSize(0, 0, 0, 0);
+        NodeSize largestSize = seen;
+        Optional<NodeSpec> largest = Optional.empty();
+        boolean attested = pool.getTemplate().getAttested();
+        int witnesses = 0;
+        for (NodeEntry entry : booted) {
+            PoolMember member = PoolMembers.member(entry);
+            NodeSize size = NodeSize.of(entry.node().getSpec());
+            if (largest.isEmpty() || size.compareTo(largestSize) > 0) {
+                largest = Optional.of(entry.node().getSpec());
+                largestSize = size;
+            }
+            seen = seen.max(size);
+            attested |= entry.attested() || member.getAttested();
+            witnesses += entry.registered() || member.hasFault() ? 1 : 0;
+        }
+        NodeTemplate template = pool.getTemplate();
+        return new BootHistory(pool, booted, largest, attested, witnesses < WITNESSES_MIN ? template : atMost(template, seen));
+    }
+
+    private static NodeTemplate atMost(NodeTemplate template, NodeSize seen) {
+        return template.toBuilder()
+                .setGpus(Math.min(template.getGpus(), seen.devices()))
+                .setCores(Math.min(template.getCores(), seen.cores()))
+                .setMemoryBytes(Math.min(template.getMemoryBytes(), seen.memoryBytes()))
+                .setGpuMemoryBytes(Math.min(template.getGpuMemoryBytes(), seen.deviceMemoryBytes()))
+                .build();
+    }
+
+    static boolean hasBooted(NodeEntry entry) {
+        return entry.registered()
+                || PoolMembers.member(entry).getBootMillis() > 0
+                || !entry.node().getSpec().getHostname().isEmpty();
+    }
+
+    public boolean doubtsTemplate() {
+        return !believed.equals(pool.getTemplate());
+    }
+
+    /** Whether only a first boot can show if the job could run in the pool. */
+    public boolean needsFirstBoot(JobSpec job, NodeSpec member) {
+        if (!booted.isEmpty() || !NodePools.admits(job, pool.getName())) {
+            return false;
+        }
+        NodeTemplate template = pool.getTemplate();
+        boolean placed = member.getDomainsCount() + template.getDomainsCount() > 0;
+        return !NodePools.hasHardware(member)
+                || (!placed && namesLevel(job.getTopology()))
+                || job.getGroupsList().stream().anyMatch(group -> (group.getTrusted() && !attested)
+                        || (!placed && namesLevel(group.getTopology()))
+                        || (group.getResources().getPooledMemoryBytes() + group.getResources().getPooledStorageBytes() > 0
+                                && !template.getAttachesPools()
+                                && !member.getAttachesPools()));
+    }
+
+    private static boolean namesLevel(Topology topology) {
+        return !(topology.getPack() + topology.getWithin() + topology.getSliceLevel()).isEmpty();
+    }
+}
