@@ -1,9 +1,9 @@
 package io.surestate.api;
-import io.surestate.api.v1.NodeTemplate;
 
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.NodePool;
 import io.surestate.api.v1.NodeSpec;
+import io.surestate.api.v1.NodeTemplate;
 import io.surestate.api.v1.TaskGroup;
 import java.math.BigDecimal;
 import java.util.List;
@@ -77,5 +77,4 @@ public final class NodePools {
                 || template.getAttachesPools()
                 || template.getAttested();
     }
-
 }

@@ -1,5 +1,4 @@
 package io.surestate.scheduler;
-import io.surestate.scheduler.capacity.DomainAccount;
 
 import io.surestate.api.JobTypes;
 import io.surestate.api.v1.Domain;
@@ -8,6 +7,7 @@ import io.surestate.api.v1.Telemetry;
 import io.surestate.scheduler.PlacementView.NodeOffer;
 import io.surestate.scheduler.capacity.ClusterCapacity;
 import io.surestate.scheduler.capacity.ClusterConsumables;
+import io.surestate.scheduler.capacity.DomainAccount;
 import io.surestate.scheduler.capacity.Fit;
 import io.surestate.scheduler.capacity.NodeRow;
 import io.surestate.scheduler.capacity.NodeSet;
@@ -179,7 +179,8 @@ final class CapacityCache {
     Optional<DomainAccount.Shortage> shortage(GangRequest gang, NodeScope scope) {
         capacity.domains().withhold(scope.withheld());
         return Optional.of(gang.smallest())
-                .filter(smallest -> smallest.groups().stream().anyMatch(group -> capacity.domains().limits(group.shape())))
+                .filter(smallest -> smallest.groups().stream()
+                        .anyMatch(group -> capacity.domains().limits(group.shape())))
                 .flatMap(smallest -> capacity.domains().shortage(() -> trial(smallest, scope)));
     }
 

@@ -1,5 +1,4 @@
 package io.surestate.scheduler;
-import io.surestate.scheduler.capacity.DomainAccount;
 
 import io.surestate.api.Names;
 import io.surestate.api.v1.Claim;
@@ -10,6 +9,7 @@ import io.surestate.api.v1.Plan;
 import io.surestate.api.v1.PlanMode;
 import io.surestate.scheduler.capacity.Claims;
 import io.surestate.scheduler.capacity.ClusterConsumables;
+import io.surestate.scheduler.capacity.DomainAccount;
 import io.surestate.scheduler.capacity.NodeRow;
 import io.surestate.scheduler.gang.GangRequest;
 import io.surestate.scheduler.gang.TaskPlacement;

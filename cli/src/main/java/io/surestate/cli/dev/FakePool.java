@@ -1,13 +1,13 @@
 package io.surestate.cli.dev;
-import io.surestate.statemachine.decision.FeatureLevels;
-import io.surestate.api.v1.NodePower;
 
 import io.surestate.api.v1.ApplyResourcesRequest;
 import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.ConfigurationGrpc;
 import io.surestate.api.v1.NodePool;
+import io.surestate.api.v1.NodePower;
 import io.surestate.api.v1.NodeTemplate;
 import io.surestate.cli.connect.Session;
+import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.Locale;
 import java.util.stream.IntStream;
 
@@ -38,13 +38,17 @@ final class FakePool {
                         .setGpus(gpus)
                         .setGpuModel("FAKE-GPU")
                         .setGpuMemoryBytes(GPU_MEMORY_BYTES)
-.setPower(NodePower.newBuilder().setBaseWatts(BASE_WATTS))
-.setGpuMaxWatts(GPU_MAX_WATTS)
-.setGpuMinWatts(GPU_MIN_WATTS)
-.setAttachesPools(true));
+                        .setPower(NodePower.newBuilder().setBaseWatts(BASE_WATTS))
+                        .setGpuMaxWatts(GPU_MAX_WATTS)
+                        .setGpuMinWatts(GPU_MIN_WATTS)
+                        .setAttachesPools(true));
         if (session.status().getMeta().getFeatureLevel() < FeatureLevels.BOOT_FAULTS) {
             // The data directory is of an older release.
-            pool.getTemplateBuilder().clearPower().clearGpuMaxWatts().clearGpuMinWatts().clearAttachesPools();
+            pool.getTemplateBuilder()
+                    .clearPower()
+                    .clearGpuMaxWatts()
+                    .clearGpuMinWatts()
+                    .clearAttachesPools();
         }
         IntStream.range(0, nodes).forEach(number -> pool.addNodes(String.format(Locale.ROOT, "fake-%05d", number)));
         session.call(

@@ -42,8 +42,12 @@ final class MemberWarnings {
         return stored.stream()
                 .filter(resource -> paths.contains(ConfigResources.path(resource)))
                 .filter(resource -> resource.hasBudget()
-                        ? resource.getBudget().getStatus().getNodes() + resource.getBudget().getStatus().getOffNodes() == 0
-                        : resource.getFabricpool().getStatus().getNodes() + resource.getFabricpool().getStatus().getOffNodes() == 0)
+                        ? resource.getBudget().getStatus().getNodes()
+                                        + resource.getBudget().getStatus().getOffNodes()
+                                == 0
+                        : resource.getFabricpool().getStatus().getNodes()
+                                        + resource.getFabricpool().getStatus().getOffNodes()
+                                == 0)
                 .map(resource -> ConfigResources.path(resource)
                         + " has no nodes now; compare its domain and nodeSelector with ssctl topology show"
                         + (resource.hasBudget() ? "" : ", and give the agents attach and detach hooks"))

@@ -1,7 +1,7 @@
 package io.surestate.cli.resource;
-import io.surestate.api.NodePools;
 
 import io.surestate.api.AttestationPolicies;
+import io.surestate.api.NodePools;
 import io.surestate.api.v1.ApplyResourcesRequest;
 import io.surestate.api.v1.ChangeResourcesResponse;
 import io.surestate.api.v1.ConfigResource;

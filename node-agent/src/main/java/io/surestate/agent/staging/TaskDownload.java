@@ -127,7 +127,8 @@ final class TaskDownload {
                 throw new IOException("the agent is stopping", stopped);
             }
         }
-        throw new IOException("a node that has them is off, and its pool did not start it within " + Quantity.formatDuration(BOOT_PATIENCE.toMillis()));
+        throw new IOException("a node that has them is off, and its pool did not start it within "
+                + Quantity.formatDuration(BOOT_PATIENCE.toMillis()));
     }
 
     private List<InputSource> sources() {

@@ -1,7 +1,7 @@
 package io.surestate.operator.spec;
-import io.surestate.api.NodePools;
 
 import io.surestate.api.AttestationPolicies;
+import io.surestate.api.NodePools;
 import io.surestate.api.v1.ConfigResource;
 import io.surestate.operator.crd.Problem;
 import java.util.List;
@@ -55,8 +55,9 @@ public record Release(String version, int featureLevel) {
         if (NodePools.hasExtendedTemplate(object.getPool()) && clusterLevel.getAsInt() < EXTENDED_TEMPLATE_LEVEL) {
             throw new Problem(
                     "Refused",
-                    "A template with power, domains, attachesPools or attested needs feature level " + EXTENDED_TEMPLATE_LEVEL
-                            + ". Upgrade the cluster to " + supporting(EXTENDED_TEMPLATE_LEVEL) + ".");
+                    "A template with power, domains, attachesPools or attested needs feature level "
+                            + EXTENDED_TEMPLATE_LEVEL + ". Upgrade the cluster to "
+                            + supporting(EXTENDED_TEMPLATE_LEVEL) + ".");
         }
     }
 

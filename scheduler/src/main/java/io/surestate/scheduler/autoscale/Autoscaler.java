@@ -1,14 +1,9 @@
 package io.surestate.scheduler.autoscale;
-import io.surestate.statemachine.state.ClusterState;
-import io.surestate.statemachine.pool.ExpectedNodes;
-import io.surestate.api.v1.Job;
-import io.surestate.api.v1.JobPhase;
-import java.util.OptionalLong;
-import java.util.TreeSet;
 
-import io.surestate.api.NodePools;
 import io.surestate.api.Ranges;
 import io.surestate.api.limits.PoolLimits;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.PoolMember;
 import io.surestate.api.v1.PoolPhase;
@@ -18,20 +13,20 @@ import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.cluster.BackfillReservation;
 import io.surestate.scheduler.cluster.ClusterQueue;
 import io.surestate.scheduler.cluster.QueueSnapshot;
+import io.surestate.statemachine.pool.ExpectedNodes;
 import io.surestate.statemachine.pool.ScalePoolHandler;
+import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.PoolMembers;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Decides which nodes of pools start and stop. It remembers only since when each node has been empty, so a new leader
@@ -77,8 +72,9 @@ public final class Autoscaler {
         now = queue.clusterMillis();
         next = Long.MAX_VALUE;
         ClusterState state = queue.state();
-        Set<String> resultNodes = results.values().stream().flatMap(Set::stream).collect(Collectors.toCollection(TreeSet::new));
-List<PoolView> pools = PoolView.of(state, resultNodes);
+        Set<String> resultNodes =
+                results.values().stream().flatMap(Set::stream).collect(Collectors.toCollection(TreeSet::new));
+        List<PoolView> pools = PoolView.of(state, resultNodes);
         followIdle(state, pools);
         ExpectedNodes expected = new ExpectedNodes(state);
         PoolPower power = new PoolPower(state, pools, expected);
@@ -113,16 +109,25 @@ List<PoolView> pools = PoolView.of(state, resultNodes);
 
     /** The nodes that jobs need: to run on, to copy results from, or for a reservation. Budgets serve them in this order. */
     private Set<String> needed(
-            QueueSnapshot queue, List<PoolView> pools, GrowthPass pass, Map<String, Set<String>> results, PoolPower power) {
+            QueueSnapshot queue,
+            List<PoolView> pools,
+            GrowthPass pass,
+            Map<String, Set<String>> results,
+            PoolPower power) {
         ClusterState state = queue.state();
         Set<String> needed = new LinkedHashSet<>();
         pass.placed().values().forEach(needed::addAll);
         Set<String> wanted = new LinkedHashSet<>();
         results.forEach((uid, nodes) -> {
             boolean starts = pass.placed().containsKey(uid)
-                    || state.job(uid).filter(job -> job.job().getStatus().getPhase() != JobPhase.JOB_PHASE_PENDING).isPresent();
+                    || state.job(uid)
+                            .filter(job -> job.job().getStatus().getPhase() != JobPhase.JOB_PHASE_PENDING)
+                            .isPresent();
             nodes.stream()
-                    .filter(name -> starts || state.node(name).filter(entry -> PoolMembers.phase(entry) != PoolPhase.POOL_PHASE_OFF).isPresent())
+                    .filter(name -> starts
+                            || state.node(name)
+                                    .filter(entry -> PoolMembers.phase(entry) != PoolPhase.POOL_PHASE_OFF)
+                                    .isPresent())
                     .forEach(wanted::add);
         });
         pass.head().ifPresent(head -> wanted.addAll(dueSoon(queue, head, pools)));
@@ -207,8 +212,6 @@ List<PoolView> pools = PoolView.of(state, resultNodes);
             }
         }
     }
-
-
 
     /** Empty unless it is on and may be switched off. */
     private OptionalLong idleSince(NodeEntry entry) {

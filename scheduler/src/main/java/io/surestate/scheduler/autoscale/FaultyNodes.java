@@ -1,21 +1,22 @@
 package io.surestate.scheduler.autoscale;
-import io.surestate.statemachine.pool.NodeSize;
+
+import io.surestate.api.NodePools;
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.BootFault;
-import io.surestate.statemachine.state.ClusterState;
-import io.surestate.statemachine.pool.ExpectedNodes;
-import io.surestate.statemachine.decision.FeatureLevels;
-import java.util.IntSummaryStatistics;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
-import java.util.List;
-import io.surestate.statemachine.state.NodeEntry;
-import io.surestate.api.NodePools;
-import java.util.Optional;
-import io.surestate.statemachine.state.PoolMembers;
 import io.surestate.api.v1.PoolPhase;
-import io.surestate.log.v1.ScalePool;
 import io.surestate.api.v1.TaskGroup;
+import io.surestate.log.v1.ScalePool;
+import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.pool.ExpectedNodes;
+import io.surestate.statemachine.pool.NodeSize;
+import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.NodeEntry;
+import io.surestate.statemachine.state.PoolMembers;
+import java.util.IntSummaryStatistics;
+import java.util.List;
+import java.util.Optional;
 
 /** Finds the empty nodes of one pool that are of no use as they have booted. Single use. */
 final class FaultyNodes {
@@ -56,7 +57,8 @@ final class FaultyNodes {
 
     /** How long an empty node may be faulty: drivers load, and attestation completes, after the agent has registered. */
     long graceMillis() {
-        long idle = Math.max(GRACE_MILLIS_MIN, Math.min(GRACE_MILLIS_MAX, pool.pool().getIdleTimeMillis()));
+        long idle = Math.max(
+                GRACE_MILLIS_MIN, Math.min(GRACE_MILLIS_MAX, pool.pool().getIdleTimeMillis()));
         return Math.min(idle, pool.pool().getBootTimeoutMillis());
     }
 
@@ -85,7 +87,8 @@ final class FaultyNodes {
         if (believed.equals(node)) {
             return Optional.empty();
         }
-        boolean lostDevices = NodeSize.of(node.node().getSpec()).devices() < NodeSize.of(believed.node().getSpec()).devices();
+        boolean lostDevices = NodeSize.of(node.node().getSpec()).devices()
+                < NodeSize.of(believed.node().getSpec()).devices();
         return waiting.stream()
                 .filter(group -> NodeChecks.lacking(believed, group).isEmpty())
                 .flatMap(group -> NodeChecks.lacking(node, group).stream())
@@ -95,9 +98,10 @@ final class FaultyNodes {
 
     /** The fault of a node that is switched off anyway. Without one, it could be started again for the jobs that it did not serve. */
     Optional<Fault> atStop(NodeEntry node) {
-        return of(node).or(() -> !enabled || waiting.isEmpty() || PoolMembers.member(node).hasFault()
-                ? Optional.empty()
-                : NodeChecks.shortOf(node, expected.declared(node)).map(reason -> new Fault(reason, false)));
+        return of(node).or(() ->
+                !enabled || waiting.isEmpty() || PoolMembers.member(node).hasFault()
+                        ? Optional.empty()
+                        : NodeChecks.shortOf(node, expected.declared(node)).map(reason -> new Fault(reason, false)));
     }
 
     /** Adds the stop of a faulty node. If all other nodes that have booted were faulty too, the cause is a common one. */
@@ -107,7 +111,8 @@ final class FaultyNodes {
                 .mapToInt(other -> PoolMembers.member(other).getFaults())
                 .summaryStatistics();
         boolean common = others.getCount() > 0 && others.getMin() > 0;
-        int before = Math.min(DOUBLINGS_MAX, Math.max(PoolMembers.member(node).getFaults(), common ? others.getMax() : 0));
+        int before =
+                Math.min(DOUBLINGS_MAX, Math.max(PoolMembers.member(node).getFaults(), common ? others.getMax() : 0));
         String reason = fault.reason().substring(0, Math.min(fault.reason().length(), ApiLimits.NAME_CHARS_MAX));
         command.addChanges(Autoscaler.change(node, PoolPhase.POOL_PHASE_STOPPING)
                         .setFaults(before + 1)

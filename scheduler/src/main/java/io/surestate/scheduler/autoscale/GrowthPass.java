@@ -1,6 +1,4 @@
 package io.surestate.scheduler.autoscale;
-import io.surestate.scheduler.capacity.DomainAccount;
-import io.surestate.statemachine.pool.ExpectedNodes;
 
 import io.surestate.api.GroupSize;
 import io.surestate.api.NodePools;
@@ -18,6 +16,7 @@ import io.surestate.scheduler.PlacementView.NodeOffer;
 import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.calendar.Window;
+import io.surestate.scheduler.capacity.DomainAccount;
 import io.surestate.scheduler.cluster.BackfillReservation;
 import io.surestate.scheduler.cluster.JobFacts;
 import io.surestate.scheduler.cluster.QueueSnapshot;
@@ -28,6 +27,7 @@ import io.surestate.scheduler.tenant.TenantTree;
 import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.scheduler.view.NodeSignals;
 import io.surestate.scheduler.view.PlacementViews;
+import io.surestate.statemachine.pool.ExpectedNodes;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.PoolMembers;
@@ -73,10 +73,16 @@ final class GrowthPass {
     private final List<Job> lackingNodes = new ArrayList<>();
     /** Of the unplaced jobs, by uid. */
     private final Map<String, DomainAccount.Shortage> shortages = new LinkedHashMap<>();
+
     private Optional<BackfillReservation> head;
 
     /** @param pools the cheapest first */
-    GrowthPass(QueueSnapshot queue, List<PoolView> pools, DefaultScheduler scheduler, ExpectedNodes expected, PoolPower power) {
+    GrowthPass(
+            QueueSnapshot queue,
+            List<PoolView> pools,
+            DefaultScheduler scheduler,
+            ExpectedNodes expected,
+            PoolPower power) {
         this.queue = queue;
         this.state = queue.state();
         this.scheduler = scheduler;
@@ -144,10 +150,14 @@ final class GrowthPass {
             Integer rank = ranks.get(entry.node().getName());
             if (entry.schedulable()) {
                 // A node that has just booted keeps its job while its drivers load, or else the next one would start.
-                NodeEntry settled = PoolMembers.phase(entry) == PoolPhase.POOL_PHASE_ON && entry.allocations().isEmpty()
+                NodeEntry settled = PoolMembers.phase(entry) == PoolPhase.POOL_PHASE_ON
+                                && entry.allocations().isEmpty()
                         ? expected.settled(entry)
                         : entry;
-                offers.add(settled.equals(entry) ? PlacementViews.offer(entry, NodeSignals.NONE) : PlacementViews.dormantOffer(settled, 0));
+                offers.add(
+                        settled.equals(entry)
+                                ? PlacementViews.offer(entry, NodeSignals.NONE)
+                                : PlacementViews.dormantOffer(settled, 0));
             } else if (rank != null && NodePools.hasHardware(entry.node().getSpec())) {
                 offers.add(PlacementViews.dormantOffer(expected.next(entry), rank));
             }
@@ -177,7 +187,11 @@ final class GrowthPass {
         Request request = new Request(job.getTenant(), JobFacts.needs(job.getSpec()), restrictions);
         Optional<GangPlacement> found = failed.containsKey(request) ? Optional.empty() : search(job, restrictions);
         if (found.isEmpty()) {
-            failed.computeIfAbsent(request, first -> state.domains().isEmpty() ? Optional.empty() : scheduler.shortage(gang(job), scope(job, restrictions)))
+            failed.computeIfAbsent(
+                            request,
+                            first -> state.domains().isEmpty()
+                                    ? Optional.empty()
+                                    : scheduler.shortage(gang(job), scope(job, restrictions)))
                     .ifPresent(shortage -> shortages.put(job.getUid(), shortage));
             unplaced.add(job);
             lackingNodes.add(job);
@@ -237,7 +251,9 @@ final class GrowthPass {
         Quantities taken = found.get().getPlacementsList().stream()
                 .map(task -> meter.of(
                         task.getClaim(),
-                        expected.next(state.node(task.getNode()).orElseThrow()).node().getSpec()))
+                        expected.next(state.node(task.getNode()).orElseThrow())
+                                .node()
+                                .getSpec()))
                 .reduce(Quantities.ZERO, Quantities::plus);
         if (quota.violation(job.getTenant(), taken).isPresent()) {
             scheduler.undo();

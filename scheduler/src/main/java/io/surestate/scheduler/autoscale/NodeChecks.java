@@ -1,19 +1,20 @@
 package io.surestate.scheduler.autoscale;
-import io.surestate.api.v1.Cordon;
+
 import io.surestate.api.DeviceCondition;
-import io.surestate.api.v1.DeviceRequest;
-import io.surestate.manifest.dialect.EnumNames;
-import io.surestate.api.v1.JobSpec;
 import io.surestate.api.LabelSelector;
-import io.surestate.statemachine.state.NodeEntry;
-import io.surestate.statemachine.pool.NodeSize;
-import io.surestate.api.v1.NodeSpec;
-import java.util.Optional;
 import io.surestate.api.PowerDraw;
-import io.surestate.manifest.Quantity;
+import io.surestate.api.Words;
+import io.surestate.api.v1.Cordon;
+import io.surestate.api.v1.DeviceRequest;
+import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.Resources;
 import io.surestate.api.v1.TaskGroup;
-import io.surestate.api.Words;
+import io.surestate.manifest.Quantity;
+import io.surestate.manifest.dialect.EnumNames;
+import io.surestate.statemachine.pool.NodeSize;
+import io.surestate.statemachine.state.NodeEntry;
+import java.util.Optional;
 
 /** Says what is wrong with a node, in words that follow its name. Pure. */
 final class NodeChecks {
@@ -47,10 +48,16 @@ final class NodeChecks {
                     .count();
             int count = Math.max(1, request.getCount());
             if (devices < count) {
-                return less(Words.counted(devices, EnumNames.shortName(request.getKind().getValueDescriptor())) + " in service", count);
+                return less(
+                        Words.counted(
+                                        devices,
+                                        EnumNames.shortName(request.getKind().getValueDescriptor())) + " in service",
+                        count);
             }
             if (size.deviceMemoryBytes() < request.getMemoryBytes()) {
-                return less(bytes(size.deviceMemoryBytes(), "device memory"), Quantity.formatBytes(request.getMemoryBytes()));
+                return less(
+                        bytes(size.deviceMemoryBytes(), "device memory"),
+                        Quantity.formatBytes(request.getMemoryBytes()));
             }
         }
         if (size.cores() * 1_000L < needs.getCpuMillicores()) {
@@ -66,7 +73,9 @@ final class NodeChecks {
             return Optional.of("is not attested");
         }
         LabelSelector selector = LabelSelector.of(group.getNodeSelectorList());
-        return selector.matches(node.node().getName(), spec) ? Optional.empty() : Optional.of("does not match " + selector);
+        return selector.matches(node.node().getName(), spec)
+                ? Optional.empty()
+                : Optional.of("does not match " + selector);
     }
 
     private static Optional<String> less(String has, Object needed) {
@@ -79,15 +88,18 @@ final class NodeChecks {
         NodeSize should = NodeSize.of(expected.node().getSpec());
         int devices = Math.max(0, has.devices() - node.node().getStatus().getQuarantinedCount());
         if (devices < should.devices()) {
-            return Optional.of("has " + Words.counted(devices, "device") + " in service instead of " + should.devices());
+            return Optional.of(
+                    "has " + Words.counted(devices, "device") + " in service instead of " + should.devices());
         }
         if (has.cores() < should.cores()) {
             return Optional.of("has " + Words.counted(has.cores(), "core") + " instead of " + should.cores());
         }
         if (has.memoryBytes() < should.memoryBytes()) {
-            return Optional.of("has " + bytes(has.memoryBytes(), "memory") + " instead of " + Quantity.formatBytes(should.memoryBytes()));
+            return Optional.of("has " + bytes(has.memoryBytes(), "memory") + " instead of "
+                    + Quantity.formatBytes(should.memoryBytes()));
         }
-        if (!PowerDraw.isRated(node.node().getSpec()) && PowerDraw.isRated(expected.node().getSpec())) {
+        if (!PowerDraw.isRated(node.node().getSpec())
+                && PowerDraw.isRated(expected.node().getSpec())) {
             return Optional.of("has no power rating");
         }
         return node.node().getSpec().equals(expected.node().getSpec())

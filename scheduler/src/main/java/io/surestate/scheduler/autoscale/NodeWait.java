@@ -1,4 +1,5 @@
 package io.surestate.scheduler.autoscale;
+
 import io.surestate.api.v1.WaitCode;
 import io.surestate.api.v1.WaitReason;
 
@@ -11,7 +12,8 @@ import io.surestate.api.v1.WaitReason;
 public record NodeWait(WaitReason code, String reason, long dueMillis) {
     /** The job's whole reason. */
     public String beside(String queueReason) {
-        boolean adds = code.getCode() == WaitCode.WAIT_CODE_UNSPECIFIED || code.getCode() == WaitCode.WAIT_CODE_NODE_POOL;
+        boolean adds =
+                code.getCode() == WaitCode.WAIT_CODE_UNSPECIFIED || code.getCode() == WaitCode.WAIT_CODE_NODE_POOL;
         return adds && !queueReason.isEmpty() ? queueReason + "; " + reason : reason;
     }
 }

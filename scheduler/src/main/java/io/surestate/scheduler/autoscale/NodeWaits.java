@@ -1,31 +1,30 @@
 package io.surestate.scheduler.autoscale;
-import io.surestate.api.v1.BootFault;
-import io.surestate.statemachine.pool.BootHistory;
-import java.util.Collections;
-import java.util.Comparator;
-import io.surestate.scheduler.capacity.DomainAccount;
-import io.surestate.scheduler.view.DomainViews;
-import io.surestate.api.v1.JobSpec;
-import io.surestate.statemachine.pool.NodeSize;
-import io.surestate.api.v1.WaitCode;
-import io.surestate.api.WaitReasons;
 
 import io.surestate.api.NodePools;
+import io.surestate.api.WaitReasons;
 import io.surestate.api.Words;
+import io.surestate.api.v1.BootFault;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.NodePoolStatus;
 import io.surestate.api.v1.PoolPhase;
+import io.surestate.api.v1.WaitCode;
+import io.surestate.scheduler.capacity.DomainAccount;
 import io.surestate.scheduler.cluster.QueueSnapshot;
+import io.surestate.scheduler.view.DomainViews;
+import io.surestate.statemachine.pool.BootHistory;
+import io.surestate.statemachine.pool.NodeSize;
 import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.PoolMembers;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /** Says what pending jobs wait for from node pools. Single use. */
 final class NodeWaits {
@@ -56,7 +55,9 @@ final class NodeWaits {
         for (Job job : pass.unplaced()) {
             firstBoot(job.getSpec())
                     .or(() -> pass.shortage(job).flatMap(this::amount))
-                    .or(() -> pools.stream().flatMap(pool -> obstacle(pool, job.getSpec()).stream()).findFirst())
+                    .or(() -> pools.stream()
+                            .flatMap(pool -> obstacle(pool, job.getSpec()).stream())
+                            .findFirst())
                     .ifPresent(wait -> waits.put(job.getUid(), wait));
         }
         return waits;
@@ -74,7 +75,8 @@ final class NodeWaits {
     }
 
     private Optional<NodeWait> obstacle(PoolDemand demand, JobSpec job) {
-        Optional<NodeWait> general = Optional.ofNullable(obstacles.get(demand.pool().name()));
+        Optional<NodeWait> general =
+                Optional.ofNullable(obstacles.get(demand.pool().name()));
         BootHistory history = demand.history();
         if ((general.isEmpty() && !history.doubtsTemplate()) || !demand.couldServe(job)) {
             return Optional.empty();
@@ -86,7 +88,9 @@ final class NodeWaits {
         if (!history.doubtsTemplate()) {
             return Optional.empty();
         }
-        NodeEntry largest = Collections.max(history.booted(), Comparator.comparing(entry -> NodeSize.of(entry.node().getSpec())));
+        NodeEntry largest = Collections.max(
+                history.booted(),
+                Comparator.comparing(entry -> NodeSize.of(entry.node().getSpec())));
         return job.getGroupsList().stream()
                 .filter(group -> NodePools.admits(group, pool.name()))
                 .flatMap(group -> NodeChecks.lacking(largest, PoolDemand.amounts(group)).stream())
@@ -95,7 +99,8 @@ final class NodeWaits {
     }
 
     private static NodeWait blocked(PoolView pool, String text) {
-        return new NodeWait(WaitReasons.of(WaitCode.WAIT_CODE_NODE_POOL, pool.name()), "pool " + pool.name() + " " + text, 0);
+        return new NodeWait(
+                WaitReasons.of(WaitCode.WAIT_CODE_NODE_POOL, pool.name()), "pool " + pool.name() + " " + text, 0);
     }
 
     private Optional<NodeWait> starting(Set<String> nodes) {
@@ -117,7 +122,7 @@ final class NodeWaits {
         return count == 0
                 ? Optional.empty()
                 : Optional.of(new NodeWait(
-WaitReasons.of(WaitCode.WAIT_CODE_NODES_STARTING),
+                        WaitReasons.of(WaitCode.WAIT_CODE_NODES_STARTING),
                         "the start of " + Words.counted(count, "node") + " of pool " + String.join(" and ", names)
                                 + (due == queue.clusterMillis() ? ", overdue" : ", due by " + instant(due)),
                         timestamp(due)));
@@ -126,7 +131,10 @@ WaitReasons.of(WaitCode.WAIT_CODE_NODES_STARTING),
     private Optional<NodeWait> obstacle(PoolView pool) {
         NodePoolStatus status = pool.pool().getStatus();
         if (status.getBackoffUntilMillis() != 0) {
-            return Optional.of(blocked(pool, "does not grow until " + instant(status.getBackoffUntilMillis()) + " (" + status.getLastError() + ")"));
+            return Optional.of(blocked(
+                    pool,
+                    "does not grow until " + instant(status.getBackoffUntilMillis()) + " (" + status.getLastError()
+                            + ")"));
         }
         int maximum = pool.pool().getMaximum();
         if (pool.dormant().isEmpty() && pool.in(PoolPhase.POOL_PHASE_ON).size() >= maximum) {
@@ -136,13 +144,17 @@ WaitReasons.of(WaitCode.WAIT_CODE_NODES_STARTING),
         for (NodeEntry entry : pool.members()) {
             BootFault fault = PoolMembers.member(entry).getFault();
             if (fault.getRetryMillis() != 0 && PoolMembers.phase(entry) != PoolPhase.POOL_PHASE_ON) {
-                return Optional.of(blocked(pool, "avoids node " + entry.node().getName() + " until " + instant(fault.getRetryMillis()) + ": it " + fault.getReason()));
+                return Optional.of(blocked(
+                        pool,
+                        "avoids node " + entry.node().getName() + " until " + instant(fault.getRetryMillis()) + ": it "
+                                + fault.getReason()));
             }
         }
         int stopping = pool.in(PoolPhase.POOL_PHASE_STOPPING).size();
         return stopping == 0
                 ? Optional.empty()
-                : Optional.of(blocked(pool, "is switching off " + Words.counted(stopping, "node") + " that it can start afterwards"));
+                : Optional.of(blocked(
+                        pool, "is switching off " + Words.counted(stopping, "node") + " that it can start afterwards"));
     }
 
     private long timestamp(long clusterMillis) {

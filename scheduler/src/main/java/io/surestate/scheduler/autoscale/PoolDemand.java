@@ -1,15 +1,16 @@
 package io.surestate.scheduler.autoscale;
-import io.surestate.statemachine.pool.BootHistory;
-import java.util.Collection;
-import io.surestate.scheduler.view.DomainViews;
-import io.surestate.statemachine.pool.ExpectedNodes;
-import io.surestate.api.v1.JobSpec;
-import java.util.Map;
-import io.surestate.statemachine.state.NodeEntry;
+
 import io.surestate.api.NodePools;
-import io.surestate.statemachine.pool.NodeSize;
-import java.util.Optional;
+import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.TaskGroup;
+import io.surestate.scheduler.view.DomainViews;
+import io.surestate.statemachine.pool.BootHistory;
+import io.surestate.statemachine.pool.ExpectedNodes;
+import io.surestate.statemachine.pool.NodeSize;
+import io.surestate.statemachine.state.NodeEntry;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** Judges which jobs a pool could serve at all. It looks at single tasks, and errs towards yes. Single use. */
@@ -27,7 +28,8 @@ final class PoolDemand {
         this.history = expected.history(pool.name());
         this.sample = pool.sample();
         this.lacksRating = history.booted().isEmpty()
-                && sample.filter(entry -> domains.lacksRating(entry.node().getName())).isPresent();
+                && sample.filter(entry -> domains.lacksRating(entry.node().getName()))
+                        .isPresent();
         this.expected = expected;
     }
 
@@ -45,12 +47,17 @@ final class PoolDemand {
                 .filter(group -> NodePools.admits(group, pool.name()))
                 .map(PoolDemand::amounts)
                 .anyMatch(group -> pool.hardware().isEmpty()
-                        || declared().stream().anyMatch(node -> NodeChecks.lacking(node, group).isEmpty()));
+                        || declared().stream()
+                                .anyMatch(
+                                        node -> NodeChecks.lacking(node, group).isEmpty()));
     }
 
     private Collection<NodeEntry> declared() {
         if (declared.isEmpty()) {
-            pool.members().stream().map(expected::declared).forEach(entry -> declared.putIfAbsent(NodeSize.of(entry.node().getSpec()), entry));
+            pool.members().stream()
+                    .map(expected::declared)
+                    .forEach(entry ->
+                            declared.putIfAbsent(NodeSize.of(entry.node().getSpec()), entry));
         }
         return declared.values();
     }
@@ -58,14 +65,18 @@ final class PoolDemand {
     /** Nodes of one size can differ in all the rest. */
     static TaskGroup amounts(TaskGroup group) {
         return TaskGroup.newBuilder()
-                .setResources(group.getResources().toBuilder().clearPooledMemoryBytes().clearPooledStorageBytes())
+                .setResources(group.getResources().toBuilder()
+                        .clearPooledMemoryBytes()
+                        .clearPooledStorageBytes())
                 .build();
     }
 
     /** Whether a first node has to boot to show if the job could run. */
     boolean needsFirstBoot(JobSpec job) {
         return history.booted().isEmpty()
-                && sample.filter(entry -> lacksRating || history.needsFirstBoot(job, entry.node().getSpec())).isPresent()
+                && sample.filter(entry -> lacksRating
+                                || history.needsFirstBoot(job, entry.node().getSpec()))
+                        .isPresent()
                 && couldServe(job);
     }
 }

@@ -1,17 +1,18 @@
 package io.surestate.scheduler.autoscale;
-import io.surestate.statemachine.state.ClusterState;
-import io.surestate.statemachine.state.DomainAmount;
+
+import io.surestate.api.v1.PoolPhase;
 import io.surestate.scheduler.view.DomainViews;
 import io.surestate.statemachine.pool.ExpectedNodes;
-import java.util.List;
-import java.util.Map;
+import io.surestate.statemachine.pool.ScalePoolHandler;
+import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.DomainAmount;
 import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.PoolMembers;
-import io.surestate.api.v1.PoolPhase;
-import io.surestate.statemachine.pool.ScalePoolHandler;
-import java.util.stream.Stream;
-import java.util.function.ToLongFunction;
+import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /**
  * Shares the power budgets among the nodes that pools may switch. Waiting jobs come first; an empty node stays on only with what
@@ -55,7 +56,9 @@ final class PoolPower {
 
     private long available(DomainAmount amount) {
         DomainAmount.Load load = amount.load();
-        return amount.beside(load.active() + Math.max(load.releasing(), load.nominated()) - reclaimable.getOrDefault(amount.label(), 0L));
+        return amount.beside(load.active()
+                + Math.max(load.releasing(), load.nominated())
+                - reclaimable.getOrDefault(amount.label(), 0L));
     }
 
     /** The amounts as if all empty nodes were off. */
@@ -65,7 +68,9 @@ final class PoolPower {
 
     /** Takes what the waiting jobs have left of each budget. Without a cooling reading nothing starts, and nothing has to stop. */
     void placed(ToLongFunction<String> leftByJobs) {
-        budgets().forEach(budget -> left.put(budget.label(), budget.isStale() ? Long.MAX_VALUE : leftByJobs.applyAsLong(budget.label())));
+        budgets()
+                .forEach(budget -> left.put(
+                        budget.label(), budget.isStale() ? Long.MAX_VALUE : leftByJobs.applyAsLong(budget.label())));
     }
 
     /** Whether a node that no waiting job has got may be on; if so, its idle power is taken. */

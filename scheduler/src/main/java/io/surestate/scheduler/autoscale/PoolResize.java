@@ -1,18 +1,19 @@
 package io.surestate.scheduler.autoscale;
-import java.util.ArrayList;
-import java.util.stream.Collectors;
-import java.util.Comparator;
-import java.util.function.Function;
-import java.util.List;
-import java.util.function.LongPredicate;
-import java.util.Map;
-import io.surestate.statemachine.state.NodeEntry;
-import java.util.Optional;
-import java.util.OptionalLong;
-import io.surestate.statemachine.state.PoolMembers;
+
 import io.surestate.api.v1.PoolPhase;
 import io.surestate.log.v1.ScalePool;
+import io.surestate.statemachine.state.NodeEntry;
+import io.surestate.statemachine.state.PoolMembers;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -32,9 +33,14 @@ record PoolResize(
 
     void decide(int floor, ScalePool.Builder command) {
         List<NodeEntry> starting = pool.in(PoolPhase.POOL_PHASE_STARTING);
-        List<NodeEntry> on = pool.in(PoolPhase.POOL_PHASE_ON).stream().filter(entry -> !Autoscaler.isLost(entry)).toList();
+        List<NodeEntry> on = pool.in(PoolPhase.POOL_PHASE_ON).stream()
+                .filter(entry -> !Autoscaler.isLost(entry))
+                .toList();
         List<NodeEntry> spare = withinBudgets(
-                on.stream().filter(entry -> idleSince.apply(entry).isPresent()).sorted(Comparator.comparingLong(this::since)), command);
+                on.stream()
+                        .filter(entry -> idleSince.apply(entry).isPresent())
+                        .sorted(Comparator.comparingLong(this::since)),
+                command);
         int warm = spare.size() + withinBudgets(starting.stream(), command).size();
         Map<Boolean, List<NodeEntry>> off = pool.dormant().stream()
                 .filter(entry -> PoolMembers.phase(entry) == PoolPhase.POOL_PHASE_OFF)
@@ -50,11 +56,14 @@ record PoolResize(
                 more--;
             }
         }
-        // The reserve is the nodes that have been empty longest, so that a node that a job has just left stays its time.
+        // The reserve is the nodes that have been empty longest, so that a node that a job has just left stays its
+        // time.
         for (int at = spare.size() - 1; at >= 0; at--) {
             NodeEntry entry = spare.get(at);
             if (size > pool.pool().getMaximum()
-                    || (size > floor && at >= reserve && isDue.test(since(entry) + pool.pool().getIdleTimeMillis()))) {
+                    || (size > floor
+                            && at >= reserve
+                            && isDue.test(since(entry) + pool.pool().getIdleTimeMillis()))) {
                 stop(entry, command);
                 size--;
             }

@@ -1,5 +1,4 @@
 package io.surestate.scheduler.autoscale;
-import java.util.Set;
 
 import io.surestate.api.NodePools;
 import io.surestate.api.v1.NodePool;
@@ -11,6 +10,7 @@ import io.surestate.statemachine.state.PoolMembers;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A pool with a provider, in one state.
@@ -29,7 +29,8 @@ record PoolView(NodePool pool, List<NodeEntry> members, List<NodeEntry> dormant)
                 .map(pool -> {
                     List<NodeEntry> members = PoolMembers.of(state, pool);
                     List<NodeEntry> ordered = members.stream()
-                            .sorted(Comparator.comparing(entry -> !preferred.contains(entry.node().getName())))
+                            .sorted(Comparator.comparing(
+                                    entry -> !preferred.contains(entry.node().getName())))
                             .toList();
                     return new PoolView(pool, members, PoolMembers.dormant(pool, ordered));
                 })
@@ -70,5 +71,4 @@ record PoolView(NodePool pool, List<NodeEntry> members, List<NodeEntry> dormant)
                 .findFirst()
                 .or(() -> members.stream().findFirst());
     }
-
 }

@@ -1,6 +1,6 @@
 package io.surestate.scheduler.capacity;
-import java.util.Collections;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,7 +45,8 @@ public final class DomainAccount {
     public Fit charged(NodeRow node, Shape shape, Fit fit) {
         DomainOffers shown = offers.orElseThrow();
         Map<String, Long> needs = shown.needs(node.name(), Claims.of(node, fit), shape.ofDomains());
-        Map<String, Long> startup = tasks.getOrDefault(node.name(), 0) > 0 ? Collections.emptyMap() : shown.startup(node.name());
+        Map<String, Long> startup =
+                tasks.getOrDefault(node.name(), 0) > 0 ? Collections.emptyMap() : shown.startup(node.name());
         if (startup.isEmpty()) {
             return fit.needing(needs);
         }
@@ -100,6 +101,10 @@ public final class DomainAccount {
                 .findFirst()
                 .map(need -> withheld.contains(need.getKey())
                         ? new Shortage(need.getKey(), true, need.getKey() + ": reserved for a job that comes before it")
-                        : new Shortage(need.getKey(), false, offers.orElseThrow().shortage(need.getKey(), need.getValue(), available(need.getKey()))));
+                        : new Shortage(
+                                need.getKey(),
+                                false,
+                                offers.orElseThrow()
+                                        .shortage(need.getKey(), need.getValue(), available(need.getKey()))));
     }
 }

@@ -94,7 +94,11 @@ public final class Fit {
 
     /** How the task counts among those that the node holds. */
     Demand demand() {
-        return Demand.of(devicePositions.length, Arrays.stream(deviceMilli).sum());
+        int milli = 0;
+        for (int share : deviceMilli) {
+            milli += share;
+        }
+        return Demand.of(devicePositions.length, milli);
     }
 
     @Override

@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.ToIntFunction;
 
 /** Describes a {@link NodeRow}. Not thread-safe. */
 public final class NodeRowBuilder {
@@ -166,27 +167,46 @@ public final class NodeRowBuilder {
         return coreFree.isEmpty()
                 ? new FlatCores(flatCapacityMilli, flatFreeMilli)
                 : new ExactCores(
-                        coreFree.stream().mapToInt(core -> core[0]).toArray(),
-                        coreFree.stream().mapToInt(core -> core[1]).toArray(),
-                        coreFree.stream().mapToInt(core -> core[2]).toArray());
+                        column(coreFree, core -> core[0]),
+                        column(coreFree, core -> core[1]),
+                        column(coreFree, core -> core[2]));
     }
 
     int[] numaNodes() {
-        return coreFree.stream().mapToInt(core -> core[2]).distinct().sorted().toArray();
+        int[] nodes = column(coreFree, core -> core[2]);
+        Arrays.sort(nodes);
+        int distinct = 0;
+        for (int node : nodes) {
+            if (distinct == 0 || nodes[distinct - 1] != node) {
+                nodes[distinct++] = node;
+            }
+        }
+        return Arrays.copyOf(nodes, distinct);
+    }
+
+    /** Rows are built for every probe of a reservation, where streams cost more than the rest of the row. */
+    private static <T> int[] column(List<T> rows, ToIntFunction<T> field) {
+        int[] values = new int[rows.size()];
+        for (int at = 0; at < values.length; at++) {
+            values[at] = field.applyAsInt(rows.get(at));
+        }
+        return values;
     }
 
     Devices buildDevices() {
         devices.sort(Comparator.comparingInt(Device::ordinal));
-        List<DeviceClass> classes =
-                devices.stream().map(Device::type).distinct().toList();
+        List<DeviceClass> classes = new ArrayList<>();
+        for (Device device : devices) {
+            if (!classes.contains(device.type())) {
+                classes.add(device.type());
+            }
+        }
         return new Devices(
-                classes,
-                devices.stream()
-                        .mapToInt(device -> classes.indexOf(device.type()))
-                        .toArray(),
-                devices.stream().mapToInt(Device::ordinal).toArray(),
-                devices.stream().mapToInt(Device::numaNode).toArray(),
-                devices.stream().mapToInt(Device::freeMilli).toArray());
+                List.copyOf(classes),
+                column(devices, device -> classes.indexOf(device.type())),
+                column(devices, Device::ordinal),
+                column(devices, Device::numaNode),
+                column(devices, Device::freeMilli));
     }
 
     PcieSwitches buildSwitches(Devices devices, NodeConsumables named) {

@@ -12,7 +12,6 @@ import io.surestate.api.v1.Plan;
 import io.surestate.api.v1.PlanMode;
 import io.surestate.api.v1.WaitCode;
 import io.surestate.api.v1.WaitReason;
-
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.calendar.PreallocatedNodes;

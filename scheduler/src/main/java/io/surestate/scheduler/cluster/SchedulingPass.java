@@ -7,7 +7,6 @@ import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.WaitCode;
 import io.surestate.api.v1.WaitReason;
-
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
@@ -279,8 +278,12 @@ final class SchedulingPass implements Capacity, Reservation {
         boolean behindHead = restrictions.backfill() != 0;
         WaitReason code = violation
                 .map(exceeded -> WaitReasons.of(WaitCode.WAIT_CODE_QUOTA, exceeded.resource()))
-                .orElseGet(() ->
-                        parts.waits().classify(entry, closedTo(requests, JobFacts.limit(entry.job())), behindHead, () -> parts.scheduler().shortage(entry.gang(tracker), scope)));
+                .orElseGet(() -> parts.waits()
+                        .classify(
+                                entry,
+                                closedTo(requests, JobFacts.limit(entry.job())),
+                                behindHead,
+                                () -> parts.scheduler().shortage(entry.gang(tracker), scope)));
         requests.failed(
                 tracker.releases(), restrictions, new RequestClass.Failure(reason, code, violation, behindHead));
     }

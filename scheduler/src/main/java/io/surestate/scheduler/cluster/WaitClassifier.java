@@ -1,22 +1,22 @@
 package io.surestate.scheduler.cluster;
-import io.surestate.scheduler.capacity.DomainAccount;
-import io.surestate.scheduler.view.DomainViews;
-import java.util.function.Supplier;
 
 import io.surestate.api.WaitReasons;
 import io.surestate.api.v1.WaitCode;
 import io.surestate.api.v1.WaitReason;
 import io.surestate.scheduler.AvoidedNodes;
+import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView.Reserved;
-import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.calendar.Window;
+import io.surestate.scheduler.capacity.DomainAccount;
+import io.surestate.scheduler.view.DomainViews;
 import io.surestate.scheduler.view.NodeSignals;
 import io.surestate.scheduler.view.PlacementViews;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Finds the code for a job that did not fit. It blames a constraint only if the job would fit without it, and searches
@@ -46,7 +46,10 @@ final class WaitClassifier {
      * @param shortage searches for the budget or fabric pool but for which it would fit
      */
     WaitReason classify(
-            PendingJobs.Entry job, List<Window> closed, boolean behindHead, Supplier<Optional<DomainAccount.Shortage>> shortage) {
+            PendingJobs.Entry job,
+            List<Window> closed,
+            boolean behindHead,
+            Supplier<Optional<DomainAccount.Shortage>> shortage) {
         if (job.requests().infeasibleAt == tracker.inventory()) {
             return WaitReasons.of(WaitCode.WAIT_CODE_INFEASIBLE);
         }

@@ -1,22 +1,20 @@
 package io.surestate.scheduler.view;
-import io.surestate.scheduler.capacity.DomainAccount;
-import io.surestate.statemachine.pool.ExpectedNodes;
-import io.surestate.api.v1.FabricPool;
-import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
-import io.surestate.api.v1.WaitCode;
-import io.surestate.api.v1.WaitReason;
-import io.surestate.api.WaitReasons;
 
+import io.surestate.api.WaitReasons;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.Claim;
+import io.surestate.api.v1.FabricPool;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.Placement;
 import io.surestate.api.v1.PowerBudget;
 import io.surestate.api.v1.Resources;
+import io.surestate.api.v1.WaitCode;
+import io.surestate.api.v1.WaitReason;
+import io.surestate.scheduler.capacity.DomainAccount;
 import io.surestate.scheduler.capacity.DomainOffers;
+import io.surestate.statemachine.pool.ExpectedNodes;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.DomainAmount;
 import io.surestate.statemachine.state.DomainTable;
@@ -29,7 +27,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.function.UnaryOperator;
 
 /** The budgets and fabric pools of a state, charged by the ledger's own rules. Not thread-safe. */
 public final class DomainViews implements DomainOffers {
@@ -55,7 +55,8 @@ public final class DomainViews implements DomainOffers {
     }
 
     public static Optional<DomainOffers> of(ClusterState state, ToLongFunction<DomainAmount> available) {
-        return Optional.of(new DomainViews(state, available, new ExpectedNodes(state)::next, entry -> !entry.registered()));
+        return Optional.of(
+                new DomainViews(state, available, new ExpectedNodes(state)::next, entry -> !entry.registered()));
     }
 
     /**
@@ -64,7 +65,10 @@ public final class DomainViews implements DomainOffers {
      * @param unpowered the nodes whose idle power is part of what is available, and is charged to their first task
      */
     public static DomainViews switching(
-            ClusterState state, ToLongFunction<DomainAmount> available, ExpectedNodes expected, Predicate<NodeEntry> unpowered) {
+            ClusterState state,
+            ToLongFunction<DomainAmount> available,
+            ExpectedNodes expected,
+            Predicate<NodeEntry> unpowered) {
         return new DomainViews(state, available, expected::next, unpowered);
     }
 
@@ -80,7 +84,11 @@ public final class DomainViews implements DomainOffers {
 
     /** A budget changes from day to day, so a job waits for one instead of being refused. */
     static Optional<DomainOffers> ofHardware(ClusterState state, ExpectedNodes expected) {
-        return Optional.of(new DomainViews(state, amount -> amount.isBudget() ? Long.MAX_VALUE : amount.total(), expected::declared, entry -> false));
+        return Optional.of(new DomainViews(
+                state,
+                amount -> amount.isBudget() ? Long.MAX_VALUE : amount.total(),
+                expected::declared,
+                entry -> false));
     }
 
     /** Once these allocations and those being released have ended, and the planned ones have started. */
@@ -149,7 +157,9 @@ public final class DomainViews implements DomainOffers {
             return Collections.emptyMap();
         }
         Map<String, Long> watts = new TreeMap<>();
-        amountsOf(name).stream().filter(DomainAmount::isBudget).forEach(budget -> watts.put(budget.label(), budget.idle(node(name))));
+        amountsOf(name).stream()
+                .filter(DomainAmount::isBudget)
+                .forEach(budget -> watts.put(budget.label(), budget.idle(node(name))));
         return watts;
     }
 
@@ -161,7 +171,11 @@ public final class DomainViews implements DomainOffers {
 
     private Node node(String name) {
         return nodes.computeIfAbsent(
-                name, first -> state.node(name).map(expected).map(ExpectedNodes::asRegistered).orElse(Node.getDefaultInstance()));
+                name,
+                first -> state.node(name)
+                        .map(expected)
+                        .map(ExpectedNodes::asRegistered)
+                        .orElse(Node.getDefaultInstance()));
     }
 
     private List<DomainAmount> amountsOf(String name) {

@@ -1,5 +1,4 @@
 package io.surestate.scheduler.view;
-import io.surestate.statemachine.pool.ExpectedNodes;
 
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
@@ -9,6 +8,7 @@ import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.PlacementView.NodeOffer;
 import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.capacity.ClusterConsumables;
+import io.surestate.statemachine.pool.ExpectedNodes;
 import io.surestate.statemachine.state.Amounts;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
@@ -62,7 +62,7 @@ public final class FutureViews {
         this.nodes = state.nodes().stream()
                 .filter(entry ->
                         entry.schedulable() || dormant.contains(entry.node().getName()))
-.map(new ExpectedNodes(state)::next)
+                .map(new ExpectedNodes(state)::next)
                 .toList();
         this.unchanged = nodes.stream().map(entry -> offer(entry, Set.of())).toList();
         nodes.forEach(entry -> positions.put(entry.node().getName(), positions.size()));

@@ -1,5 +1,4 @@
 package io.surestate.scheduler.view;
-import io.surestate.statemachine.pool.ExpectedNodes;
 
 import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.Allocation;
@@ -15,6 +14,7 @@ import io.surestate.scheduler.capacity.ClusterConsumables;
 import io.surestate.scheduler.capacity.NodeRowBuilder;
 import io.surestate.scheduler.rule.Rule;
 import io.surestate.scheduler.rule.Rules;
+import io.surestate.statemachine.pool.ExpectedNodes;
 import io.surestate.statemachine.state.Amounts;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.DomainAmount;
@@ -77,7 +77,7 @@ public final class PlacementViews {
                         .filter(entry -> entry.registered()
                                 || startable.contains(entry.node().getName()))
                         .map(expected::declared)
-.map(PlacementViews::emptyOffer)
+                        .map(PlacementViews::emptyOffer)
                         .toList(),
                 consumables(state, state.consumables().capacity()),
                 Reserved.NOTHING,
@@ -153,7 +153,7 @@ public final class PlacementViews {
                 nodes.filter(entry -> entry.schedulable()
                                 || dormant.contains(entry.node().getName()))
                         .map(new ExpectedNodes(state)::next)
-.map(offer)
+                        .map(offer)
                         .toList(),
                 consumables(state, consumables),
                 Reserved.NOTHING,

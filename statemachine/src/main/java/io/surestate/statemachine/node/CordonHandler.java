@@ -1,5 +1,4 @@
 package io.surestate.statemachine.node;
-import io.surestate.statemachine.pool.BootFaults;
 
 import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.Cordon;
@@ -16,6 +15,7 @@ import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.health.HealthEdit;
 import io.surestate.statemachine.job.NodeStarts;
+import io.surestate.statemachine.pool.BootFaults;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.Optional;
 

@@ -1,5 +1,4 @@
 package io.surestate.statemachine.node;
-import io.surestate.statemachine.pool.BootFaults;
 
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.ErrorCode;
@@ -15,6 +14,7 @@ import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.health.HealthEdit;
 import io.surestate.statemachine.job.TaskReports;
+import io.surestate.statemachine.pool.BootFaults;
 import io.surestate.statemachine.pool.PoolMembership;
 import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.Verdicts;

@@ -1,15 +1,16 @@
 package io.surestate.statemachine.pool;
-import io.surestate.statemachine.decision.FeatureLevels;
+
 import io.surestate.api.v1.Node;
-import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.api.v1.NodePool;
 import io.surestate.api.v1.NodeSpec;
-import java.util.Optional;
-import io.surestate.log.v1.PoolChange;
 import io.surestate.api.v1.PoolMember;
-import io.surestate.statemachine.state.PoolMembers;
 import io.surestate.api.v1.PoolPhase;
+import io.surestate.log.v1.PoolChange;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
+import io.surestate.statemachine.state.NodeEntry;
+import io.surestate.statemachine.state.PoolMembers;
+import java.util.Optional;
 
 /** Records in a pool's member what was wrong with it. Does nothing below its feature level. */
 public final class BootFaults {
@@ -25,7 +26,8 @@ public final class BootFaults {
         if (pool != null && pool.hasTemplate() && !BootHistory.hasBooted(before.get())) {
             return;
         }
-        NodeSpec earlier = member.hasEarlier() ? member.getEarlier() : before.get().node().getSpec();
+        NodeSpec earlier =
+                member.hasEarlier() ? member.getEarlier() : before.get().node().getSpec();
         if (NodeSize.of(node.getSpec()).hasLostSince(NodeSize.of(earlier))) {
             member.setEarlier(NodeTemplates.like(earlier));
         } else {
@@ -64,15 +66,21 @@ public final class BootFaults {
         if (!txn.hasLevel(FeatureLevels.BOOT_FAULTS) || !node.getStatus().hasPoolMember()) {
             return;
         }
-        PoolMember.Builder member =
-                node.getStatusBuilder().getPoolMemberBuilder().clearFault().clearFaults().clearFailedMillis();
+        PoolMember.Builder member = node.getStatusBuilder()
+                .getPoolMemberBuilder()
+                .clearFault()
+                .clearFaults()
+                .clearFailedMillis();
         if (member.getPhase() == PoolPhase.POOL_PHASE_ON) {
             // The operator accepts the hardware that it has now.
             member.clearEarlier();
         }
         NodePool pool = PoolMembers.pools(txn.state()).get(node.getSpec().getPool());
         if (pool != null && pool.getStatus().getBackoffUntilMillis() != 0) {
-            ScalePoolHandler.setStatus(txn, pool, pool.getStatus().toBuilder().clearBackoffUntilMillis().build());
+            ScalePoolHandler.setStatus(
+                    txn,
+                    pool,
+                    pool.getStatus().toBuilder().clearBackoffUntilMillis().build());
         }
     }
 }

@@ -1,15 +1,16 @@
 package io.surestate.statemachine.pool;
-import io.surestate.api.v1.JobSpec;
-import java.util.List;
-import io.surestate.statemachine.state.NodeEntry;
-import io.surestate.api.v1.NodePool;
+
 import io.surestate.api.NodePools;
+import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.NodePool;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NodeTemplate;
-import java.util.Optional;
 import io.surestate.api.v1.PoolMember;
-import io.surestate.statemachine.state.PoolMembers;
 import io.surestate.api.v1.Topology;
+import io.surestate.statemachine.state.NodeEntry;
+import io.surestate.statemachine.state.PoolMembers;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * What the members of one pool have shown when they were on.
@@ -43,7 +44,8 @@ public record BootHistory(
             witnesses += entry.registered() || member.hasFault() ? 1 : 0;
         }
         NodeTemplate template = pool.getTemplate();
-        return new BootHistory(pool, booted, largest, attested, witnesses < WITNESSES_MIN ? template : atMost(template, seen));
+        return new BootHistory(
+                pool, booted, largest, attested, witnesses < WITNESSES_MIN ? template : atMost(template, seen));
     }
 
     private static NodeTemplate atMost(NodeTemplate template, NodeSize seen) {
@@ -74,11 +76,14 @@ public record BootHistory(
         boolean placed = member.getDomainsCount() + template.getDomainsCount() > 0;
         return !NodePools.hasHardware(member)
                 || (!placed && namesLevel(job.getTopology()))
-                || job.getGroupsList().stream().anyMatch(group -> (group.getTrusted() && !attested)
-                        || (!placed && namesLevel(group.getTopology()))
-                        || (group.getResources().getPooledMemoryBytes() + group.getResources().getPooledStorageBytes() > 0
-                                && !template.getAttachesPools()
-                                && !member.getAttachesPools()));
+                || job.getGroupsList().stream()
+                        .anyMatch(group -> (group.getTrusted() && !attested)
+                                || (!placed && namesLevel(group.getTopology()))
+                                || (group.getResources().getPooledMemoryBytes()
+                                                        + group.getResources().getPooledStorageBytes()
+                                                > 0
+                                        && !template.getAttachesPools()
+                                        && !member.getAttachesPools()));
     }
 
     private static boolean namesLevel(Topology topology) {

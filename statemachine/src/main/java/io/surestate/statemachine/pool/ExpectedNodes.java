@@ -1,18 +1,19 @@
 package io.surestate.statemachine.pool;
-import io.surestate.api.v1.AttestationState;
-import io.surestate.statemachine.state.ClusterState;
-import io.surestate.statemachine.state.DomainAmount;
-import io.surestate.statemachine.decision.FeatureLevels;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import io.surestate.api.v1.Node;
-import io.surestate.statemachine.state.NodeEntry;
-import io.surestate.api.v1.NodePool;
+
 import io.surestate.api.NodePools;
+import io.surestate.api.v1.AttestationState;
+import io.surestate.api.v1.Node;
+import io.surestate.api.v1.NodePool;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NodeTemplate;
-import java.util.Objects;
+import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.DomainAmount;
+import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.PoolMembers;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
 
 /**
  * Describes the members of pools as they are expected to be once they have booted: by their last boot, their pool's template,
@@ -44,9 +45,15 @@ public final class ExpectedNodes {
         if (entry.registered() || !isMember(entry)) {
             return entry;
         }
-        return next.computeIfAbsent(entry.node().getName(), name -> PoolMembers.member(entry).hasFault()
-                ? described(entry, entry.node().getSpec(), PoolMembers.member(entry).getAttested(), false)
-                : believed(entry));
+        return next.computeIfAbsent(
+                entry.node().getName(),
+                name -> PoolMembers.member(entry).hasFault()
+                        ? described(
+                                entry,
+                                entry.node().getSpec(),
+                                PoolMembers.member(entry).getAttested(),
+                                false)
+                        : believed(entry));
     }
 
     /** As it would be without a fault of its own. */

@@ -1,8 +1,9 @@
 package io.surestate.statemachine.pool;
-import java.util.Comparator;
+
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NumaNode;
+import java.util.Comparator;
 
 /**
  * The amounts by which a node is compared with what it should have.
@@ -10,18 +11,25 @@ import io.surestate.api.v1.NumaNode;
  * @param devices whole ones
  * @param deviceMemoryBytes of the largest device
  */
-public record NodeSize(int devices, int cores, long memoryBytes, long deviceMemoryBytes) implements Comparable<NodeSize> {
+public record NodeSize(int devices, int cores, long memoryBytes, long deviceMemoryBytes)
+        implements Comparable<NodeSize> {
     private static final Comparator<NodeSize> ORDER = Comparator.comparingInt(NodeSize::devices)
             .thenComparingInt(NodeSize::cores)
             .thenComparingLong(NodeSize::memoryBytes)
             .thenComparingLong(NodeSize::deviceMemoryBytes);
 
     public static NodeSize of(NodeSpec node) {
-        return new NodeSize(
-                (int) node.getDevicesList().stream().filter(device -> device.getParentPlusOne() == 0).count(),
-                node.getNumaList().stream().mapToInt(NumaNode::getCoreIdsCount).sum(),
-                node.getMemoryBytes(),
-                node.getDevicesList().stream().mapToLong(Device::getMemoryBytes).max().orElse(0));
+        int devices = 0;
+        int cores = 0;
+        long deviceMemory = 0;
+        for (Device device : node.getDevicesList()) {
+            devices += device.getParentPlusOne() == 0 ? 1 : 0;
+            deviceMemory = Math.max(deviceMemory, device.getMemoryBytes());
+        }
+        for (NumaNode numa : node.getNumaList()) {
+            cores += numa.getCoreIdsCount();
+        }
+        return new NodeSize(devices, cores, node.getMemoryBytes(), deviceMemory);
     }
 
     /** The larger of each amount. */

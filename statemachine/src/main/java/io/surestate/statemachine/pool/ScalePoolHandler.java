@@ -1,5 +1,4 @@
 package io.surestate.statemachine.pool;
-import io.surestate.statemachine.state.ClusterState;
 
 import io.surestate.api.NodePools;
 import io.surestate.api.Roles;
@@ -21,6 +20,7 @@ import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.Change;
+import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.PoolMembers;
 import java.math.BigDecimal;
@@ -52,7 +52,10 @@ public final class ScalePoolHandler {
     /** The revision stays, so that an operator's put with an expected revision does not race with the leader. */
     static void setStatus(StateTransaction txn, NodePool pool, NodePoolStatus status) {
         if (!status.equals(pool.getStatus())) {
-            txn.add(new Change.ResourcePut(KindCase.POOL, pool.getName(), pool.toBuilder().setStatus(status).build()));
+            txn.add(new Change.ResourcePut(
+                    KindCase.POOL,
+                    pool.getName(),
+                    pool.toBuilder().setStatus(status).build()));
         }
     }
 
@@ -120,7 +123,8 @@ public final class ScalePoolHandler {
                         && (!entry.cordoned()
                                 || (status.getCordon().getAutomatic()
                                         && status.getHealth().getRepairId() == 0
-                                        && (status.getState() == NodeState.NODE_STATE_LOST || state.meta().getFeatureLevel() >= FeatureLevels.BOOT_FAULTS)));
+                                        && (status.getState() == NodeState.NODE_STATE_LOST
+                                                || state.meta().getFeatureLevel() >= FeatureLevels.BOOT_FAULTS)));
             default -> false;
         };
     }

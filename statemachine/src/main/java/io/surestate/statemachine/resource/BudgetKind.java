@@ -1,5 +1,4 @@
 package io.surestate.statemachine.resource;
-import io.surestate.statemachine.pool.ExpectedNodes;
 
 import com.google.protobuf.UnknownFieldSet;
 import io.surestate.api.Names;
@@ -9,6 +8,7 @@ import io.surestate.api.v1.ConfigResource.KindCase;
 import io.surestate.api.v1.PowerBudget;
 import io.surestate.statemachine.decision.Caller;
 import io.surestate.statemachine.decision.StateTransaction;
+import io.surestate.statemachine.pool.ExpectedNodes;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.DomainAmount;
 import java.util.Optional;
@@ -57,7 +57,7 @@ public final class BudgetKind extends ResourceKind<PowerBudget> {
                         .setFreeWatts(amount.free())
                         .setExcessWatts(Math.max(0, amount.excess()))
                         .setNodes(amount.load().nodes())
-.setOffNodes(new ExpectedNodes(state).offMembers(amount))
+                        .setOffNodes(new ExpectedNodes(state).offMembers(amount))
                         .setUnratedNodes(amount.load().unrated()));
         return Optional.of(shown.build());
     }

@@ -1,5 +1,4 @@
 package io.surestate.statemachine.resource;
-import io.surestate.statemachine.pool.ExpectedNodes;
 
 import com.google.protobuf.UnknownFieldSet;
 import io.surestate.api.Names;
@@ -12,6 +11,7 @@ import io.surestate.api.v1.FabricPool;
 import io.surestate.api.v1.FabricPoolType;
 import io.surestate.log.v1.Outcome;
 import io.surestate.statemachine.decision.StateTransaction;
+import io.surestate.statemachine.pool.ExpectedNodes;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.DomainAmount;
 import java.util.List;
@@ -75,7 +75,7 @@ public final class FabricPoolKind extends ResourceKind<FabricPool> {
                         .setAllocatedBytes(amount.total() + amount.excess())
                         .setFreeBytes(amount.free())
                         .setNodes(amount.load().nodes())
-.setOffNodes(new ExpectedNodes(state).offMembers(amount)));
+                        .setOffNodes(new ExpectedNodes(state).offMembers(amount)));
         return Optional.of(shown.build());
     }
 }

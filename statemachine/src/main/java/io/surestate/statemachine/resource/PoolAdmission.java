@@ -1,7 +1,4 @@
 package io.surestate.statemachine.resource;
-import io.surestate.api.limits.BudgetLimits;
-import io.surestate.api.v1.Domain;
-import io.surestate.api.v1.NodePower;
 
 import static io.surestate.statemachine.resource.ResourceKind.require;
 
@@ -10,12 +7,15 @@ import io.surestate.api.Names;
 import io.surestate.api.NodePools;
 import io.surestate.api.Ranges;
 import io.surestate.api.limits.ApiLimits;
+import io.surestate.api.limits.BudgetLimits;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.limits.PoolLimits;
+import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.Label;
 import io.surestate.api.v1.NodePool;
 import io.surestate.api.v1.NodePoolOrBuilder;
+import io.surestate.api.v1.NodePower;
 import io.surestate.api.v1.NodeTemplate;
 import java.util.Set;
 import java.util.TreeSet;
@@ -124,7 +124,8 @@ final class PoolAdmission {
         require(Ranges.problem("template.power.cpuMax (watts)", power.getCpuMaxWatts(), 0, max));
         require(Ranges.problem("template.power.cpuMin (watts)", power.getCpuMinWatts(), 0, power.getCpuMaxWatts()));
         require(Ranges.problem("template.gpuMaxPower (watts)", template.getGpuMaxWatts(), 0, max));
-        require(Ranges.problem("template.gpuMinPower (watts)", template.getGpuMinWatts(), 0, template.getGpuMaxWatts()));
+        require(Ranges.problem(
+                "template.gpuMinPower (watts)", template.getGpuMinWatts(), 0, template.getGpuMaxWatts()));
     }
 
     private static void text(String field, String value, int charsMin) {

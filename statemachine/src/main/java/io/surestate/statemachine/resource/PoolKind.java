@@ -1,5 +1,4 @@
 package io.surestate.statemachine.resource;
-import io.surestate.statemachine.decision.FeatureLevels;
 
 import io.surestate.api.NodePools;
 import io.surestate.api.limits.NodeLimits;
@@ -10,6 +9,7 @@ import io.surestate.api.v1.NodePool;
 import io.surestate.api.v1.PoolPhase;
 import io.surestate.log.v1.Outcome;
 import io.surestate.statemachine.decision.Caller;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.pool.PoolMembership;
 import io.surestate.statemachine.state.ClusterState;

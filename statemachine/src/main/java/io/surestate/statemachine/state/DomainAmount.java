@@ -109,7 +109,9 @@ public record DomainAmount(String label, Message object, List<Domain> domains, L
         if (!(object instanceof PowerBudget budget)) {
             return 0;
         }
-        return PowerDraw.isRated(member.getSpec()) ? PowerDraw.idleWatts(member.getSpec()) : budget.getUnratedNodeWatts();
+        return PowerDraw.isRated(member.getSpec())
+                ? PowerDraw.idleWatts(member.getSpec())
+                : budget.getUnratedNodeWatts();
     }
 
     /** What an allocation on this node takes. A pool's amount stays charged if the node ceases to be a member. */

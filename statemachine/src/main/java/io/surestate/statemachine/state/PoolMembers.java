@@ -62,12 +62,13 @@ public final class PoolMembers {
     public static List<NodeEntry> dormant(NodePool pool, List<NodeEntry> members) {
         boolean backsOff = pool.getStatus().getBackoffUntilMillis() != 0;
         return withinMaximum(pool, members, entry -> switch (phase(entry)) {
-            case POOL_PHASE_OFF -> !backsOff && !entry.cordoned() && !member(entry).getFault().getUnhealthy();
+            case POOL_PHASE_OFF ->
+                !backsOff && !entry.cordoned() && !member(entry).getFault().getUnhealthy();
             case POOL_PHASE_STARTING -> !entry.cordoned();
             case POOL_PHASE_STOPPING ->
                 !backsOff
                         && member(entry).getFailedMillis() == 0
-&& !member(entry).getFault().getUnhealthy()
+                        && !member(entry).getFault().getUnhealthy()
                         && entry.node().getStatus().getCordon().getPool();
             default -> false;
         });

@@ -153,7 +153,8 @@ public final class AppliedHistory {
         return entry == null
                 ? 0
                 : entry.changes().stream()
-                        .filter(change -> withNodes || !(change instanceof Change.NodePut || change instanceof Change.NodeRemoved))
+                        .filter(change -> withNodes
+                                || !(change instanceof Change.NodePut || change instanceof Change.NodeRemoved))
                         .mapToLong(AppliedHistory::shown)
                         .sum();
     }
@@ -166,7 +167,7 @@ public final class AppliedHistory {
                 || change instanceof Change.JobEventAppended
                 || change instanceof Change.TaskPut
                 || change instanceof Change.NodePut
-|| change instanceof Change.NodeRemoved
+                || change instanceof Change.NodeRemoved
                 || change instanceof Change.AllocationPut
                 || change instanceof Change.AllocationRemoved
                 || change instanceof Change.HoldPut;

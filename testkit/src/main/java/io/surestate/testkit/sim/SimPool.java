@@ -181,7 +181,8 @@ final class SimPool implements PoolProvider {
     private boolean hasRegistered() {
         return world.leader().stream()
                 .flatMap(leader -> leader.applyLoop().views().newest().state().nodes().stream())
-                .anyMatch(entry -> PoolMembers.member(entry).getBootMillis() > 0 && entry.node().getSpec().getDevicesCount() > 0);
+                .anyMatch(entry -> PoolMembers.member(entry).getBootMillis() > 0
+                        && entry.node().getSpec().getDevicesCount() > 0);
     }
 
     private void powerOff(String name) {

@@ -1,5 +1,4 @@
 package io.surestate.server.subsystem.pool;
-import io.surestate.statemachine.Decision;
 
 import io.surestate.api.HostRanges;
 import io.surestate.api.NodePools;
@@ -120,7 +119,10 @@ public final class PoolController implements Controller {
         present.decidedRevision = revision;
         var unused = scheduling
                 .snapshot(Autoscaler::snapshot)
-                .thenApplyAsync(queue -> present.autoscaler.decide(queue, present.results.of(at.views().newest())), planning)
+                .thenApplyAsync(
+                        queue -> present.autoscaler.decide(
+                                queue, present.results.of(at.views().newest())),
+                        planning)
                 .whenComplete((decision, failure) ->
                         at.proposals().onLoop(present.number, () -> decided(present, decision, failure)));
     }

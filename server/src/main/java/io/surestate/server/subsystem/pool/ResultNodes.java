@@ -1,26 +1,27 @@
 package io.surestate.server.subsystem.pool;
-import java.util.stream.Collectors;
+
 import io.surestate.api.ElementName;
-import java.util.HashMap;
 import io.surestate.api.IndexSet;
-import io.surestate.api.v1.Job;
-import io.surestate.statemachine.state.JobEntry;
-import io.surestate.api.v1.JobInput;
-import io.surestate.server.subsystem.job.JobLookup;
-import io.surestate.api.v1.JobPhase;
-import io.surestate.server.subsystem.job.batch.JobScope;
-import java.util.Map;
-import java.util.Optional;
-import io.surestate.server.error.Refused;
-import java.util.Set;
 import io.surestate.api.limits.StagingLimits;
-import io.surestate.statemachine.StateView;
-import java.util.stream.Stream;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobInput;
+import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.TaskState;
+import io.surestate.server.error.Refused;
+import io.surestate.server.subsystem.job.JobLookup;
+import io.surestate.server.subsystem.job.batch.JobScope;
+import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.state.JobEntry;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the nodes that have the inputs of jobs which have yet to copy them. Reads the store. Not thread-safe. */
@@ -44,7 +45,9 @@ final class ResultNodes {
                 }
                 for (JobInput input : group.getInputsList()) {
                     needed.computeIfAbsent(job.getUid(), first -> new TreeSet<>())
-                            .addAll(known.computeIfAbsent(input.getJob(), uid -> source(view, job.getTenant(), uid, before.get(uid))).nodes());
+                            .addAll(known.computeIfAbsent(
+                                            input.getJob(), uid -> source(view, job.getTenant(), uid, before.get(uid)))
+                                    .nodes());
                 }
             }
         }
@@ -56,29 +59,35 @@ final class ResultNodes {
                 && !entry.tasks().isEmpty()
                 && entry.tasks().stream()
                         .map(Task::getState)
-                        .noneMatch(state -> state == TaskState.TASK_STATE_PENDING || state == TaskState.TASK_STATE_ALLOCATED);
+                        .noneMatch(state ->
+                                state == TaskState.TASK_STATE_PENDING || state == TaskState.TASK_STATE_ALLOCATED);
     }
 
     private static Known source(StateView view, String tenant, String uid, @Nullable Known before) {
         Optional<Job> live = view.state().job(uid).map(JobEntry::job);
-        long succeeded = live.map(job -> (long) job.getStatus().getArray().getSucceeded()).orElse(-1L);
+        long succeeded = live.map(job -> (long) job.getStatus().getArray().getSucceeded())
+                .orElse(-1L);
         boolean changes = live.filter(job -> !job.getSpec().hasArray()).isPresent();
         if (before != null && before.succeeded() == succeeded && !changes) {
             return before;
         }
-        return new Known(succeeded, find(view, tenant, uid).stream()
-                .flatMap(found -> found.job().getSpec().hasArray() ? elements(view, found.job()) : Stream.of(found))
-                .flatMap(found -> found.tasks().stream())
-                .filter(task -> task.getState() == TaskState.TASK_STATE_SUCCEEDED)
-                .map(Task::getNode)
-                .collect(Collectors.toSet()));
+        return new Known(
+                succeeded,
+                find(view, tenant, uid).stream()
+                        .flatMap(found ->
+                                found.job().getSpec().hasArray() ? elements(view, found.job()) : Stream.of(found))
+                        .flatMap(found -> found.tasks().stream())
+                        .filter(task -> task.getState() == TaskState.TASK_STATE_SUCCEEDED)
+                        .map(Task::getNode)
+                        .collect(Collectors.toSet()));
     }
 
     private static Stream<JobLookup.Found> elements(StateView view, Job array) {
         return IndexSet.parse(array.getSpec().getArray().getIndices()).stream()
                 .limit(StagingLimits.SOURCES_MAX)
                 .boxed()
-                .flatMap(index -> find(view, array.getTenant(), new ElementName(array.getUid(), index).toString()).stream());
+                .flatMap(index ->
+                        find(view, array.getTenant(), new ElementName(array.getUid(), index).toString()).stream());
     }
 
     /** Empty for a job that has left the history, and an element that does not exist yet. */

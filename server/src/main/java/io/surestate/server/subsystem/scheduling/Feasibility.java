@@ -1,9 +1,7 @@
 package io.surestate.server.subsystem.scheduling;
-import io.surestate.statemachine.pool.ExpectedNodes;
 
 import io.surestate.api.GroupSize;
 import io.surestate.api.Names;
-import io.surestate.api.NodePools;
 import io.surestate.api.TaskSizes;
 import io.surestate.api.v1.Countable;
 import io.surestate.api.v1.ErrorCode;
@@ -18,6 +16,7 @@ import io.surestate.scheduler.fabric.Fabric;
 import io.surestate.scheduler.filter.NodeFilters;
 import io.surestate.scheduler.view.PlacementViews;
 import io.surestate.server.error.Refused;
+import io.surestate.statemachine.pool.ExpectedNodes;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.PoolMembers;

@@ -1,8 +1,4 @@
 package io.surestate.server.subsystem.staging;
-import io.surestate.statemachine.state.ClusterState;
-import io.surestate.statemachine.state.NodeEntry;
-import io.surestate.api.v1.NodeStatus;
-import io.surestate.api.v1.PoolPhase;
 
 import io.surestate.api.ElementName;
 import io.surestate.api.IndexSet;
@@ -14,6 +10,8 @@ import io.surestate.api.v1.InputSource;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobInput;
 import io.surestate.api.v1.JobPhase;
+import io.surestate.api.v1.NodeStatus;
+import io.surestate.api.v1.PoolPhase;
 import io.surestate.api.v1.StagedAllocation;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskGroup;
@@ -26,6 +24,8 @@ import io.surestate.server.federation.RemoteJobs;
 import io.surestate.server.subsystem.job.JobLookup;
 import io.surestate.server.subsystem.job.batch.JobScope;
 import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.NodeEntry;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -95,7 +95,8 @@ record StagedTask(StateView view, Job job, TaskGroup group) {
         }
         return succeeded.stream()
                 .flatMap(element -> tasksOf(
-                        view.state(), position,
+                        view.state(),
+                        position,
                         element,
                         input.getName() + "/" + element.job().getElement().getIndex()));
     }
@@ -109,7 +110,9 @@ record StagedTask(StateView view, Job job, TaskGroup group) {
                         .setJobUid(task.getJobUid())
                         .setGroup(task.getGroup())
                         .setIndex(task.getIndex())
-.setNodeStarting(state.node(task.getNode()).filter(StagedTask::willStart).isPresent())
+                        .setNodeStarting(state.node(task.getNode())
+                                .filter(StagedTask::willStart)
+                                .isPresent())
                         .setDirectory(
                                 found.tasks().size() == 1
                                         ? directory

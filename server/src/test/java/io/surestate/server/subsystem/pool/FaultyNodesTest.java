@@ -1,17 +1,19 @@
 package io.surestate.server.subsystem.pool;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.surestate.api.WaitReasons;
 import io.surestate.api.v1.DeviceHealth;
 import io.surestate.api.v1.DeviceKind;
-import io.surestate.log.v1.Envelope;
 import io.surestate.api.v1.NodeCondition;
 import io.surestate.api.v1.NodeConditionList;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.StatusReport;
-import io.surestate.log.v1.ReportTasks;
-import org.junit.jupiter.api.Test;
-import io.surestate.log.v1.UncordonNode;
 import io.surestate.api.v1.WaitCode;
-import io.surestate.api.WaitReasons;
-import static org.assertj.core.api.Assertions.assertThat;
+import io.surestate.log.v1.Envelope;
+import io.surestate.log.v1.ReportTasks;
+import io.surestate.log.v1.UncordonNode;
+import org.junit.jupiter.api.Test;
 
 /** Nodes that boot with less than they should have, or not ready. */
 class FaultyNodesTest extends PoolFixture {
@@ -22,7 +24,13 @@ class FaultyNodesTest extends PoolFixture {
     }
 
     private void gpuJob(String name) {
-        cluster.submit(name, spec -> spec.getGroupsBuilder(0).getResourcesBuilder().addDevicesBuilder().setKind(DeviceKind.DEVICE_KIND_GPU).setCount(1));
+        cluster.submit(
+                name,
+                spec -> spec.getGroupsBuilder(0)
+                        .getResourcesBuilder()
+                        .addDevicesBuilder()
+                        .setKind(DeviceKind.DEVICE_KIND_GPU)
+                        .setCount(1));
     }
 
     private void gpuPool(int maximum) {
@@ -69,7 +77,8 @@ class FaultyNodesTest extends PoolFixture {
         assertThat(starts()).hasSize(6);
 
         brokenOnly("");
-        cluster.run(Envelope.newBuilder().setUncordonNode(UncordonNode.newBuilder().setNode("n1")));
+        cluster.run(
+                Envelope.newBuilder().setUncordonNode(UncordonNode.newBuilder().setNode("n1")));
         pass(10);
         assertThat(cluster.running()).containsExactly("train");
     }
@@ -95,10 +104,12 @@ class FaultyNodesTest extends PoolFixture {
     void aJobThatFitsOnlyTheTemplateBootsTwoNodesAndIsToldWhatTheyLack() {
         pool(pool -> pool.setMaximum(20).getTemplateBuilder().setMemoryBytes(8L << 30));
         hardware = (node, spec) -> spec.setMemoryBytes(7L << 30);
-        cluster.submit("large", spec -> spec.getGroupsBuilder(0).getResourcesBuilder().setMemoryBytes(8L << 30));
+        cluster.submit(
+                "large", spec -> spec.getGroupsBuilder(0).getResourcesBuilder().setMemoryBytes(8L << 30));
         pass(IDLE_SECONDS + 20);
         assertThat(starts()).hasSize(2);
-        assertThat(reason("large")).endsWith("pool n has smaller nodes than its template: the largest has 7Gi of memory (needed: 8Gi)");
+        assertThat(reason("large"))
+                .endsWith("pool n has smaller nodes than its template: the largest has 7Gi of memory (needed: 8Gi)");
         assertThat(pool().getTemplate().getMemoryBytes()).isEqualTo(8L << 30);
 
         cluster.submit("small", nodes(3));
@@ -112,11 +123,16 @@ class FaultyNodesTest extends PoolFixture {
         brokenOnly("");
         pool(pool -> pool.setMaximum(3).setMinimum(1).getTemplateBuilder().setGpus(1));
         pass(3);
-        cluster.run(Envelope.newBuilder().setReportTasks(ReportTasks.newBuilder()
-                .setNode("n1")
-                .setReport(StatusReport.newBuilder().setNodeEpoch(epoch("n1")).setSequence(1)
-                .setConditions(NodeConditionList.newBuilder()
-                        .addConditions(NodeCondition.newBuilder().setName("nvidia-driver").setReason("not loaded"))))));
+        cluster.run(Envelope.newBuilder()
+                .setReportTasks(ReportTasks.newBuilder()
+                        .setNode("n1")
+                        .setReport(StatusReport.newBuilder()
+                                .setNodeEpoch(epoch("n1"))
+                                .setSequence(1)
+                                .setConditions(NodeConditionList.newBuilder()
+                                        .addConditions(NodeCondition.newBuilder()
+                                                .setName("nvidia-driver")
+                                                .setReason("not loaded"))))));
         gpuJob("train");
         pass(IDLE_SECONDS - 5);
         assertThat(starts()).containsExactly("n1");
@@ -129,7 +145,8 @@ class FaultyNodesTest extends PoolFixture {
     @Test
     void aTrustedJobStartsOneNodeIfTheTemplateSaysThatItWillBeAttested() {
         pool(pool -> pool.getTemplateBuilder().setAttested(true));
-        cluster.submit("trusted", spec -> spec.setTrusted(true).getGroupsBuilder(0).setTrusted(true));
+        cluster.submit(
+                "trusted", spec -> spec.setTrusted(true).getGroupsBuilder(0).setTrusted(true));
         pass(IDLE_SECONDS - 5);
         assertThat(starts()).containsExactly("n1");
         pass(10);
@@ -144,7 +161,8 @@ class FaultyNodesTest extends PoolFixture {
         pass(10);
         assertThat(status().getBackoffUntilMillis()).isPositive();
         provider.capacity = 1;
-        cluster.run(Envelope.newBuilder().setUncordonNode(UncordonNode.newBuilder().setNode("n2")));
+        cluster.run(
+                Envelope.newBuilder().setUncordonNode(UncordonNode.newBuilder().setNode("n2")));
         pass(5);
         assertThat(cluster.running()).containsExactly("job");
     }

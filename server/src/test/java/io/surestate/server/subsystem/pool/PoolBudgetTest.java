@@ -1,25 +1,28 @@
 package io.surestate.server.subsystem.pool;
-import org.junit.jupiter.api.BeforeEach;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.surestate.api.WaitReasons;
 import io.surestate.api.v1.ConfigResource;
-import java.util.function.Consumer;
 import io.surestate.api.v1.Domain;
-import io.surestate.log.v1.Envelope;
 import io.surestate.api.v1.FabricPool;
 import io.surestate.api.v1.FabricPoolType;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Members;
 import io.surestate.api.v1.NodePower;
 import io.surestate.api.v1.PowerBudget;
+import io.surestate.api.v1.WaitCode;
+import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.PutResources;
 import io.surestate.statemachine.resource.ResourceKinds;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import io.surestate.api.v1.WaitCode;
-import io.surestate.api.WaitReasons;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Node pools with power budgets and fabric pools. */
 class PoolBudgetTest extends PoolFixture {
-    private static final NodePower POWER = NodePower.newBuilder().setBaseWatts(1_000).build();
+    private static final NodePower POWER =
+            NodePower.newBuilder().setBaseWatts(1_000).build();
 
     @BeforeEach
     void ratedMachines() {
@@ -27,14 +30,16 @@ class PoolBudgetTest extends PoolFixture {
     }
 
     private void apply(ConfigResource.Builder resource) {
-        assertThat(cluster.run(Envelope.newBuilder().setPutResources(PutResources.newBuilder().addResources(resource)))
+        assertThat(cluster.run(Envelope.newBuilder()
+                                .setPutResources(PutResources.newBuilder().addResources(resource)))
                         .getRejected()
                         .getMessage())
                 .isEmpty();
     }
 
     private void budget(long watts) {
-        apply(ResourceKinds.BUDGET.wrap(ResourceKinds.BUDGET.admit(PowerBudget.newBuilder().setName("row").setLimitWatts(watts).build())));
+        apply(ResourceKinds.BUDGET.wrap(ResourceKinds.BUDGET.admit(
+                PowerBudget.newBuilder().setName("row").setLimitWatts(watts).build())));
     }
 
     private void ratedPool(int minimum) {
@@ -61,7 +66,12 @@ class PoolBudgetTest extends PoolFixture {
     void chargesANodesIdlePowerOnceForAllItsTasks() {
         ratedPool(0);
         budget(1_000 + CORES);
-        cluster.submit("small", spec -> spec.getGroupsBuilder(0).setCount(CORES).getResourcesBuilder().setCpuMillicores(1_000));
+        cluster.submit(
+                "small",
+                spec -> spec.getGroupsBuilder(0)
+                        .setCount(CORES)
+                        .getResourcesBuilder()
+                        .setCpuMillicores(1_000));
         pass(5);
         assertThat(cluster.running()).containsExactly("small");
     }
@@ -113,7 +123,8 @@ class PoolBudgetTest extends PoolFixture {
                 .setType(FabricPoolType.FABRIC_POOL_TYPE_STORAGE)
                 .setCapacityBytes(2L << 30)
                 .build())));
-        Consumer<JobSpec.Builder> pooled = spec -> spec.getGroupsBuilder(0).getResourcesBuilder().setPooledStorageBytes(1L << 30);
+        Consumer<JobSpec.Builder> pooled =
+                spec -> spec.getGroupsBuilder(0).getResourcesBuilder().setPooledStorageBytes(1L << 30);
         cluster.submit("first", nodes(2).andThen(pooled));
         cluster.submit("second", nodes(1).andThen(pooled));
         pass(10);
@@ -135,6 +146,11 @@ class PoolBudgetTest extends PoolFixture {
         cluster.submit("job", nodes(1));
         pass(10);
         assertThat(starts()).isEmpty();
-        assertThat(ResourceKinds.BUDGET.visible(cluster.server.state(), budget, "").orElseThrow().getStatus().getOffNodes()).isEqualTo(4);
+        assertThat(ResourceKinds.BUDGET
+                        .visible(cluster.server.state(), budget, "")
+                        .orElseThrow()
+                        .getStatus()
+                        .getOffNodes())
+                .isEqualTo(4);
     }
 }

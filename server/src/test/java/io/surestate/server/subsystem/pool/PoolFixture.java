@@ -1,42 +1,22 @@
 package io.surestate.server.subsystem.pool;
-import java.util.function.BiConsumer;
-import io.surestate.api.v1.NodeSpec;
-import io.surestate.api.v1.WaitReason;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.surestate.api.NodePools;
-import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.NodePool;
 import io.surestate.api.v1.NodePoolStatus;
-import io.surestate.api.v1.NodeState;
+import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NodeTemplate;
 import io.surestate.api.v1.PoolPhase;
-import io.surestate.api.v1.Quota;
 import io.surestate.api.v1.ResourceRef;
-import io.surestate.api.v1.Task;
-import io.surestate.api.v1.TenantUpdate;
-import io.surestate.log.v1.CordonNode;
+import io.surestate.api.v1.WaitReason;
 import io.surestate.log.v1.DeleteResources;
 import io.surestate.log.v1.Envelope;
-import io.surestate.log.v1.LogEntry;
 import io.surestate.log.v1.Outcome;
-import io.surestate.log.v1.PoolChange;
 import io.surestate.log.v1.PutResources;
-import io.surestate.log.v1.PutTenant;
-import io.surestate.log.v1.ScalePool;
-import io.surestate.log.v1.UncordonNode;
-import io.surestate.scheduler.DefaultScheduler;
-import io.surestate.scheduler.autoscale.Autoscaler;
 import io.surestate.server.ServerCore;
-import io.surestate.server.error.Refused;
 import io.surestate.server.fixture.BatchCluster;
 import io.surestate.server.fixture.LoneServer;
-import io.surestate.server.provider.PoolProvider;
-import io.surestate.server.subsystem.job.JobAdmission;
-import io.surestate.server.subsystem.scheduling.Feasibility;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
@@ -49,10 +29,9 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
 
 /** One server with a pool controller, whose machines boot within a second. */
 abstract class PoolFixture {
@@ -178,6 +157,8 @@ abstract class PoolFixture {
 
     /** All nodes that the provider was asked to start, in order. */
     List<String> starts() {
-        return provider.added.stream().flatMap(request -> request.nodes().stream()).toList();
+        return provider.added.stream()
+                .flatMap(request -> request.nodes().stream())
+                .toList();
     }
 }

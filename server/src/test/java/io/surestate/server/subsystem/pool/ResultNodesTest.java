@@ -1,23 +1,31 @@
 package io.surestate.server.subsystem.pool;
-import java.util.function.Consumer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Nodes that have the inputs of a job. */
 class ResultNodesTest extends PoolFixture {
     private void step(Job source, boolean held) {
         cluster.submit("step", spec -> {
             spec.setHeld(held).getDependenciesBuilder().addAfterOk(source.getUid());
-            spec.getGroupsBuilder(0).addPools("big").addInputsBuilder().setJob(source.getUid()).setName("in");
+            spec.getGroupsBuilder(0)
+                    .addPools("big")
+                    .addInputsBuilder()
+                    .setJob(source.getUid())
+                    .setName("in");
         });
     }
 
     private Job prepare(Consumer<JobSpec.Builder> more) {
         pool(pool -> {});
         assertThat(put("big", pool -> {}).hasRejected()).isFalse();
-        Job source = cluster.submit("prepare", nodes(1).andThen(spec -> spec.getGroupsBuilder(0).addPools("n")).andThen(more));
+        Job source = cluster.submit(
+                "prepare",
+                nodes(1).andThen(spec -> spec.getGroupsBuilder(0).addPools("n")).andThen(more));
         pass(5);
         return source;
     }

@@ -1,5 +1,4 @@
 package io.surestate.server.subsystem.staging;
-import io.surestate.statemachine.state.ClusterState;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,6 +7,7 @@ import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.Task;
 import io.surestate.server.error.Refused;
 import io.surestate.server.subsystem.job.JobLookup;
+import io.surestate.statemachine.state.ClusterState;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -22,7 +22,8 @@ class StagedTaskTest {
                 .setDispatchId("d1");
         JobLookup.Found found = new JobLookup.Found(job.build(), List.of(Task.getDefaultInstance()), false);
 
-        assertThatThrownBy(() -> StagedTask.tasksOf(ClusterState.empty(), 0, found, "count/1").toList())
+        assertThatThrownBy(() -> StagedTask.tasksOf(ClusterState.empty(), 0, found, "count/1")
+                        .toList())
                 .isInstanceOf(Refused.class)
                 .hasMessageContainingAll("count_1", "region west");
     }
