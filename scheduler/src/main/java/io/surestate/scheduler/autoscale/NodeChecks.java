@@ -10,8 +10,6 @@ import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.Resources;
 import io.surestate.api.v1.TaskGroup;
-import io.surestate.manifest.Quantity;
-import io.surestate.manifest.dialect.EnumNames;
 import io.surestate.statemachine.pool.NodeSize;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.Optional;
@@ -49,22 +47,18 @@ final class NodeChecks {
             int count = Math.max(1, request.getCount());
             if (devices < count) {
                 return less(
-                        Words.counted(
-                                        devices,
-                                        EnumNames.shortName(request.getKind().getValueDescriptor())) + " in service",
+                        Words.counted(devices, request.getKind().name().replace("DEVICE_KIND_", "")) + " in service",
                         count);
             }
             if (size.deviceMemoryBytes() < request.getMemoryBytes()) {
-                return less(
-                        bytes(size.deviceMemoryBytes(), "device memory"),
-                        Quantity.formatBytes(request.getMemoryBytes()));
+                return less(bytes(size.deviceMemoryBytes(), "device memory"), Words.bytes(request.getMemoryBytes()));
             }
         }
         if (size.cores() * 1_000L < needs.getCpuMillicores()) {
-            return less(Words.counted(size.cores(), "core"), Quantity.formatMilli(needs.getCpuMillicores()));
+            return less(Words.counted(size.cores(), "core"), (needs.getCpuMillicores() + 999) / 1_000);
         }
         if (size.memoryBytes() < needs.getMemoryBytes()) {
-            return less(bytes(size.memoryBytes(), "memory"), Quantity.formatBytes(needs.getMemoryBytes()));
+            return less(bytes(size.memoryBytes(), "memory"), Words.bytes(needs.getMemoryBytes()));
         }
         if (needs.getPooledMemoryBytes() + needs.getPooledStorageBytes() > 0 && !spec.getAttachesPools()) {
             return Optional.of("has no attach hook");
@@ -95,8 +89,8 @@ final class NodeChecks {
             return Optional.of("has " + Words.counted(has.cores(), "core") + " instead of " + should.cores());
         }
         if (has.memoryBytes() < should.memoryBytes()) {
-            return Optional.of("has " + bytes(has.memoryBytes(), "memory") + " instead of "
-                    + Quantity.formatBytes(should.memoryBytes()));
+            return Optional.of(
+                    "has " + bytes(has.memoryBytes(), "memory") + " instead of " + Words.bytes(should.memoryBytes()));
         }
         if (!PowerDraw.isRated(node.node().getSpec())
                 && PowerDraw.isRated(expected.node().getSpec())) {
@@ -108,6 +102,6 @@ final class NodeChecks {
     }
 
     private static String bytes(long bytes, String what) {
-        return Quantity.formatBytes(bytes) + " of " + what;
+        return Words.bytes(bytes) + " of " + what;
     }
 }
