@@ -82,7 +82,7 @@ class JobOptionsTest {
                         .getGroups(0)
                         .getResources())
                 .isEqualTo(submit(
-                                "{name: a, command: x, resources: {cpu: 100m, memory: 1Gi, power: {max: 400W, min: 200W}, cpuFrequency: 2GHz, pooledMemory: 1Ti, pooledStorage: 2Ti}}",
+                                "{name: a, command: x, resources: {cpu: 100m, cpuBurst: true, memory: 1Gi, power: {max: 400W, min: 200W}, cpuFrequency: 2GHz, pooledMemory: 1Ti, pooledStorage: 2Ti}}",
                                 "job submit -f -")
                         .getGroups(0)
                         .getResources());
@@ -156,7 +156,7 @@ class JobOptionsTest {
     priority: -3
     groups:
       - {name: main, count: 4, command: [x], env: {DATA: /d}, workingDir: /w, output: out/%x.log, error: e.log,
-         nodeSelector: [ssd], exclusive: true, resources: {cpu: 100m, memory: 4Gi, devices: [{kind: GPU, count: 2}]}}
+         nodeSelector: [ssd], exclusive: true, resources: {cpu: 100m, cpuBurst: true, memory: 4Gi, devices: [{kind: GPU, count: 2}]}}
     """, "job submit -f -"));
     }
 
