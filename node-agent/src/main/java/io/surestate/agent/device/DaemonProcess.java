@@ -1,7 +1,7 @@
 package io.surestate.agent.device;
 
+import io.surestate.agent.proc.ProcessStat;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -16,7 +16,7 @@ final class DaemonProcess {
 
     private final Path proc;
     private final String name;
-    private Optional<Path> last = Optional.empty();
+    private Optional<Long> last = Optional.empty();
 
     DaemonProcess(Path proc, String program) {
         this.proc = proc;
@@ -28,9 +28,10 @@ final class DaemonProcess {
         return last.isPresent();
     }
 
-    private Optional<Path> find() {
+    private Optional<Long> find() {
         try (DirectoryStream<Path> processes = Files.newDirectoryStream(proc, "[0-9]*")) {
             return StreamSupport.stream(processes.spliterator(), false)
+                    .map(process -> Long.valueOf(String.valueOf(process.getFileName())))
                     .filter(this::isDaemon)
                     .findFirst();
         } catch (IOException | DirectoryIteratorException unreadable) {
@@ -38,12 +39,9 @@ final class DaemonProcess {
         }
     }
 
-    private boolean isDaemon(Path process) {
-        try {
-            String stat = Files.readString(process.resolve("stat"), StandardCharsets.ISO_8859_1);
-            return stat.contains(" (" + name + ") ") && !stat.contains(") Z ");
-        } catch (IOException gone) {
-            return false;
-        }
+    private boolean isDaemon(long pid) {
+        return ProcessStat.read(proc, pid)
+                .filter(stat -> stat.isLive() && stat.name().equals(name))
+                .isPresent();
     }
 }

@@ -9,11 +9,12 @@ import java.util.Optional;
 /**
  * A process by {@code /proc/PID/stat}. Source: proc_pid_stat(5).
  *
+ * @param name of its program, cut to 15 characters
  * @param state one letter
  * @param session its session's id
  * @param startTicks when it started; tells it from a later process of its number
  */
-public record ProcessStat(char state, long session, long startTicks) {
+public record ProcessStat(String name, char state, long session, long startTicks) {
     /** Fields from the state on. */
     private static final int SESSION = 3;
 
@@ -24,9 +25,13 @@ public record ProcessStat(char state, long session, long startTicks) {
         try {
             String text = Files.readString(proc.resolve(pid + "/stat"), StandardCharsets.ISO_8859_1);
             // The name before them may contain anything.
-            String[] fields = text.substring(text.lastIndexOf(')') + 2).split(" ", -1);
+            int nameEnd = text.lastIndexOf(')');
+            String[] fields = text.substring(nameEnd + 2).split(" ", -1);
             return Optional.of(new ProcessStat(
-                    fields[0].charAt(0), Long.parseLong(fields[SESSION]), Long.parseLong(fields[START])));
+                    text.substring(text.indexOf('(') + 1, nameEnd),
+                    fields[0].charAt(0),
+                    Long.parseLong(fields[SESSION]),
+                    Long.parseLong(fields[START])));
         } catch (IOException | IndexOutOfBoundsException | NumberFormatException gone) {
             return Optional.empty();
         }

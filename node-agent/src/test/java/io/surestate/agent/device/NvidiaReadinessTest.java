@@ -99,12 +99,16 @@ class NvidiaReadinessTest {
                 .isEmpty();
     }
 
+    private void process(int pid, String name, String state) throws IOException {
+        write("proc/" + pid + "/stat", pid + " (" + name + ") " + state + " 1".repeat(49));
+    }
+
     @Test
     void switchesNeedFabricManagerAlsoWhereGpusReportNoState() throws IOException {
         write("proc/driver/nvidia-nvswitch/devices/0000:c4:00.0/information", "");
         assertThat(poll(1).get("nvlink-fabric")).contains("start nvidia-fabricmanager");
 
-        write("proc/70/stat", "70 (nv-fabricmanage) S 1");
+        process(70, "nv-fabricmanage", "S");
         assertThat(settled()).isEmpty();
     }
 
@@ -123,13 +127,13 @@ class NvidiaReadinessTest {
         assertThat(poll(1).get("imex")).contains("channel0 is missing");
 
         write(CHANNEL, "");
-        write("proc/70/stat", "70 (nvidia-imex-ctl) S 1");
+        process(70, "nvidia-imex-ctl", "S");
         assertThat(settled().get("imex")).contains("start nvidia-imex");
 
-        write("proc/71/stat", "71 (nvidia-imex) S 1");
+        process(71, "nvidia-imex", "S");
         assertThat(settled()).isEmpty();
 
-        write("proc/71/stat", "71 (nvidia-imex) Z 1");
+        process(71, "nvidia-imex", "Z");
         assertThat(poll(1)).containsOnlyKeys("imex");
     }
 
