@@ -1,6 +1,7 @@
 package io.surestate.cli.slurm.step;
 
 import io.surestate.cli.CliContext;
+import io.surestate.cli.job.follow.OnSignal;
 import io.surestate.client.SurestateException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -21,13 +22,14 @@ public final class ExitGuard {
                 context.err().println("srun: tasks may still be running: " + failed.getMessage());
             }
         };
-        Runtime.getRuntime().addShutdownHook(context.threads().newThread(once));
+        OnSignal onSignal = new OnSignal(context, once);
         try {
             int code = work.getAsInt();
             needed.set(false);
             return code;
         } finally {
             once.run();
+            onSignal.close();
         }
     }
 }
