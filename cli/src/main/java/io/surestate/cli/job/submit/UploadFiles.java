@@ -112,6 +112,10 @@ final class UploadFiles {
             throw new IOException(
                     Names.message("file name", entry.name(), "UTF-8, and a UTF-8 locale; rename or exclude the file"));
         }
+        if (entry.attributes().isSymbolicLink() && !hasTextTarget(entry.file())) {
+            throw new IOException(Names.message(
+                    "link", entry.name(), "a target in UTF-8, and a UTF-8 locale; change or exclude the link"));
+        }
         if (entries.size() == StagingLimits.ENTRIES_MAX) {
             throw tooLarge(
                     StagingLimits.ENTRIES_MAX + " files", largest(entries, any -> 1, count -> count + " of them"));
@@ -129,6 +133,16 @@ final class UploadFiles {
         } catch (InvalidPathException notEncodable) {
             return false;
         }
+    }
+
+    private static boolean hasTextTarget(Path link) throws IOException {
+        // Redundant slashes also make a name differ from its text, and do no harm.
+        for (Path name : Files.readSymbolicLink(link)) {
+            if (name.toString().contains("\uFFFD") && !hasTextName(name)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** The refusal of an upload whose files are too large. */

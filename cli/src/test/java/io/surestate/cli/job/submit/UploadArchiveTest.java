@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -96,5 +97,30 @@ class UploadArchiveTest {
                 .isZero();
         assertThatThrownBy(() -> all(directory)).hasMessageContainingAll("file name", "caf", "UTF-8");
         assertThat(new UploadFiles(true, List.of("caf*")).list(directory)).isEmpty();
+    }
+
+    @Test
+    void refusesALinkWhoseTargetIsNoText() throws Exception {
+        Path directory = project();
+        assertThat(new ProcessBuilder("sh", "-c", "ln -s a//b/ fine; ln -s \"/data/$(printf 'caf\\351')/x\" menu")
+                        .directory(directory.toFile())
+                        .start()
+                        .waitFor())
+                .isZero();
+        assertThatThrownBy(() -> all(directory)).hasMessageContainingAll("link", "menu", "UTF-8");
+        assertThat(files(new UploadFiles(true, List.of("menu")), directory)).containsExactly("fine");
+    }
+
+    @Test
+    void namesTheDirectoryWhoseFilesTogetherAreTheLargest() throws IOException {
+        Path directory = project("data/a", "data/raw/b", "model");
+        for (String file : List.of("data/a", "data/raw/b", "model")) {
+            try (RandomAccessFile sparse =
+                    new RandomAccessFile(directory.resolve(file).toFile(), "rw")) {
+                sparse.setLength((file.equals("model") ? 3L : 2L) << 30);
+            }
+        }
+        assertThatThrownBy(() -> UploadArchive.write(all(directory), root.resolve("archive"), 200_000, warning -> {}))
+                .hasMessageContainingAll("\"data\" has 4", "--exclude");
     }
 }
