@@ -24,11 +24,17 @@ class ChartTest {
 
         assertThat(resources)
                 .extracting(type -> HasMetadata.getSingular(type).replace("surestate", ""))
-                // Only servers write the records of jobs that peers have sent, and the kinds of the metadata have no
-                // custom resource.
+                // Only servers write the records of jobs that peers have sent and the deliveries of webhooks, and the
+                // kinds of the metadata have no custom resource.
                 .containsExactlyInAnyOrderElementsOf(ConfigResources.kinds().stream()
                         .filter(kind -> !List.of(
-                                        "jobimport", "units", "consumable", "rules", "historylimits", "queuesettings")
+                                        "jobimport",
+                                        "delivery",
+                                        "units",
+                                        "consumable",
+                                        "rules",
+                                        "historylimits",
+                                        "queuesettings")
                                 .contains(kind))
                         .toList());
         assertThat(resources)

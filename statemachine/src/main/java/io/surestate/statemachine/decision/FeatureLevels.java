@@ -127,6 +127,9 @@ public final class FeatureLevels {
     /** Pools switch faulty nodes off and avoid them, and a template can state power, domains and attestation. */
     public static final int BOOT_FAULTS = 9;
 
+    /** The start and the end of a job store the calls of its webhooks, until the leader has made them. */
+    public static final int STORED_DELIVERIES = 9;
+
     /** Highest level whose entries this build applies; of new clusters. */
     public static final int NEWEST = 9;
 

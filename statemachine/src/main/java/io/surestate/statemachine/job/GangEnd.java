@@ -42,6 +42,7 @@ public final class GangEnd {
         edit.event(eventOf(phase), edit.status().getReason());
         Job done = edit.job().setRevision(txn.index()).build();
         List<Task> tasks = txn.state().job(done.getUid()).orElseThrow().tasks();
+        WebhookDeliveries.store(txn, done);
         txn.add(new Change.JobFinished(done, tasks));
         JobImports.finished(txn, done);
         ClusterMeta meta = txn.state().meta();

@@ -86,6 +86,7 @@ public final class JobEdit {
     /** Writes the job to the transaction. */
     public Job commit() {
         Job done = job.setRevision(txn.index()).build();
+        WebhookDeliveries.store(txn, done);
         txn.add(new Change.JobPut(done));
         return done;
     }

@@ -20,6 +20,7 @@ public final class ResourceKinds {
     public static final PoolKind POOL = new PoolKind();
     public static final RegionKind REGION = new RegionKind();
     public static final JobImportKind JOB_IMPORT = new JobImportKind();
+    public static final DeliveryKind DELIVERY = new DeliveryKind();
     public static final UnitsKind UNITS = new UnitsKind();
     public static final ConsumableKind CONSUMABLE = new ConsumableKind();
     public static final RulesKind RULES = new RulesKind();
@@ -31,6 +32,7 @@ public final class ResourceKinds {
             ATTESTATION,
             BUDGET,
             CONSUMABLE,
+            DELIVERY,
             FABRIC_POOL,
             HISTORY_LIMITS,
             JOB_IMPORT,

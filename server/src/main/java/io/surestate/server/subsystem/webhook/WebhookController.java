@@ -1,10 +1,13 @@
 package io.surestate.server.subsystem.webhook;
 
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.WebhookDelivery;
 import io.surestate.server.controller.Controller;
 import io.surestate.server.replication.apply.ApplyListeners;
 import io.surestate.statemachine.AppliedEntry;
 import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.job.WebhookDeliveries;
 import io.surestate.statemachine.state.Change;
 import java.net.URI;
 import java.util.HashMap;
@@ -12,6 +15,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -22,17 +26,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Every server notes the recent events of jobs, and the leader delivers them. Nothing is written to the log, so a new
- * leader repeats the recent ones. Thread-safe.
+ * Calls the webhooks of the deliveries in the {@link Outbox}, at least once each. Below the feature level that stores
+ * them, every server notes the recent events of jobs instead, and a new leader repeats those. Thread-safe.
  */
 final class WebhookController implements Controller, ApplyListeners {
     static final long RECENT_MILLIS = 60_000;
     static final int ATTEMPTS_MAX = 8;
-    /** An event that is this old is given up, whatever its receiver has asked for. */
+    /** A leader gives up a call that it has had for this long, whatever its receiver has asked for. */
     static final long AGE_MILLIS_MAX = 3_600_000;
 
+    static final int NOTED_MAX = 10_000;
+
     private static final Logger LOG = LoggerFactory.getLogger(WebhookController.class);
-    private static final int NOTED_MAX = 10_000;
     private static final int IN_FLIGHT_PER_ORIGIN_MAX = 8;
     private static final long SCAN_MILLIS = 100;
     private static final long FIRST_BACKOFF_MILLIS = 1_000;
@@ -44,24 +49,36 @@ final class WebhookController implements Controller, ApplyListeners {
     }
 
     private static final class Progress {
-        final Delivery delivery;
+        final WebhookDelivery delivery;
         final URI url;
         final String origin;
+        final long notedMillis;
         int attempts;
         long dueMillis;
         boolean sending;
         boolean done;
 
-        Progress(Delivery delivery, URI url) {
+        Progress(WebhookDelivery delivery, URI url, long notedMillis) {
+            this.notedMillis = notedMillis;
             this.delivery = delivery;
             this.url = url;
             this.origin = WebhookConfig.origin(url);
+        }
+
+        boolean isStored() {
+            return delivery.getRevision() != 0;
+        }
+
+        /** Equal for calls that must be made in order. */
+        String sequence() {
+            return delivery.getJobUid() + " " + delivery.getUrl();
         }
     }
 
     private final String cluster;
     private final WebhookConfig config;
     private final LongSupplier wallMillis;
+    private final Outbox outbox;
     private final Sender sender;
     private final Consumer<String> results;
     private final Map<String, Progress> noted = new LinkedHashMap<>();
@@ -72,12 +89,15 @@ final class WebhookController implements Controller, ApplyListeners {
     private final RandomGenerator random;
     private boolean leading;
     private long scannedMillis;
+    /** As of the last change that was applied. */
+    private volatile int featureLevel;
 
     /** @param results gets "delivered", "failed" or "dropped" once for each call */
     WebhookController(
             String cluster,
             WebhookConfig config,
             LongSupplier wallMillis,
+            Outbox outbox,
             Sender sender,
             Consumer<String> results,
             RandomGenerator random) {
@@ -85,6 +105,7 @@ final class WebhookController implements Controller, ApplyListeners {
         this.cluster = cluster;
         this.config = config;
         this.wallMillis = wallMillis;
+        this.outbox = outbox;
         this.sender = sender;
         this.results = results;
     }
@@ -93,42 +114,53 @@ final class WebhookController implements Controller, ApplyListeners {
     public void applied(List<AppliedEntry> entries) {
         for (AppliedEntry entry : entries) {
             for (Change change : entry.changes()) {
-                if (change instanceof Change.JobPut put && put.job().getSpec().getNotifyCount() > 0) {
+                if (change instanceof Change.MetaPut put) {
+                    featureLevel = put.meta().getFeatureLevel();
+                } else if (change instanceof Change.JobPut put && needsNote(put.job())) {
                     note(put.job());
-                } else if (change instanceof Change.JobFinished end
-                        && end.job().getSpec().getNotifyCount() > 0) {
+                } else if (change instanceof Change.JobFinished end && needsNote(end.job())) {
                     note(end.job());
                 }
             }
         }
     }
 
+    private boolean needsNote(Job job) {
+        return featureLevel < FeatureLevels.STORED_DELIVERIES && job.getSpec().getNotifyCount() > 0;
+    }
+
     synchronized void note(Job job) {
         if (noted.size() >= NOTED_MAX) {
             expire();
         }
-        for (Delivery delivery : Delivery.of(cluster, job)) {
-            if (isRecent(delivery) && !noted.containsKey(delivery.key())) {
-                config.allowed(delivery.url())
-                        .filter(url -> noted.size() < NOTED_MAX)
-                        .ifPresentOrElse(
-                                url -> noted.put(delivery.key(), new Progress(delivery, url)),
-                                () -> results.accept("dropped"));
+        for (WebhookDelivery delivery : WebhookDeliveries.of(job).values()) {
+            if (isRecent(delivery) && !noted.containsKey(delivery.getName())) {
+                add(delivery);
             }
         }
     }
 
-    private boolean isRecent(Delivery delivery) {
-        return wallMillis.getAsLong() - delivery.timeMillis() < RECENT_MILLIS;
+    /** Returns false if the delivery is dropped. */
+    private boolean add(WebhookDelivery delivery) {
+        Optional<URI> url = config.allowed(delivery.getUrl()).filter(any -> noted.size() < NOTED_MAX);
+        url.ifPresentOrElse(
+                allowed -> noted.put(delivery.getName(), new Progress(delivery, allowed, wallMillis.getAsLong())),
+                () -> results.accept("dropped"));
+        return url.isPresent();
+    }
+
+    private boolean isRecent(WebhookDelivery delivery) {
+        return wallMillis.getAsLong() - delivery.getTimeMillis() < RECENT_MILLIS;
     }
 
     private void expire() {
-        noted.values().removeIf(call -> (call.done || !leading) && !isRecent(call.delivery));
+        noted.values().removeIf(call -> (call.done || !leading) && (call.isStored() || !isRecent(call.delivery)));
     }
 
     @Override
     public void restored(StateView view) {
         // What was noted has happened all the same.
+        featureLevel = view.state().meta().getFeatureLevel();
     }
 
     @Override
@@ -140,6 +172,7 @@ final class WebhookController implements Controller, ApplyListeners {
     @Override
     public synchronized void end() {
         leading = false;
+        outbox.endTerm();
     }
 
     @Override
@@ -150,15 +183,21 @@ final class WebhookController implements Controller, ApplyListeners {
         }
         scannedMillis = now;
         expire();
+        for (WebhookDelivery delivery : outbox.takeNew()) {
+            if (!add(delivery)) {
+                outbox.finish(delivery.getName());
+            }
+        }
+        outbox.deleteFinished(now);
         Set<String> sequences = new HashSet<>();
         Set<URI> busy = new HashSet<>();
         List<Progress> open = noted.values().stream().filter(call -> !call.done).toList();
         open.stream().filter(call -> call.sending).forEach(call -> busy.add(call.url));
         pausedUntil.keySet().retainAll(open.stream().map(call -> call.url).collect(Collectors.toSet()));
         for (Progress call : open) {
-            if (!call.sending && now - call.delivery.timeMillis() >= AGE_MILLIS_MAX) {
+            if (!call.sending && now - call.notedMillis >= AGE_MILLIS_MAX) {
                 fail(call, "not delivered within an hour");
-            } else if (sequences.add(call.delivery.sequence()) && isDue(call, now, busy)) {
+            } else if (sequences.add(call.sequence()) && isDue(call, now, busy)) {
                 busy.add(call.url);
                 send(call);
             }
@@ -176,7 +215,7 @@ final class WebhookController implements Controller, ApplyListeners {
     private void send(Progress call) {
         call.sending = true;
         inFlight.merge(call.origin, 1, Integer::sum);
-        sender.post(call.url, call.delivery.body())
+        sender.post(call.url, Payload.of(cluster, call.delivery))
                 .whenComplete((answer, failure) -> answered(
                         call,
                         answer == null ? Answer.NONE : answer,
@@ -194,16 +233,20 @@ final class WebhookController implements Controller, ApplyListeners {
             pausedUntil.merge(call.url, call.dueMillis, Math::max);
         }
         if (answer.isDelivered()) {
-            call.done = true;
-            results.accept("delivered");
+            finish(call, "delivered");
         } else if (!answer.isRetryable() || call.attempts == ATTEMPTS_MAX) {
             fail(call, description);
         }
     }
 
-    private void fail(Progress call, String description) {
+    private void finish(Progress call, String result) {
         call.done = true;
-        results.accept("failed");
-        LOG.warn("Webhook failed: job={} origin={} {}", call.delivery.jobUid(), call.origin, description);
+        outbox.finish(call.delivery.getName());
+        results.accept(result);
+    }
+
+    private void fail(Progress call, String description) {
+        finish(call, "failed");
+        LOG.warn("Webhook failed: job={} origin={} {}", call.delivery.getJobUid(), call.origin, description);
     }
 }

@@ -6,12 +6,17 @@ import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Notification;
 import io.surestate.api.v1.NotifyOn;
+import io.surestate.log.v1.DeleteResources;
+import io.surestate.log.v1.Envelope;
 import io.surestate.server.api.Problems;
 import io.surestate.server.controller.Controller;
+import io.surestate.server.controller.ControllerContext;
+import io.surestate.server.controller.Proposals;
 import io.surestate.server.metrics.Metric;
 import io.surestate.server.replication.apply.ApplyListeners;
 import io.surestate.server.subsystem.ServerContext;
 import io.surestate.server.subsystem.Subsystem;
+import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -24,11 +29,12 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** The webhooks of jobs. Without allowed URLs it only refuses jobs that name one. */
+/** The webhooks of jobs. Without allowed URLs it refuses jobs that name one, and drops the calls of earlier jobs. */
 public final class WebhookSubsystem implements Subsystem {
     private static final Duration TIME_LIMIT = Duration.ofSeconds(10);
 
@@ -43,20 +49,31 @@ public final class WebhookSubsystem implements Subsystem {
 
     public WebhookSubsystem(ServerContext server, WebhookConfig config, Consumer<ApplyListeners> listen) {
         this.config = config;
-        if (config.allow().isEmpty()) {
-            controllers = List.of();
-            return;
-        }
+        ControllerContext context = server.controllers();
         Executor starter = server.threads().timers("surestate-webhooks", 1);
         WebhookController controller = new WebhookController(
                 server.clusterId(),
                 config,
-                server.controllers().clock()::wallMillis,
+                context.clock()::wallMillis,
+                new Outbox(
+                        () -> ResourceKinds.DELIVERY.in(context.views().newest().state()),
+                        names -> delete(context.proposals(), names)),
                 (url, body) -> CompletableFuture.completedFuture(url).thenComposeAsync(to -> post(to, body), starter),
                 result -> server.meters().counter(Metric.WEBHOOK_CALLS, result).run(),
                 new SplittableRandom());
         listen.accept(controller);
         controllers = List.of(controller);
+    }
+
+    private static Future<?> delete(Proposals proposals, List<String> names) {
+        DeleteResources.Builder command = DeleteResources.newBuilder().setIgnoreMissing(true);
+        names.forEach(name -> command.addResourcesBuilder()
+                .setKind(ResourceKinds.DELIVERY.name())
+                .setName(name));
+        CompletableFuture<Void> answered = new CompletableFuture<>();
+        proposals.propose(
+                Envelope.newBuilder().setDeleteResources(command), (outcome, failure) -> answered.complete(null));
+        return answered;
     }
 
     private CompletableFuture<Answer> post(URI url, String body) {

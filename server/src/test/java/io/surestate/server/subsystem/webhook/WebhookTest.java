@@ -5,11 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.NotifyOn;
-import java.net.URL;
+import io.surestate.api.v1.WebhookDelivery;
+import io.surestate.statemachine.job.WebhookDeliveries;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -23,6 +28,9 @@ class WebhookTest {
     private final WebhookConfig config = new WebhookConfig(List.of("https://hooks.example.org/team"));
     private final List<String> bodies = new ArrayList<>();
     private final List<String> results = new ArrayList<>();
+    private final SortedMap<String, WebhookDelivery> stored = new TreeMap<>();
+    private final List<List<String>> deletions = new ArrayList<>();
+    private boolean commits = true;
     private long now = 1_000_000;
     private int status = 200;
     private Supplier<Answer> receiver = () -> new Answer(status, "");
@@ -30,6 +38,7 @@ class WebhookTest {
             "lab",
             config,
             () -> now,
+            new Outbox(() -> stored, this::delete),
             (url, body) -> {
                 bodies.add(body);
                 return CompletableFuture.completedFuture(receiver.get());
@@ -45,6 +54,20 @@ class WebhookTest {
                 .setStartedMillis(now)
                 .setFinishedMillis(phase == JobPhase.JOB_PHASE_RUNNING ? 0 : now);
         return job.build();
+    }
+
+    private Future<?> delete(List<String> names) {
+        deletions.add(names);
+        if (commits) {
+            stored.keySet().removeAll(Set.copyOf(names));
+        }
+        return CompletableFuture.completedFuture(null);
+    }
+
+    private void store(Job job) {
+        WebhookDeliveries.of(job)
+                .forEach((name, call) ->
+                        stored.put(name, call.toBuilder().setRevision(1).build()));
     }
 
     private void pass(int seconds) {
@@ -151,6 +174,70 @@ class WebhookTest {
         controller.note(job("1-0", JobPhase.JOB_PHASE_FAILED, NotifyOn.NOTIFY_ON_END));
         pass((int) (WebhookController.AGE_MILLIS_MAX / 1_000));
         assertThat(results).containsExactly("failed");
+    }
+
+    @Test
+    void aNewLeaderDeliversStoredEventsOfAnyAgeInOrderAndDeletesThem() {
+        store(job("1-0", JobPhase.JOB_PHASE_FAILED, NotifyOn.NOTIFY_ON_START, NotifyOn.NOTIFY_ON_END));
+        now += 2 * WebhookController.AGE_MILLIS_MAX;
+        status = 503;
+        controller.begin(2);
+        pass(10);
+        assertThat(bodies).hasSizeGreaterThan(1).allMatch(body -> body.contains("lab/1-0/STARTED"));
+        assertThat(deletions).isEmpty();
+        status = 200;
+        pass(60);
+        assertThat(bodies).last().asString().contains("lab/1-0/FAILED");
+        assertThat(results).containsExactly("delivered", "delivered");
+        assertThat(stored).isEmpty();
+    }
+
+    @Test
+    void aLeaderThatReturnsRepeatsOnlyWhatNoOtherHasDelivered() {
+        store(job("1-0", JobPhase.JOB_PHASE_FAILED, NotifyOn.NOTIFY_ON_END));
+        store(job("2-0", JobPhase.JOB_PHASE_FAILED, NotifyOn.NOTIFY_ON_END));
+        status = 503;
+        controller.begin(1);
+        pass(1);
+        controller.end();
+        stored.remove("1-0-0-end");
+        bodies.clear();
+        status = 200;
+        controller.begin(3);
+        pass(10);
+        assertThat(bodies).singleElement().asString().contains("lab/2-0/FAILED");
+    }
+
+    @Test
+    void deletesManyDeliveriesWithOneCommandAndRepeatsItWithoutCallingAgain() {
+        IntStream.range(0, 50)
+                .forEach(job -> store(job(job + "-0", JobPhase.JOB_PHASE_FAILED, NotifyOn.NOTIFY_ON_END)));
+        commits = false;
+        controller.begin(1);
+        for (int step = 0; step < 10; step++) {
+            now += Outbox.DELETE_INTERVAL_MILLIS / 10;
+            controller.poll();
+        }
+        assertThat(deletions).hasSize(1);
+        commits = true;
+        pass(5);
+        assertThat(deletions).hasSize(2);
+        assertThat(stored).isEmpty();
+        assertThat(bodies).hasSize(50);
+    }
+
+    @Test
+    void dropsStoredDeliveriesBeyondTheLimitAndToUrlsThatAreNoLongerAllowed() {
+        Job.Builder elsewhere = job("0", JobPhase.JOB_PHASE_FAILED, NotifyOn.NOTIFY_ON_END).toBuilder();
+        elsewhere.getSpecBuilder().getNotifyBuilder(0).setUrl("https://hooks.example.org/other");
+        store(elsewhere.build());
+        IntStream.rangeClosed(0, WebhookController.NOTED_MAX)
+                .forEach(job -> store(job(job + "-1", JobPhase.JOB_PHASE_FAILED, NotifyOn.NOTIFY_ON_END)));
+        receiver = () -> new Answer(429, "600");
+        controller.begin(1);
+        pass(2);
+        assertThat(results).containsExactly("dropped", "dropped");
+        assertThat(stored).hasSize(WebhookController.NOTED_MAX).doesNotContainKey("0-0-end");
     }
 
     @Test
