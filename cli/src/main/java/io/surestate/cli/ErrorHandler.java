@@ -63,7 +63,11 @@ final class ErrorHandler implements IExecutionExceptionHandler, IParameterExcept
                     + " is a safe retry and also returns the outcome.");
             return ExitCode.OUTCOME_UNKNOWN;
         }
-        advice(refused.code());
+        // A server that calls an outage final has named another cause than the servers.
+        if (refused.code() != ErrorCode.ERROR_CODE_UNAVAILABLE
+                || refused.detail().getRetryable()) {
+            advice(refused.code());
+        }
         return switch (refused.category()) {
             case ERROR_CATEGORY_UNAVAILABLE -> ExitCode.UNAVAILABLE;
             case ERROR_CATEGORY_EXHAUSTED ->

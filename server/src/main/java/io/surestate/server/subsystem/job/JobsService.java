@@ -13,7 +13,6 @@ import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.CancelJobRequest;
 import io.surestate.api.v1.CancelJobResponse;
-import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ExecRequest;
 import io.surestate.api.v1.ExecResponse;
 import io.surestate.api.v1.FetchFilesRequest;
@@ -421,9 +420,8 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                         caller);
                 return;
             }
-            Task task =
-                    placed(JobLookup.task(view, found, request.getGroup(), request.getIndex(), request.getAttempt()));
-            outputs.read(task.getNode(), outputRequest(request, task), caller);
+            Task task = JobLookup.task(view, found, request.getGroup(), request.getIndex(), request.getAttempt());
+            outputs.read(OutputNodes.require(view.state(), task), outputRequest(request, task), caller);
         });
     }
 
@@ -441,10 +439,9 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                         caller);
                 return;
             }
-            Task task =
-                    placed(JobLookup.task(view, found, request.getGroup(), request.getIndex(), request.getAttempt()));
+            Task task = JobLookup.task(view, found, request.getGroup(), request.getIndex(), request.getAttempt());
             outputs.fetch(
-                    task.getNode(),
+                    OutputNodes.require(view.state(), task),
                     OutputRequest.newBuilder()
                             .setAllocationId(task.getAllocationId())
                             .setArchivePath(path)
@@ -476,16 +473,6 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
         } catch (RuntimeException refused) {
             caller.onError(Replies.toGrpc(refused, Refused.outcomeUnknown("output: not read in time")));
         }
-    }
-
-    private static Task placed(Task task) {
-        if (task.getNode().isEmpty()) {
-            throw Refused.of(
-                    ErrorCode.ERROR_CODE_ILLEGAL_STATE,
-                    "task: " + task.getGroup() + "/" + task.getIndex()
-                            + " was never placed (expected: a task that started)");
-        }
-        return task;
     }
 
     @Override
