@@ -133,6 +133,42 @@ class ConsoleOperationsTest {
     }
 
     @Test
+    void anExceededBudgetLeadsToItsNodesAndJobs() throws IOException {
+        String used = api.get("/v1/jobs/whisper?tenant=speech")
+                .json(200)
+                .at("/tasks/0/node")
+                .asText();
+        api.post("/v1/resources:apply", """
+                {'resources': [{'budget': {'name': 'rack', 'limit': '100W', 'nodeSelector': ['name=fake-00014']}},
+                               {'budget': {'name': 'row', 'limit': '120kW', 'nodeSelector': ['name=%s']}}]}""".formatted(used)).json(200);
+        api.post("/v1/jobs", """
+                {'name': 'starved', 'command': ['train'], 'nodeSelector': ['name=fake-00014'], 'timeLimit': '1m',
+                 'resources': {'cpu': 1, 'memory': '1Gi', 'gpu': 1}}""").json(201);
+        try {
+            browser.awaitText("#alerts", "Power budget exceeded rack");
+            browser.follow("rack");
+            browser.awaitText(
+                    "main", "Budget rack", "Exceeded by", "starved default budget rack: ", "fake-00014 Ready");
+            assertThat(browser.text("main")).doesNotContain("fake-00013", "large", "whisper");
+            browser.screenshot("budget");
+            browser.follow("Jobs");
+            browser.awaitText("tbody", "budget rack: ");
+            browser.follow("Pools");
+            browser.follow("row");
+            browser.awaitText("main", "whisper speech 1 1", used, "No queued job waits for it");
+            assertThat(browser.text("main")).doesNotContain("resnet");
+            api.get("/v1/nodes?budget=absent").json(404);
+        } finally {
+            browser.open(api.url + "/ui");
+            api.post("/v1/jobs/starved:cancel", "{}").json(200);
+            api.post(
+                            "/v1/resources:delete",
+                            "{'resources': [{'kind': 'budget', 'name': 'rack'}, {'kind': 'budget', 'name': 'row'}]}")
+                    .json(200);
+        }
+    }
+
+    @Test
     void showsWhatAJobUsesBesideItsRequest() throws IOException {
         browser.follow("Jobs");
         browser.follow("whisper");

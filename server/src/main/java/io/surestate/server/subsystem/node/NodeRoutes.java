@@ -22,7 +22,7 @@ final class NodeRoutes {
     static List<Route<?, ?>> all() {
         return List.of(
                 new Route<>("GET /v1/nodes", NodesGrpc.getListNodesMethod(), "List nodes")
-                        .bind("filter.states", "filter.name_prefix")
+                        .bind("filter.states", "filter.name_prefix", "filter.budget")
                         .returns(NodesPage.getDescriptor(), Representations::nodes),
                 new Route<>("GET /v1/nodes/{node}", NodesGrpc.getGetNodeMethod(), "Get a node")
                         .bind("node=name")

@@ -19,6 +19,7 @@ import io.surestate.api.v1.ListRefusedAgentsRequest;
 import io.surestate.api.v1.ListRefusedAgentsResponse;
 import io.surestate.api.v1.ListTelemetryRequest;
 import io.surestate.api.v1.ListTelemetryResponse;
+import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeFilter;
 import io.surestate.api.v1.NodeTelemetry;
 import io.surestate.api.v1.NodeUsage;
@@ -53,11 +54,14 @@ import io.surestate.server.subsystem.node.session.RefusedAgents;
 import io.surestate.server.subsystem.node.telemetry.TelemetryCache;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.DomainAmount;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** The Nodes gRPC service: nodes, their free resources and telemetry, and operator commands. */
 public final class NodesService extends NodesGrpc.NodesImplBase {
@@ -271,9 +275,10 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
         ListNodesResponse.Builder reply =
                 ListNodesResponse.newBuilder().setRevision(start.view().revision());
         PageFill fill = new PageFill(start);
+        Predicate<Node> inBudget = membersOf(start.view().state(), filter.getBudget());
         String last = "";
         for (NodeEntry entry : start.view().state().nodesAfter(start.afterKey())) {
-            if (!passes(filter, entry)) {
+            if (!passes(filter, entry) || !inBudget.test(entry.node())) {
                 continue;
             }
             if (fill.full()) {
@@ -327,6 +332,19 @@ public final class NodesService extends NodesGrpc.NodesImplBase {
                     PageInfo.newBuilder().setNextPageToken(nodes.get(size - 1).getNode()));
         }
         return reply.build();
+    }
+
+    /** Without a budget's name, all nodes pass. */
+    private static Predicate<Node> membersOf(ClusterState state, String budget) {
+        if (budget.isEmpty()) {
+            return node -> true;
+        }
+        DomainAmount amount = state.domains()
+                .get(DomainAmount.budgetLabel(budget))
+                .orElseThrow(() -> Refused.of(
+                        ErrorCode.ERROR_CODE_NOT_FOUND,
+                        Names.message("budget", budget, "one that ssctl get budgets shows")));
+        return amount::hasMember;
     }
 
     private static boolean passes(NodeFilter filter, NodeEntry entry) {

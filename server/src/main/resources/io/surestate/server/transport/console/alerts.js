@@ -30,7 +30,8 @@ function ofNodes(nodes) {
 
 function ofResource({ budget, pool }) {
   const { name, status = {} } = budget ?? pool ?? {};
-  const alert = (severity, condition, detail) => ({ severity, condition, detail, subject: name, view: 'pools' });
+  const target = budget ? { view: 'budget', params: { budget: name } } : { view: 'pools' };
+  const alert = (severity, condition, detail) => ({ severity, condition, detail, subject: name, ...target });
   return [
     status.excess && alert('CRITICAL', 'Power budget exceeded', `by ${watts(quantity(status.excess))}`),
     status.cooling && alert(...COOLING[status.cooling], status.reason),

@@ -31,8 +31,11 @@ export function duration(millis) {
   return parts.slice(first, first + (detail ? 2 : 1)).flat().join('');
 }
 
-/** The first clause of a reason. */
-export const headline = (reason = '') => reason.replace(/^group main: /, '').split(/; |\. /)[0];
+/** The first clause of a reason. If that only counts the tasks that fit, the cause goes before it. */
+export function headline(reason = '') {
+  const [first, cause] = reason.replace(/^group main: /, '').split(/; |\. /);
+  return cause && / tasks fit/.test(first) ? `${cause}; ${first}` : first;
+}
 
 /** Local time, as 2026-11-30 08:00:00. */
 export const localTime = (instant) => new Date(instant).toLocaleString('sv-SE');

@@ -1,5 +1,6 @@
 // Signs in, starts the watch, and shows the view that the address names.
 import { get } from './api.js';
+import { budgetView } from './budget-view.js';
 import { badge, errorBox, h, update } from './dom.js';
 import { fabricView } from './fabric-view.js';
 import { historyView } from './history-view.js';
@@ -45,6 +46,7 @@ const VIEWS = new Map([
   ['queue', { render: queueView, tab: '#queue' }],
   ['tenants', { render: tenantsView, tab: '#tenants' }],
   ['pools', { render: poolsView, tab: '#pools' }],
+  ['budget', { render: budgetView, tab: '#pools' }],
   ['usage', { render: usageView, tab: '#usage' }],
   ['servers', { render: serversView, tab: '#servers' }],
 ]);

@@ -1,5 +1,5 @@
 import { get } from './api.js';
-import { badge, clipped, errorBox, meter, section, toolbar } from './dom.js';
+import { badge, clipped, errorBox, link, meter, section, toolbar } from './dom.js';
 import { bytes, count, percent, sentence, watts } from './format.js';
 import { millis, quantity } from './quantity.js';
 import { keyed, numeric, Table } from './table.js';
@@ -36,7 +36,7 @@ export function poolsView({ signal }) {
       'Last error': ({ status }) => clipped(status.lastError),
     }, 'There are no node pools. Create one with “ssctl apply”.'),
     budget: new Table({
-      'Budget': (budget) => budget.name,
+      'Budget': ({ name }) => link(name, 'budget', { budget: name }),
       'Covers': members,
       'Nodes': nodesIn('nodes'),
       'Charged': usedOf(({ status, limit, emergencyLimit }) =>
