@@ -304,9 +304,11 @@ final class SchedulingPass implements Capacity, Reservation {
                 .collect(Collectors.joining());
         quarantined = quarantined.or(() -> Optional.of(QuarantineReason.of(tracker.state())));
         unready = unready.or(() -> Optional.of(DeviceConditionReason.of(tracker.state())));
+        String misfit = parts.scheduler().reason(gang, scope);
         return filtered
                 + Stream.of(
-                                parts.scheduler().reason(gang, scope),
+                                misfit,
+                                ExceededBudgetReason.of(tracker.state(), entry.job(), misfit),
                                 withheld.orElseThrow(),
                                 QuarantineReason.concerns(entry.job()) ? quarantined.orElseThrow() : "",
                                 unready.orElseThrow().describe(entry.job()))

@@ -149,10 +149,11 @@ class ConsoleOperationsTest {
             browser.follow("rack");
             browser.awaitText(
                     "main", "Budget rack", "Exceeded by", "starved default budget rack: ", "fake-00014 Ready");
-            assertThat(browser.text("main")).doesNotContain("fake-00013", "large", "whisper");
+            assertThat(browser.text("main")).doesNotContain("fake-00013", "whisper");
+            browser.awaitText("main", "large speech budget rack: exceeded");
             browser.screenshot("budget");
             browser.follow("Jobs");
-            browser.awaitText("tbody", "budget rack: ");
+            browser.awaitText("tbody", "budget rack: 700 W", "budget rack: exceeded; ", "of 9 tasks fit");
             browser.follow("Pools");
             browser.follow("row");
             browser.awaitText("main", "whisper speech 1 1", used, "No queued job waits for it");

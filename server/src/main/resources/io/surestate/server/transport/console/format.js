@@ -33,7 +33,8 @@ export function duration(millis) {
 
 /** The first clause of a reason. If that only counts the tasks that fit, the cause goes before it. */
 export function headline(reason = '') {
-  const [first, cause] = reason.replace(/^group main: /, '').split(/; |\. /);
+  const [first, ...rest] = reason.replace(/^group main: /, '').split(/; |\. /);
+  const cause = rest.find((clause) => clause.startsWith('budget ')) ?? rest[0];
   return cause && / tasks fit/.test(first) ? `${cause}; ${first}` : first;
 }
 

@@ -164,6 +164,26 @@ class PowerBudgetTest {
     }
 
     @Test
+    void aJobThatLacksDevicesAlsoNamesTheExceededBudgetOfItsNodes() {
+        node("b1", "b");
+        limit(2_000);
+        cluster.submit("all", gpus(6, 0));
+        cluster.submit("anywhere", gpus(1, 0));
+        cluster.submit(
+                "elsewhere", gpus(1, 0).andThen(spec -> spec.getGroupsBuilder(0).addNodeSelector("name=b1")));
+        assertThat(reason("anywhere")).contains("0 of 1 tasks fit").doesNotContain("budget");
+
+        limit(500);
+        cluster.server.settle();
+        assertThat(reason("anywhere")).contains("0 of 1 tasks fit", "budget a: exceeded");
+        assertThat(reason("elsewhere")).contains("0 of 1 tasks fit").doesNotContain("budget");
+
+        limit(2_000);
+        cluster.server.settle();
+        assertThat(reason("anywhere")).doesNotContain("budget");
+    }
+
+    @Test
     void aGangTakesOnlyWhatEachBudgetOfItsNodesHas() {
         node("b1", "b");
         node("b2", "b");
