@@ -71,7 +71,7 @@ public final class ManifestReader {
     /** Reads each of the documents, which {@code ---} separates, as one message of this kind or a list of them. Empty documents are skipped. */
     public List<Message> readDocuments(String source, String text, Message kind) {
         List<Message> all = new ArrayList<>();
-        try (Tokens tokens = new Tokens(source, text)) {
+        try (Tokens tokens = new Tokens(source, withoutByteOrderMarks(text))) {
             while (tokens.advance()) {
                 if (tokens.token() == JsonToken.START_ARRAY) {
                     all.addAll(readElements(tokens, kind));
@@ -81,6 +81,11 @@ public final class ManifestReader {
             }
         }
         return List.copyOf(all);
+    }
+
+    /** In YAML a byte order mark at the start of a line begins a document. That is where {@code cat} leaves those of files. */
+    private static String withoutByteOrderMarks(String text) {
+        return text.replaceAll("(?m)^\uFEFF(?=---)", "").replaceAll("(?m)^\uFEFF", "---\n");
     }
 
     private List<Message> readElements(Tokens tokens, Message kind) {

@@ -8,6 +8,7 @@ import io.surestate.api.v1.EnvVar;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobType;
 import io.surestate.api.v1.TaskGroup;
+import io.surestate.api.v1.Tenant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,15 @@ class ManifestReaderTest {
 
     private static Job read(String text) {
         return new ManifestReader().readJob("job.yaml", text);
+    }
+
+    @Test
+    void readsConcatenatedFilesThatEachHaveAByteOrderMark() {
+        String text = "name: a\n\uFEFFname: b\n---\n\uFEFFname: c\n\uFEFF---\nname: d\n";
+
+        assertThat(new ManifestReader().readDocuments("-", text, Tenant.getDefaultInstance()))
+                .extracting(tenant -> ((Tenant) tenant).getName())
+                .containsExactly("a", "b", "c", "d");
     }
 
     private static Job readGroup(String line) {
