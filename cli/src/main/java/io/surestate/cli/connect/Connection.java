@@ -13,9 +13,11 @@ import io.surestate.manifest.config.ConfigException;
 import io.surestate.manifest.oidc.HttpsProxy;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
@@ -216,6 +218,21 @@ public final class Connection {
                         .println("ssctl: waiting up to " + Quantity.formatDuration(limit.toMillis())
                                 + " for an answer from "
                                 + servers.stream().map(Endpoint::toString).collect(Collectors.joining(", "))));
+    }
+
+    /** The options with which another {@code ssctl} process reaches the same servers as the same principal. */
+    public List<String> arguments() {
+        List<String> words = new ArrayList<>(plaintext ? List.of("--plaintext") : List.of());
+        Stream.of(
+                        "--server=" + server,
+                        "--region=" + region,
+                        "--ca=" + ca,
+                        "--cert=" + cert,
+                        "--key=" + key,
+                        "--token-file=" + tokenFile)
+                .filter(option -> option.indexOf('=') < option.length() - 1)
+                .forEach(words::add);
+        return words;
     }
 
     private Duration timeout() {

@@ -8,6 +8,7 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.TaskState;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.CliException;
+import io.surestate.cli.connect.Connection;
 import io.surestate.cli.connect.Session;
 import io.surestate.cli.job.exec.RemoteCommand;
 import io.surestate.cli.job.follow.PendingReason;
@@ -41,7 +42,12 @@ final class InteractiveJob {
         this.job = job;
     }
 
-    void awaitStart() {
+    /** The job is cancelled if this process dies before then. */
+    void awaitStart(Connection connection) {
+        AllocationWatchdog.guard(context, connection, job, this::pollUntilStarted);
+    }
+
+    private void pollUntilStarted() {
         ClusterQueries cluster = new ClusterQueries(session, context.environment());
         PendingReason reason = new PendingReason(context);
         GetJobResponse reply;

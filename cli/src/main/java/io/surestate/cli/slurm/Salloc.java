@@ -51,7 +51,7 @@ final class Salloc extends SlurmCommand {
             }
             return ExitGuard.run(context, () -> submission.cancel(job, "salloc ended"), () -> {
                 InteractiveJob interactive = new InteractiveJob(context, session, job);
-                interactive.awaitStart();
+                interactive.awaitStart(connection);
                 say(options, "Granted", job);
                 if (detached) {
                     return ExitCode.DONE;

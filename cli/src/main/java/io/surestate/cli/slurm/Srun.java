@@ -167,7 +167,7 @@ final class Srun extends SlurmCommand {
 
     private int enterOnceRunning(Session session, Job job, SlurmOptions options) {
         InteractiveJob interactive = new InteractiveJob(context, session, job);
-        interactive.awaitStart();
+        interactive.awaitStart(connection);
         return interactive.run(options.operands(), true);
     }
 

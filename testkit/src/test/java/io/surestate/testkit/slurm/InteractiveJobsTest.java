@@ -38,6 +38,17 @@ class InteractiveJobsTest extends TwoNodeSlurm {
     }
 
     @Test
+    void aSallocThatIsKilledWhileItWaitsIsCancelled() throws Exception {
+        assertThat(run("""
+                salloc -J orphan --begin=now+1hour true </dev/null 2>orphan.err &
+                until grep -q 'start time' orphan.err; do kill -0 $!; sleep 0.1; done
+                kill -9 $!
+                for try in $(seq 30); do test -z "$(squeue -h -n orphan)" && break; done
+                sacct -nP --name orphan -o State
+                """)).singleElement().asString().startsWith("CANCELLED");
+    }
+
+    @Test
     void anAllocationWithoutAShellStaysUntilItIsCancelled() throws Exception {
         assertThat(run("""
                 id=$(salloc --no-shell 2>&1 | sed -n 's/.*Granted job allocation //p')
