@@ -152,9 +152,8 @@ public final class Dev implements Callable<Integer> {
     }
 
     private void checkPorts() {
-        if (regions < 1 || regions > DevRegions.MAX || (pool && regions > 1)) {
-            throw CliException.usage(Names.message(
-                    "--regions", Integer.toString(regions), "1 to " + DevRegions.MAX + ", and 1 with --pool"));
+        if (regions < 1 || regions > DevRegions.MAX) {
+            throw CliException.usage(Names.message("--regions", Integer.toString(regions), "1 to " + DevRegions.MAX));
         }
         for (int used = 0; used < PORTS_USED * regions; used++) {
             int offset = used / PORTS_USED * DevRegions.PORT_STEP + used % PORTS_USED;
@@ -241,6 +240,9 @@ public final class Dev implements Callable<Integer> {
                         READY_MAX.multipliedBy(regions),
                         () -> status(session).filter(seen -> seen.getNodesReady() > 0));
                 DevRegions.register(session, region, servers);
+                if (pool && region > 0) {
+                    applyPool(session);
+                }
             }
             context.out()
                     .println("Region " + DevRegions.name(region) + " listens on "
@@ -252,12 +254,16 @@ public final class Dev implements Callable<Integer> {
         return Integer.parseInt(fakeNodes.substring(0, fakeNodes.indexOf('x')));
     }
 
+    private void applyPool(Session session) {
+        FakePool.apply(session, fakeCount(), Integer.parseInt(fakeNodes.substring(fakeNodes.indexOf('x') + 1)));
+    }
+
     private void announceFakes(Poller until, Session session) {
         if (pool) {
-            FakePool.apply(session, fakeCount(), Integer.parseInt(fakeNodes.substring(fakeNodes.indexOf('x') + 1)));
+            applyPool(session);
             context.out()
                     .println("Pool " + FakePool.NAME + " can start " + Words.counted(fakeCount(), "simulated node")
-                            + ".");
+                            + (regions == 1 ? "." : " in each region."));
             context.out().flush();
             return;
         }
