@@ -37,11 +37,12 @@ final class JobControl {
 
     void hold(String ids, boolean held) {
         try (Session session = connection.open()) {
-            for (Job job : find(session, ids)) {
-                session.call(
-                        JobsGrpc.getUpdateJobMethod(),
-                        updateOf(session, job).setHeld(held).build());
-            }
+            JobChangeLoop.run(
+                    context,
+                    find(session, ids),
+                    job -> session.call(
+                            JobsGrpc.getUpdateJobMethod(),
+                            updateOf(session, job).setHeld(held).build()));
         }
     }
 
@@ -60,10 +61,10 @@ final class JobControl {
             return;
         }
         try (Session session = connection.open()) {
-            for (Job job : find(session, ids)) {
+            JobChangeLoop.run(context, find(session, ids), job -> {
                 request.setHeader(header(session, job.getTenant())).setJob(job.getUid());
-                session.call(JobsGrpc.getRequeueJobMethod(), request.build());
-            }
+                return session.call(JobsGrpc.getRequeueJobMethod(), request.build());
+            });
         }
     }
 
@@ -90,11 +91,11 @@ final class JobControl {
         try (Session session = connection.open()) {
             List<Job> jobs = find(session, ids);
             new ClusterQueries(session, context.environment()).requireJobChanges();
-            for (Job job : jobs) {
+            JobChangeLoop.run(context, jobs, job -> {
                 UpdateJobRequest.Builder request = updateOf(session, job);
                 changes.forEach(change -> change.accept(job, request));
-                session.call(JobsGrpc.getUpdateJobMethod(), request.build());
-            }
+                return session.call(JobsGrpc.getUpdateJobMethod(), request.build());
+            });
         }
     }
 

@@ -1,11 +1,14 @@
 package io.surestate.cli.slurm;
 
+import io.surestate.api.JobGates;
 import io.surestate.api.JobNumbers;
 import io.surestate.api.Signals;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.SignalJobRequest;
 import io.surestate.api.v1.SignalTarget;
+import io.surestate.api.v1.UpdateJobResponse;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.CliException;
 import io.surestate.cli.ExitCode;
@@ -78,12 +81,16 @@ final class Scancel extends SlurmCommand {
             ids.forEach(
                     id -> cluster.find(id).ifPresentOrElse(reply -> jobs.add(reply.getJob()), () -> unknown.add(id)));
             SlurmSubmission submission = new SlurmSubmission(context, session);
-            for (Job job : targets(jobs, options, cluster)) {
-                if (signal.isEmpty()) {
-                    submission.cancel(job, "scancel");
-                } else if (!ids.isEmpty() || isSignalledByFilter(job)) {
-                    signal(session, job, signal.get(), options);
-                }
+            List<Job> targets = targets(jobs, options, cluster);
+            if (signal.isEmpty()) {
+                targets.forEach(job -> submission.cancel(job, "scancel"));
+            } else {
+                JobChangeLoop.run(
+                        context,
+                        targets.stream()
+                                .filter(job -> !ids.isEmpty() || isSignalledByFilter(job))
+                                .toList(),
+                        job -> signal(session, job, signal.get(), options));
             }
             if (!unknown.isEmpty() && !options.has("quiet")) {
                 throw JobSelection.invalidId(String.join(",", unknown));
@@ -94,10 +101,11 @@ final class Scancel extends SlurmCommand {
 
     /** The elements of an array are listed beside it, and must not get the signal twice. */
     private static boolean isSignalledByFilter(Job job) {
-        return !JobSelection.isArray(job) && job.getStatus().getRunStartedMillis() != 0;
+        boolean runsInPeer = JobGates.isRemote(job) && job.getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING;
+        return !JobSelection.isArray(job) && (job.getStatus().getRunStartedMillis() != 0 || runsInPeer);
     }
 
-    private static void signal(Session session, Job job, String signal, SlurmOptions options) {
+    private static UpdateJobResponse signal(Session session, Job job, String signal, SlurmOptions options) {
         SignalJobRequest.Builder request = SignalJobRequest.newBuilder()
                 .setHeader(JobControl.header(session, job.getTenant()))
                 .setJob(job.getUid())
@@ -105,7 +113,7 @@ final class Scancel extends SlurmCommand {
         if (options.has("full") || options.has("batch")) {
             request.setTarget(options.has("full") ? SignalTarget.SIGNAL_TARGET_ALL : SignalTarget.SIGNAL_TARGET_SCRIPT);
         }
-        session.call(JobsGrpc.getSignalJobMethod(), request.build());
+        return session.call(JobsGrpc.getSignalJobMethod(), request.build());
     }
 
     /** Newest first, so that no job starts because its dependency was cancelled. */

@@ -21,7 +21,8 @@ public final class Authorizer {
     public static final String NODE_PREFIX = "node:";
 
     /** What a peer region may call about the jobs that it has sent. */
-    private static final Set<String> REGION_READS = Set.of("GetJob", "ReadOutput", "FetchFiles");
+    private static final Set<String> REGION_CALLS =
+            Set.of("GetJob", "ExplainJob", "ReadOutput", "FetchFiles", "UpdateJob", "RequeueJob", "SignalJob");
 
     private Authorizer() {}
 
@@ -40,7 +41,7 @@ public final class Authorizer {
             throw denied(action + ": called with a job token (expected: only Exec, GetJob and RequeueJob in its job)");
         }
         if (caller.getMethod() == AuthMethod.AUTH_METHOD_REGION) {
-            if (permission != Permission.REGION && !REGION_READS.contains(action)) {
+            if (permission != Permission.REGION && !REGION_CALLS.contains(action)) {
                 throw denied(action + ": called by a peer region (expected: only calls about its own jobs)");
             }
             return;

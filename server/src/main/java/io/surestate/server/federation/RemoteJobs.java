@@ -7,12 +7,15 @@ import io.grpc.stub.StreamObserver;
 import io.surestate.api.JobGates;
 import io.surestate.api.Names;
 import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.ExplainJobRequest;
 import io.surestate.api.v1.GetJobRequest;
 import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobExplanation;
 import io.surestate.api.v1.JobRouting;
 import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.JobsGrpc;
+import io.surestate.api.v1.SchedulingGrpc;
 import io.surestate.scheduler.cluster.GateReason;
 import io.surestate.server.api.ForwardedResponses;
 import io.surestate.server.error.Refused;
@@ -40,15 +43,16 @@ public record RemoteJobs(RegionChannels regions) {
         return regions.unary(routing.getRegion(), JobsGrpc.getGetJobMethod(), request, READ_LIMIT)
                 .handle((copy, failure) -> {
                     if (copy == null) {
-                        return (live && routing.getRestored()
-                                        ? reply
-                                        : reply.setPendingReason(
-                                                (failure.getCause() instanceof Refused cause ? cause : failure)
-                                                        .getMessage()))
+                        return (live && routing.getRestored() ? reply : reply.setPendingReason(message(failure)))
                                 .build();
                     }
                     copy.getTasksList()
                             .forEach(task -> reply.addTasks(task.toBuilder().setJobUid(job.getUid())));
+                    // The copy's values count; they differ if its region has refused a change or has a default.
+                    reply.getJobBuilder()
+                            .getSpecBuilder()
+                            .setTimeLimitMillis(copy.getJob().getSpec().getTimeLimitMillis())
+                            .setPriority(copy.getJob().getSpec().getPriority());
                     JobStatus status = copy.getJob().getStatus();
                     reply.getJobBuilder()
                             .getStatusBuilder()
@@ -58,6 +62,30 @@ public record RemoteJobs(RegionChannels regions) {
                     return reply.setPendingReason(why.isEmpty() ? "" : "in region " + routing.getRegion() + ": " + why)
                             .build();
                 });
+    }
+
+    /**
+     * Explains a job that waits in a peer as that region explains its copy.
+     *
+     * @param known what this region can say by itself
+     */
+    public CompletableFuture<JobExplanation> explain(Job job, String known) {
+        JobRouting routing = job.getStatus().getRouting();
+        ExplainJobRequest request =
+                ExplainJobRequest.newBuilder().setJob(routing.getJobUid()).build();
+        return regions.unary(routing.getRegion(), SchedulingGrpc.getExplainJobMethod(), request, READ_LIMIT)
+                .handle((copy, failure) -> copy == null
+                        ? JobExplanation.newBuilder()
+                                .setReason(known + "; " + message(failure))
+                                .build()
+                        : copy.getExplanation().toBuilder()
+                                .setReason("in region " + routing.getRegion() + ": "
+                                        + copy.getExplanation().getReason())
+                                .build());
+    }
+
+    static String message(Throwable failure) {
+        return String.valueOf((failure.getCause() instanceof Refused cause ? cause : failure).getMessage());
     }
 
     /**

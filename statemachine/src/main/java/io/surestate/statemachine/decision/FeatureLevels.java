@@ -130,6 +130,12 @@ public final class FeatureLevels {
     /** The start and the end of a job store the calls of its webhooks, until the leader has made them. */
     public static final int STORED_DELIVERIES = 9;
 
+    /** Jobs in peer regions can be changed, a hold withdraws a nomination, and a new time limit respects the deadline of each element. */
+    public static final int CHANGES_REACH_ALL_ELEMENTS = 9;
+
+    /** A node pool or region cannot be deleted while waiting jobs name it. */
+    public static final int DELETION_GUARDS = 9;
+
     /** Highest level whose entries this build applies; of new clusters. */
     public static final int NEWEST = 9;
 

@@ -54,19 +54,30 @@ public final class AmendJobHandler {
                     "at most " + describe(job.getSpec().getTimeLimitMillis())
                             + "; only an admin can extend a job that has started"));
         }
-        Job.Builder changed = job.toBuilder();
-        changed.getSpecBuilder().setTimeLimitMillis(command.getTimeLimitMillis());
-        if (JobTimers.of(changed.build(), txn.state().meta()).deadline() <= txn.timeMillis()) {
+        if (missesDeadline(txn, job, command) || anElementMissesDeadline(txn, job, command)) {
             return Optional.of(Outcomes.rejected(
                     ErrorCode.ERROR_CODE_INVALID_ARGUMENT,
                     "timeLimit",
                     describe(command.getTimeLimitMillis()),
                     "one that ends before the job's deadline"));
         }
-        return LiveJobs.members(txn.state(), job).stream()
+        return LiveJobs.members(txn, job).stream()
                 .filter(one -> one.getSpec().hasTimeLimitSignal() && takesTimeLimit(txn, one, command))
                 .flatMap(one -> OldAgents.refusal(txn, one, "move its timeLimitSignal").stream())
                 .findFirst();
+    }
+
+    private static boolean missesDeadline(StateTransaction txn, Job job, AmendJob command) {
+        Job.Builder changed = job.toBuilder();
+        changed.getSpecBuilder().setTimeLimitMillis(command.getTimeLimitMillis());
+        return JobTimers.of(changed.build(), txn.state().meta()).deadline() <= txn.timeMillis();
+    }
+
+    /** An array whose elements have all become jobs has no deadline of its own. */
+    private static boolean anElementMissesDeadline(StateTransaction txn, Job job, AmendJob command) {
+        return txn.hasLevel(FeatureLevels.CHANGES_REACH_ALL_ELEMENTS)
+                && LiveJobs.members(txn, job).stream()
+                        .anyMatch(one -> takesTimeLimit(txn, one, command) && missesDeadline(txn, one, command));
     }
 
     /** Backfill let a placed job start because of its limit, so users must not be able to undo that promise. */
@@ -95,7 +106,7 @@ public final class AmendJobHandler {
     private static Outcome amendAll(StateTransaction txn, Job job, AmendJob command) {
         txn.state().elements(job).stream()
                 .map(JobEntry::job)
-                .filter(element -> !JobTimers.isEnding(element) && !JobGates.isRemote(element))
+                .filter(element -> !JobTimers.isEnding(element) && !LiveJobs.isOutOfReach(txn, element))
                 .forEach(element -> amend(txn, element, command));
         return Outcomes.job(amend(txn, job, command));
     }
@@ -123,7 +134,7 @@ public final class AmendJobHandler {
 
     private static void setTimeLimit(StateTransaction txn, JobEdit edit, Job job, long millis) {
         edit.job().getSpecBuilder().setTimeLimitMillis(millis);
-        if (!isRunning(job)) {
+        if (!isRunning(job) || JobGates.isRemote(job)) {
             return;
         }
         edit.status().setExpiresMillis(millis == 0 ? 0 : Math.max(1, placedAt(txn, job) + millis));

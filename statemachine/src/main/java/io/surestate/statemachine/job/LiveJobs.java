@@ -5,6 +5,7 @@ import io.surestate.api.JobGates;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Job;
 import io.surestate.log.v1.Outcome;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.ClusterState;
@@ -32,7 +33,7 @@ final class LiveJobs {
     /** Decides on the live job; refuses any other, and an element that has no job yet. */
     static Outcome change(StateTransaction txn, String tenant, String job, Function<Job, Outcome> decision) {
         return find(txn.state(), tenant, job)
-                .map(entry -> JobGates.isRemote(entry.job())
+                .map(entry -> isOutOfReach(txn, entry.job())
                         ? illegal(entry.job(), "a job that is not in another region")
                         : decision.apply(entry.job()))
                 .or(() -> ElementName.parse(job)
@@ -45,12 +46,17 @@ final class LiveJobs {
                 .orElseGet(() -> notFound(txn, tenant, job));
     }
 
-    /** The jobs that have tasks: the job itself, or the elements of an array that are in this region. */
-    static List<Job> members(ClusterState state, Job job) {
+    /** Whether the job is in another region, and this feature level leaves such jobs unchanged. */
+    static boolean isOutOfReach(StateTransaction txn, Job job) {
+        return JobGates.isRemote(job) && !txn.hasLevel(FeatureLevels.CHANGES_REACH_ALL_ELEMENTS);
+    }
+
+    /** The jobs that have tasks: the job itself, or the elements of an array. The leader changes the copies of those in other regions. */
+    static List<Job> members(StateTransaction txn, Job job) {
         return job.getStatus().hasArray()
-                ? state.elements(job).stream()
+                ? txn.state().elements(job).stream()
                         .map(JobEntry::job)
-                        .filter(element -> !JobGates.isRemote(element))
+                        .filter(element -> !isOutOfReach(txn, element))
                         .toList()
                 : List.of(job);
     }

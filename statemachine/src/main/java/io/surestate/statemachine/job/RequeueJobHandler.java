@@ -1,6 +1,7 @@
 package io.surestate.statemachine.job;
 
 import io.surestate.api.BatchSupervisor;
+import io.surestate.api.JobGates;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.EndCause;
 import io.surestate.api.v1.EndCode;
@@ -48,7 +49,7 @@ public final class RequeueJobHandler {
     }
 
     private static Outcome requeueAll(StateTransaction txn, Job job, boolean hold) {
-        for (Job member : LiveJobs.members(txn.state(), job)) {
+        for (Job member : LiveJobs.members(txn, job)) {
             if (refusal(member).isEmpty()) {
                 requeue(txn, hold ? UpdateJobHandler.setHeld(txn, member, true) : member);
             }
@@ -59,7 +60,7 @@ public final class RequeueJobHandler {
 
     private static void requeue(StateTransaction txn, Job job) {
         boolean running = job.getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING;
-        if (!running && !isTimingOut(job)) {
+        if (JobGates.isRemote(job) || (!running && !isTimingOut(job))) {
             return;
         }
         JobAllocations.release(txn, job.getUid(), REASON);

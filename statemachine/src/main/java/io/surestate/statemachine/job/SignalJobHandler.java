@@ -1,5 +1,6 @@
 package io.surestate.statemachine.job;
 
+import io.surestate.api.JobGates;
 import io.surestate.api.Signals;
 import io.surestate.api.Words;
 import io.surestate.api.limits.JobLimits;
@@ -27,14 +28,15 @@ public final class SignalJobHandler {
 
     private static Outcome signalAll(StateTransaction txn, Job job, SignalJob command) {
         String name = Signals.name(command.getNumber()).orElse("");
-        List<Job> running = LiveJobs.members(txn.state(), job).stream()
+        List<Job> members = LiveJobs.members(txn, job);
+        List<Job> running = members.stream()
                 .filter(member -> !runningTasks(txn, member).isEmpty())
                 .toList();
         if (name.isEmpty()) {
             return Outcomes.rejected(
                     ErrorCode.ERROR_CODE_INVALID_ARGUMENT, "signal", Integer.toString(command.getNumber()), "1 to 31");
         }
-        if (running.isEmpty()) {
+        if (running.isEmpty() && members.stream().noneMatch(JobGates::isRemote)) {
             return LiveJobs.illegal(job, "a job with running tasks");
         }
         if (name.equals("SIGSTOP")

@@ -35,10 +35,21 @@ public final class UpdateJobHandler {
         if (job.getSpec().getHeld() == held) {
             return job;
         }
-        JobEdit edit = new JobEdit(txn, job);
+        JobEdit edit = new JobEdit(txn, held ? withoutNomination(txn, job) : job);
         edit.job().setGeneration(job.getGeneration() + 1).getSpecBuilder().setHeld(held);
         edit.event(held ? JobEventKind.JOB_EVENT_KIND_HELD : JobEventKind.JOB_EVENT_KIND_RELEASED, "");
         return edit.commit();
+    }
+
+    /** A nomination would start the next attempt in spite of the hold. */
+    private static Job withoutNomination(StateTransaction txn, Job job) {
+        if (!txn.hasLevel(FeatureLevels.CHANGES_REACH_ALL_ELEMENTS)
+                || job.getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING
+                || txn.state().nominatedFor(job.getUid()).isEmpty()) {
+            return job;
+        }
+        JobAllocations.withdraw(txn, job.getUid(), "the job is held");
+        return LiveJobs.entry(txn, job).job();
     }
 
     /** The generation stays, so that the scheduler's plans remain valid. */

@@ -76,7 +76,8 @@ public final class ImportJobsHandler {
         } else if (copy.filter(job -> withdraws && JobGates.hasNeverStarted(job))
                 .isPresent()) {
             stop(txn, copy.get(), "withdrawn by region " + origin);
-            returned(txn, origin, dispatch, "withdrawn for a better offer");
+            boolean mayBeHeld = txn.hasLevel(FeatureLevels.CHANGES_REACH_ALL_ELEMENTS);
+            returned(txn, origin, dispatch, mayBeHeld ? "withdrawn" : "withdrawn for a better offer");
         } else if (record.isEmpty() && cancels) {
             JobImports.put(
                     txn,

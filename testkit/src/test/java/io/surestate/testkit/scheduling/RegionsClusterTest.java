@@ -170,7 +170,9 @@ class RegionsClusterTest {
                         .run("job logs far --tenant research")
                         .err())
                 .contains("PERMISSION_DENIED");
-        assertThat(east.as("CN=alice,OU=research,O=user").run("job hold far").err())
+        assertThat(east.as("CN=alice,OU=research,O=user")
+                        .run("job resize far --count 1")
+                        .err())
                 .contains("--region west");
         assertThat(east.as("CN=alice,OU=research,O=user").run("job top far").err())
                 .contains("--region west");

@@ -4,8 +4,10 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.RequeueJobRequest;
+import io.surestate.api.v1.UpdateJobResponse;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.ExitCode;
+import io.surestate.cli.Warnings;
 import io.surestate.cli.connect.ClusterCommand;
 import io.surestate.cli.connect.Connection;
 import io.surestate.cli.connect.Session;
@@ -48,7 +50,9 @@ public final class JobRequeue extends ClusterCommand {
                 .setJob(job)
                 .setHold(hold)
                 .build();
-        Job after = session.call(JobsGrpc.getRequeueJobMethod(), request).getJob();
+        UpdateJobResponse reply = session.call(JobsGrpc.getRequeueJobMethod(), request);
+        Warnings.print(context, reply.getWarningsList());
+        Job after = reply.getJob();
         if (Set.of(JobPhase.JOB_PHASE_PENDING, JobPhase.JOB_PHASE_NOMINATED)
                 .contains(after.getStatus().getPhase())) {
             context.out()

@@ -3,8 +3,10 @@ package io.surestate.cli.job.change;
 import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.SignalJobRequest;
 import io.surestate.api.v1.SignalTarget;
+import io.surestate.api.v1.UpdateJobResponse;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.ExitCode;
+import io.surestate.cli.Warnings;
 import io.surestate.cli.connect.ClusterCommand;
 import io.surestate.cli.connect.Connection;
 import io.surestate.cli.connect.Session;
@@ -54,10 +56,9 @@ public final class JobSignal extends ClusterCommand {
         if (all || script) {
             request.setTarget(all ? SignalTarget.SIGNAL_TARGET_ALL : SignalTarget.SIGNAL_TARGET_SCRIPT);
         }
-        context.out()
-                .println(session.call(JobsGrpc.getSignalJobMethod(), request.build())
-                                .getJob()
-                                .getName() + " signalled");
+        UpdateJobResponse reply = session.call(JobsGrpc.getSignalJobMethod(), request.build());
+        Warnings.print(context, reply.getWarningsList());
+        context.out().println(reply.getJob().getName() + " signalled");
         return ExitCode.DONE;
     }
 }

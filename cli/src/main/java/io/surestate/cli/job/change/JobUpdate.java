@@ -2,9 +2,11 @@ package io.surestate.cli.job.change;
 
 import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.UpdateJobRequest;
+import io.surestate.api.v1.UpdateJobResponse;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.CliException;
 import io.surestate.cli.ExitCode;
+import io.surestate.cli.Warnings;
 import io.surestate.cli.connect.ClusterCommand;
 import io.surestate.cli.connect.Connection;
 import io.surestate.cli.connect.Session;
@@ -60,10 +62,9 @@ public final class JobUpdate extends ClusterCommand {
         time.map(SchedulingOptions::limitMillis).ifPresent(request::setTimeLimitMillis);
         priority.ifPresent(request::setPriority);
         new ClusterQueries(session, context.environment()).requireJobChanges();
-        context.out()
-                .println(session.call(JobsGrpc.getUpdateJobMethod(), request.build())
-                                .getJob()
-                                .getName() + " updated");
+        UpdateJobResponse reply = session.call(JobsGrpc.getUpdateJobMethod(), request.build());
+        Warnings.print(context, reply.getWarningsList());
+        context.out().println(reply.getJob().getName() + " updated");
         return ExitCode.DONE;
     }
 }

@@ -86,6 +86,17 @@ final class ChangeAdmission {
                         .setTarget(request.getTarget()));
     }
 
+    /** Whether the command may name a job that is in a peer region. */
+    static boolean reachesOtherRegions(StateView view, Envelope.Builder command) {
+        boolean forwarded = switch (command.getCommandCase()) {
+            case UPDATE_JOB -> !command.getUpdateJob().hasSchedulerReason();
+            case AMEND_JOB, REQUEUE_JOB, SIGNAL_JOB -> true;
+            default -> false;
+        };
+        return command.hasCancelJob()
+                || (forwarded && view.state().meta().getFeatureLevel() >= FeatureLevels.CHANGES_REACH_ALL_ELEMENTS);
+    }
+
     /** Checked before the proposal, since an older server does not know the command. */
     static Optional<Refused> belowLevel(StateView view, Envelope.Builder command) {
         return switch (command.getCommandCase()) {

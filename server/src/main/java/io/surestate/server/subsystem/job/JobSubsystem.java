@@ -1,6 +1,7 @@
 package io.surestate.server.subsystem.job;
 
 import io.grpc.BindableService;
+import io.surestate.server.federation.RemoteChanges;
 import io.surestate.server.federation.RemoteJobs;
 import io.surestate.server.subsystem.ServerContext;
 import io.surestate.server.subsystem.Subsystem;
@@ -29,6 +30,10 @@ public record JobSubsystem(
                 nodes.execs(),
                 nodes.telemetry(),
                 remote,
+                new RemoteChanges(
+                        remote.regions(),
+                        () -> server.api().reads().newest().state(),
+                        server.threads().timers("surestate-region-changes", 1)),
                 server.api()));
     }
 

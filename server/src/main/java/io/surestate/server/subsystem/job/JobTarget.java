@@ -21,6 +21,11 @@ import java.util.Optional;
 record JobTarget(String tenant, String job, Optional<Refused> refusal) {
     /** An id that is not found is passed on, for apply to refuse. */
     static JobTarget of(StateView view, JobScope scope, String id) {
+        if (!scope.origin().isEmpty()) {
+            // A peer region changes only what it has sent, so apply must not look the id up by itself.
+            Job copy = scope.require(view, id);
+            return new JobTarget(copy.getTenant(), copy.getUid(), Optional.empty());
+        }
         if (ElementRange.parse(id).isPresent()) {
             return new JobTarget(
                     scope.tenant(),

@@ -61,6 +61,7 @@ import io.surestate.server.api.Reads;
 import io.surestate.server.api.Replies;
 import io.surestate.server.api.request.Mutations;
 import io.surestate.server.error.Refused;
+import io.surestate.server.federation.RemoteChanges;
 import io.surestate.server.federation.RemoteJobs;
 import io.surestate.server.replication.commit.CommandOutcome;
 import io.surestate.server.subsystem.job.batch.JobScope;
@@ -72,6 +73,7 @@ import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
@@ -90,6 +92,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
     private final PullProgress pulls;
     private final StageWaits stages;
     private final RemoteJobs remote;
+    private final ChangePropagation propagation;
 
     public JobsService(
             Mutations mutations,
@@ -99,7 +102,10 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
             ExecRelay execs,
             TelemetryCache telemetry,
             RemoteJobs remote,
+            RemoteChanges copies,
             ApiContext api) {
+        this.propagation =
+                new ChangePropagation(copies, () -> api.reads().newest().state());
         this.remote = remote;
         this.pulls = new PullProgress(telemetry::pulls);
         this.stages = new StageWaits(telemetry::waits);
@@ -164,7 +170,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                     scope.tenant(),
                     envelope,
                     view -> target.refusal()
-                            .or(() -> envelope.hasCancelJob()
+                            .or(() -> ChangeAdmission.reachesOtherRegions(view, envelope)
                                     ? Optional.empty()
                                     : scope.find(view, id).flatMap(RemoteJobs::refusal))
                             .or(() -> ChangeAdmission.belowLevel(view, envelope)),
@@ -232,7 +238,8 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                         request,
                         request.getHeader(),
                         request.getJob(),
-                        ChangeAdmission.update(request)));
+                        ChangeAdmission.update(request),
+                        propagation.update(request)));
     }
 
     @Override
@@ -245,7 +252,8 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                         request,
                         request.getHeader(),
                         request.getJob(),
-                        ChangeAdmission.requeue(request)));
+                        ChangeAdmission.requeue(request),
+                        propagation.requeue(request)));
     }
 
     @Override
@@ -258,7 +266,8 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                         request,
                         request.getHeader(),
                         request.getJob(),
-                        ChangeAdmission.signal(request)));
+                        ChangeAdmission.signal(request),
+                        propagation.signal(request)));
     }
 
     @Override
@@ -278,7 +287,8 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                             .setUpdateJob(UpdateJob.newBuilder()
                                     .setTenant(target.tenant())
                                     .setJob(target.job())
-                                    .setSchedulerReason(request.getReason())));
+                                    .setSchedulerReason(request.getReason())),
+                    CompletableFuture::completedFuture);
         });
     }
 
@@ -287,19 +297,21 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
             Q request,
             RequestHeader header,
             String job,
-            Function<JobTarget, Envelope.Builder> command) {
+            Function<JobTarget, Envelope.Builder> command,
+            ChangePropagation.Step afterCommit) {
         JobScope scope = JobScope.of(header.getTenant());
         Problems.length("job", job, ApiLimits.NAME_CHARS_MAX);
-        return change(
-                method,
-                request,
-                scope,
-                job,
-                command,
-                done -> UpdateJobResponse.newBuilder()
-                        .setJob(done.outcome().getJob())
-                        .setRevision(done.revision())
-                        .build());
+        // The reply of a forwarded request is complete: the leader has taken the step.
+        AtomicBoolean committedHere = new AtomicBoolean();
+        return change(method, request, scope, job, command, done -> {
+                    committedHere.set(true);
+                    return UpdateJobResponse.newBuilder()
+                            .setJob(done.outcome().getJob())
+                            .setRevision(done.revision())
+                            .build();
+                })
+                .thenCompose(reply ->
+                        committedHere.get() ? afterCommit.apply(reply) : CompletableFuture.completedFuture(reply));
     }
 
     @Override

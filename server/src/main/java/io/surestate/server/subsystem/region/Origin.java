@@ -62,7 +62,7 @@ public final class Origin {
         if (JobGates.isRouted(job) && job.getStatus().getFinishedMillis() == 0) {
             jobs.add(job.getUid());
             router.changed(job);
-            if (job.getStatus().getPhase() == JobPhase.JOB_PHASE_CANCELLING) {
+            if (job.getStatus().getPhase() == JobPhase.JOB_PHASE_CANCELLING || PeerSync.isHeldInQueue(job)) {
                 Optional.ofNullable(peers.get(job.getStatus().getRouting().getRegion()))
                         .ifPresent(PeerSync::syncSoon);
             }

@@ -116,7 +116,7 @@ final class PeerSync {
                     .setHistoryId(routing.getHistoryId());
             if (job.getStatus().getPhase() == JobPhase.JOB_PHASE_CANCELLING) {
                 dispatch.setIntent(DispatchIntent.DISPATCH_INTENT_CANCEL);
-            } else if (withdrawals.contains(routing.getDispatchId())) {
+            } else if (withdrawals.contains(routing.getDispatchId()) || isHeldInQueue(job)) {
                 dispatch.setIntent(DispatchIntent.DISPATCH_INTENT_WITHDRAW);
             } else if (routing.getJobUid().isEmpty()
                     && !routing.getRestored()
@@ -127,6 +127,13 @@ final class PeerSync {
         }
         withdrawals.clear();
         return request.build();
+    }
+
+    /** Such a job is taken back, so that its hold takes effect even if the peer was out of reach at the time. */
+    static boolean isHeldInQueue(Job job) {
+        return job.getSpec().getHeld()
+                && JobGates.hasNeverStarted(job)
+                && !job.getStatus().getRouting().getJobUid().isEmpty();
     }
 
     private CompletableFuture<Boolean> answered(List<Job> open, SyncJobsResponse response, long roundTripMillis) {

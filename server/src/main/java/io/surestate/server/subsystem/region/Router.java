@@ -46,7 +46,7 @@ final class Router {
     /** When the other jobs that wait are compared again, the earliest first. */
     private final Map<String, Long> reviews = new LinkedHashMap<>();
 
-    /** Jobs that were asked back, which are compared as soon as they return. */
+    /** Jobs that were asked back or held, which are compared as soon as they can be routed. */
     private final Set<String> withdrawn = new TreeSet<>();
 
     private boolean deciding;
@@ -59,6 +59,9 @@ final class Router {
 
     /** A job that a region has refused waits for its review, or it would be offered there without a pause. */
     void changed(Job job) {
+        if (job.getSpec().getHeld()) {
+            withdrawn.add(job.getUid());
+        }
         if (!RouteJobHandler.isRoutable(job)
                 || !job.getStatus().getRouting().getRegion().isEmpty()) {
             reviews.putIfAbsent(job.getUid(), at.nowMillis() + REVIEW_MILLIS);

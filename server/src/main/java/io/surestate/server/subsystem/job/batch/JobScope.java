@@ -88,6 +88,9 @@ public record JobScope(String tenant, boolean anyTenant, String origin) {
 
     /** Whether the id is the name or uid of a live job of the tenant, which apply finds by itself. */
     public boolean isLive(StateView view, String id) {
+        if (!origin.isEmpty()) {
+            return false;
+        }
         return view.state()
                         .job(id)
                         .filter(entry -> entry.job().getTenant().equals(tenant))

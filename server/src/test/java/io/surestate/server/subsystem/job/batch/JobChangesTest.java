@@ -148,6 +148,56 @@ class JobChangesTest {
         assertThat(cluster.job("a")).isEqualTo(before);
     }
 
+    @ParameterizedTest
+    @CsvSource({"8,FAILED", "9,PENDING"})
+    void aLongerLimitMustFitTheDeadlineOfElementsThatWait(int level, String phase) {
+        cluster = new BatchCluster(level).node("n1", 2);
+        cluster.submit(
+                "a",
+                spec -> spec.setTimeLimitMillis(MINUTE)
+                        .setDeadlineMillis(cluster.inSeconds(600))
+                        .getArrayBuilder()
+                        .setIndices("0-2"));
+        assertThat(cluster.job("a").getStatus().getArray().getQueued()).isEmpty();
+
+        assertThat(limit("a", 11, false).contains("deadline")).isEqualTo(level == 9);
+        cluster.advanceSeconds(1);
+        assertThat(cluster.phase("a_2")).isEqualTo(phase);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8,RUNNING", "9,PENDING"})
+    void aHoldKeepsANominatedJobFromStarting(int level, String phase) {
+        cluster = new BatchCluster(level).node("n1", 2);
+        run(Envelope.newBuilder()
+                .setPutTenant(PutTenant.newBuilder()
+                        .setCreate(true)
+                        .setTenant(TenantUpdate.newBuilder().setName("default").setPreemptLowerPriority(true))));
+        submit("victim", 0, 2);
+        cluster.stopsTasks(false);
+        cluster.submit("urgent", spec -> spec.setPriority(10));
+        cluster.advanceSeconds(600);
+        assertThat(cluster.phase("urgent")).isEqualTo("NOMINATED");
+
+        assertThat(requeue("urgent", true)).isEmpty();
+        cluster.stopsTasks(true);
+        cluster.advanceSeconds(60);
+
+        assertThat(cluster.phase("urgent")).isEqualTo(phase);
+    }
+
+    @Test
+    void requeuedAndReleasedElementsKeepToTheThrottleAndSatisfyNoDependency() {
+        cluster.submit("a", spec -> spec.getArrayBuilder().setIndices("0-3").setMaxRunning(1));
+        cluster.submit("next", spec -> spec.getDependenciesBuilder().addAfterAny("a_0"));
+
+        requeue("a", true);
+        assertThat(cluster.running()).isEmpty();
+        amend("a", AmendJob.newBuilder().setHeld(false));
+
+        assertThat(cluster.running()).containsExactly("a_0");
+    }
+
     @Test
     void aUserExtendsTheElementsThatHaveNotStarted() {
         submitArray();
