@@ -1,9 +1,11 @@
 package io.surestate.cli.queue;
 
 import io.surestate.api.v1.DeleteTenantRequest;
+import io.surestate.api.v1.DeleteTenantResponse;
 import io.surestate.api.v1.SchedulingGrpc;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.ExitCode;
+import io.surestate.cli.Warnings;
 import io.surestate.cli.connect.ClusterCommand;
 import io.surestate.cli.connect.Connection;
 import io.surestate.cli.connect.Session;
@@ -30,12 +32,13 @@ public final class TenantDelete extends ClusterCommand {
 
     @Override
     protected int execute(Session session) {
-        session.call(
+        DeleteTenantResponse reply = session.call(
                 SchedulingGrpc.getDeleteTenantMethod(),
                 DeleteTenantRequest.newBuilder()
                         .setHeader(session.header(mutation.requestId()))
                         .setName(name)
                         .build());
+        Warnings.print(context, reply.getWarningsList());
         context.out().println("tenant " + name + " deleted");
         return ExitCode.DONE;
     }

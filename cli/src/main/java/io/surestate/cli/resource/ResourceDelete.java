@@ -2,6 +2,7 @@ package io.surestate.cli.resource;
 
 import io.surestate.api.ConfigResources;
 import io.surestate.api.Tokens;
+import io.surestate.api.v1.ChangeResourcesResponse;
 import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.ConfigurationGrpc;
 import io.surestate.api.v1.DeleteResourcesRequest;
@@ -9,6 +10,7 @@ import io.surestate.api.v1.ResourceRef;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.CliException;
 import io.surestate.cli.ExitCode;
+import io.surestate.cli.Warnings;
 import io.surestate.cli.connect.ClusterCommand;
 import io.surestate.cli.connect.Connection;
 import io.surestate.cli.connect.Session;
@@ -75,8 +77,9 @@ public final class ResourceDelete extends ClusterCommand {
                                         .toList())
                 .setIgnoreMissing(ignoreMissing);
         request.setHeader(session.header(mutation.requestId()));
-        ResourceResults.print(
-                printer(output), session.call(ConfigurationGrpc.getDeleteResourcesMethod(), request.build()));
+        ChangeResourcesResponse reply = session.call(ConfigurationGrpc.getDeleteResourcesMethod(), request.build());
+        Warnings.print(context, reply.getWarningsList());
+        ResourceResults.print(printer(output), reply);
         return ExitCode.DONE;
     }
 

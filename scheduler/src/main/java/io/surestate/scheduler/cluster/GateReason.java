@@ -6,10 +6,12 @@ import io.surestate.api.JobGates;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobRouting;
 import io.surestate.statemachine.state.ClusterState;
+import io.surestate.statemachine.state.RegionTable;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Says what a job waits for, where the replicated state alone shows it. */
@@ -28,7 +30,7 @@ public final class GateReason {
         Dependency.listOf(job.getStatus().getWaitingFor())
                 .forEach(one -> reasons.add("dependency " + new Dependency(one.kind(), name(state, one.job()))));
         if (reasons.isEmpty() && JobGates.isGated(job)) {
-            reasons.add(region(job.getStatus().getRouting()));
+            reasons.add(region(state, job));
         }
         if (!job.getStatus().getSchedulerReason().isEmpty()) {
             reasons.add("scheduler " + job.getSpec().getScheduler() + ": "
@@ -37,7 +39,8 @@ public final class GateReason {
         return reasons.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", reasons));
     }
 
-    private static String region(JobRouting routing) {
+    private static String region(ClusterState state, Job job) {
+        JobRouting routing = job.getStatus().getRouting();
         if (routing.getRestored()) {
             return "an operator: it was sent to region " + routing.getRegion()
                     + " before a restore from a backup, and may have run"
@@ -47,9 +50,16 @@ public final class GateReason {
             return "region " + routing.getRegion()
                     + (routing.getJobUid().isEmpty() ? ", which has not confirmed it yet" : "");
         }
+        Set<String> known = RegionTable.all(state).keySet();
         return "a region that takes it"
+                + job.getSpec().getRegionsList().stream()
+                        .filter(name -> name.equals(RegionTable.ANY) ? known.isEmpty() : !known.contains(name))
+                        .map(name -> name.equals(RegionTable.ANY)
+                                ? "; all regions were deleted"
+                                : "; region " + name + " was deleted")
+                        .collect(Collectors.joining())
                 + routing.getOffersList().stream()
-                        .filter(offer -> !offer.getRefusal().isEmpty())
+                        .filter(offer -> !offer.getRefusal().isEmpty() && known.contains(offer.getRegion()))
                         .map(offer -> "; " + offer.getRegion() + ": " + offer.getRefusal())
                         .collect(Collectors.joining());
     }

@@ -1,10 +1,12 @@
 package io.surestate.statemachine.resource;
 
+import io.surestate.api.JobGates;
 import io.surestate.api.NodePools;
 import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.limits.PoolLimits;
 import io.surestate.api.v1.ConfigResource.KindCase;
 import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.Job;
 import io.surestate.api.v1.NodePool;
 import io.surestate.api.v1.PoolPhase;
 import io.surestate.log.v1.Outcome;
@@ -69,7 +71,27 @@ public final class PoolKind extends ResourceKind<NodePool> {
 
     @Override
     protected Optional<Outcome> checkDelete(ClusterState after, NodePool pool) {
-        return powered(after, pool).findFirst().map(entry -> notOff(pool, entry));
+        return powered(after, pool)
+                .findFirst()
+                .map(entry -> notOff(pool, entry))
+                .or(() -> DependentJobs.deletionProblem(after, job -> names(job, pool.getName()))
+                        .map(problem -> rejected(ErrorCode.ERROR_CODE_ILLEGAL_STATE, pool.getName(), problem)));
+    }
+
+    @Override
+    public Optional<String> deletionWarning(ClusterState after, String name) {
+        return DependentJobs.warning(
+                after,
+                "pool " + name,
+                job -> names(job, name),
+                "what runs goes on, but a task that names no other pool cannot start until this one is created again");
+    }
+
+    /** A job in a peer region names the pools of that region. */
+    private static boolean names(Job job, String pool) {
+        return !JobGates.isRemote(job)
+                && job.getSpec().getGroupsList().stream()
+                        .anyMatch(group -> group.getPoolsList().contains(pool));
     }
 
     @Override

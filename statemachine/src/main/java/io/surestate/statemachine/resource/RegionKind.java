@@ -7,6 +7,7 @@ import io.surestate.api.Ranges;
 import io.surestate.api.limits.RegionLimits;
 import io.surestate.api.v1.ConfigResource.KindCase;
 import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Label;
 import io.surestate.api.v1.Region;
 import io.surestate.log.v1.Outcome;
@@ -115,6 +116,33 @@ public final class RegionKind extends ResourceKind<Region> {
                         ErrorCode.ERROR_CODE_ILLEGAL_STATE,
                         region.getName(),
                         "has job " + job.getName()
-                                + " (expected: wait for its jobs, cancel them, or ssctl region fence)"));
+                                + " (expected: wait for its jobs, cancel them, or ssctl region fence)"))
+                .or(() -> DependentJobs.deletionProblem(after, job -> mayNeed(after, job, region.getName()))
+                        .map(problem -> rejected(ErrorCode.ERROR_CODE_ILLEGAL_STATE, region.getName(), problem)));
+    }
+
+    @Override
+    public Optional<String> deletionWarning(ClusterState after, String name) {
+        return DependentJobs.warning(
+                        after,
+                        "region " + name,
+                        job -> mayNeed(after, job, name),
+                        "they wait until another region that they name takes them, or this one is registered again")
+                .or(() -> DependentJobs.warning(
+                        after,
+                        "region " + name,
+                        job -> JobGates.isSentBy(job, name),
+                        "it has sent them, and learns their results only if it is registered again"));
+    }
+
+    /** Whether a region may still have to be chosen for the job, and it names this one. {@code any} names the last region. */
+    private boolean mayNeed(ClusterState after, Job job, String region) {
+        List<String> named = job.getSpec().getRegionsList();
+        boolean unplaced = job.getStatus().hasArray()
+                ? !job.getStatus().getArray().getQueued().isEmpty()
+                : JobGates.hasNeverStarted(job);
+        return unplaced
+                && (named.contains(region)
+                        || (named.contains(RegionTable.ANY) && in(after).isEmpty()));
     }
 }

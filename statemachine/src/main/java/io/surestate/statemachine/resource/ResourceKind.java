@@ -82,6 +82,11 @@ public abstract class ResourceKind<T extends Message> {
         return Optional.of(object);
     }
 
+    /** What it means for live jobs that the object of this name has been deleted; empty if it affects none. */
+    public Optional<String> deletionWarning(ClusterState after, String name) {
+        return Optional.empty();
+    }
+
     /** The objects by name. */
     public SortedMap<String, T> in(ClusterState state) {
         return state.resources().of(id, type);

@@ -146,6 +146,15 @@ public final class TenantKind extends ResourceKind<Tenant> {
     }
 
     @Override
+    public Optional<String> deletionWarning(ClusterState after, String name) {
+        return DependentJobs.warning(
+                after,
+                "tenant " + name,
+                job -> job.getTenant().equals(name),
+                "they go on with weight 1, and without its quotas and limits");
+    }
+
+    @Override
     protected Optional<Outcome> checkDelete(ClusterState after, Tenant deleted) {
         return in(after).values().stream()
                 .filter(tenant -> tenant.getParent().equals(deleted.getName()))

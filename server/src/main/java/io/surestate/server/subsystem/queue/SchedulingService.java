@@ -12,6 +12,7 @@ import io.surestate.api.v1.DeleteReservationRequest;
 import io.surestate.api.v1.DeleteReservationResponse;
 import io.surestate.api.v1.DeleteTenantRequest;
 import io.surestate.api.v1.DeleteTenantResponse;
+import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ExplainJobRequest;
 import io.surestate.api.v1.ExplainJobResponse;
 import io.surestate.api.v1.GetQueueRequest;
@@ -43,6 +44,7 @@ import io.surestate.server.api.Problems;
 import io.surestate.server.api.Reads;
 import io.surestate.server.api.Replies;
 import io.surestate.server.api.request.Mutations;
+import io.surestate.server.error.Refused;
 import io.surestate.server.replication.commit.CommandOutcome;
 import io.surestate.server.subsystem.job.JobAdmission;
 import io.surestate.server.subsystem.job.TypeAdmission;
@@ -112,6 +114,11 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
                     Envelope.newBuilder()
                             .setDeleteTenant(DeleteTenant.newBuilder().setName(request.getName())),
                     done -> DeleteTenantResponse.newBuilder()
+                            .addAllWarnings(
+                                    ResourceKinds.TENANT
+                                            .deletionWarning(reads.newest().state(), request.getName())
+                                            .stream()
+                                            .toList())
                             .setRevision(done.revision())
                             .build());
         });
@@ -242,6 +249,11 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
                     request.getTenant().isEmpty() ? request.getDraft().getTenant() : request.getTenant());
             if (request.hasDraft() && !request.getJob().isEmpty()) {
                 throw Problems.invalid("job: given with draft (expected: one of them)");
+            }
+            if (request.hasDraft() && !scope.origin().isEmpty()) {
+                throw Refused.of(
+                        ErrorCode.ERROR_CODE_PERMISSION_DENIED,
+                        "draft: given by a peer region (expected: a job that it has sent)");
             }
             return onLeader(SchedulingGrpc.getExplainJobMethod(), request, view -> {
                 Job job = request.hasDraft()

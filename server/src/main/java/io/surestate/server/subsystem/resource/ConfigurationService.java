@@ -19,6 +19,7 @@ import io.surestate.api.v1.GetResourceResponse;
 import io.surestate.api.v1.ListResourcesRequest;
 import io.surestate.api.v1.ListResourcesResponse;
 import io.surestate.api.v1.RequestHeader;
+import io.surestate.api.v1.ResourceAction;
 import io.surestate.api.v1.ResourceRef;
 import io.surestate.log.v1.DeleteResources;
 import io.surestate.log.v1.Envelope;
@@ -109,9 +110,17 @@ final class ConfigurationService extends ConfigurationGrpc.ConfigurationImplBase
                                 .setKind(objects.get(i).getKind())
                                 .setName(objects.get(i).getName())
                                 .setAction(done.outcome().getResources().getActions(i));
+                        if (done.outcome().getResources().getActions(i) == ResourceAction.RESOURCE_ACTION_DELETED) {
+                            deletionWarning(objects.get(i)).ifPresent(response::addWarnings);
+                        }
                     }
                     return response.build();
                 }));
+    }
+
+    private Optional<String> deletionWarning(ResourceRef deleted) {
+        return ResourceKinds.named(deleted.getKind())
+                .flatMap(kind -> kind.deletionWarning(reads.newest().state(), deleted.getName()));
     }
 
     @Override
