@@ -102,12 +102,14 @@ public final class ServerAssembly implements AutoCloseable {
         PredictionSubsystem prediction = new PredictionSubsystem(server, core.finishedJobs(), core.historyReader());
         ForecastSubsystem forecasts =
                 new ForecastSubsystem(server, prediction.feed(), core.scheduling(), core.historyReader());
-        QueueSubsystem queue = new QueueSubsystem(server, core.scheduling(), prediction::classify);
+
         JobSubmissions submissions = new JobSubmissions(new Feasibility(DefaultScheduler.probing()), this::admit);
         RegionChannels regions =
                 new RegionChannels(() -> server.api().reads().newest().state(), tls.map(ServerTls::store));
+        RemoteJobs remote = new RemoteJobs(regions);
+        QueueSubsystem queue = new QueueSubsystem(server, core.scheduling(), remote, prediction::classify);
         subsystems = List.of(
-                new JobSubsystem(server, core.scheduling(), nodes, submissions, new RemoteJobs(regions)),
+                new JobSubsystem(server, core.scheduling(), nodes, submissions, remote),
                 prediction,
                 forecasts,
                 new PoolSubsystem(server, core.scheduling(), forecasts.demand(), config.poolProviders()),

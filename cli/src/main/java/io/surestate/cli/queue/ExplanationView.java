@@ -21,7 +21,7 @@ public final class ExplanationView {
         Table head = new Table()
                 .row("Job:", reply.getName())
                 .pair("Type:", reply.hasClassification() ? TypeText.explained(reply.getClassification()) : "")
-                .row("Waits for:", why.getReason())
+                .row("Waits for:", RoutingText.reason(reply))
                 .pair("Binding constraint:", why.getBindingConstraint())
                 .pair(
                         "To start now:",
@@ -37,7 +37,7 @@ public final class ExplanationView {
                                         + (waits && start != 0 ? " (" + Ages.moment(start) + " UTC)" : "")
                                 : "");
         why.getWaitsForList().stream()
-                .filter(what -> !what.equals(why.getReason()))
+                .filter(what -> !why.getReason().endsWith(what))
                 .forEach(what -> head.row("Starts after:", what));
         return head + (why.getConstraintsCount() == 0 ? "" : "\n" + constraints(why)) + RoutingText.offers(reply);
     }

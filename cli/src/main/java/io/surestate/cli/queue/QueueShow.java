@@ -48,6 +48,7 @@ public final class QueueShow extends ClusterCommand {
                         .build());
         if (output.format() == OutputFormat.NAME) {
             queue.getJobsList().forEach(job -> context.out().println(job.getName()));
+            queue.getRegionJobsList().forEach(job -> context.out().println(job.getName()));
         } else {
             printer(output).one(Resource.of("queue", queue), () -> QueueView.show(queue, Ages.of(session.status())));
         }

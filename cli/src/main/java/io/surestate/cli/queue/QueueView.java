@@ -28,11 +28,38 @@ final class QueueView {
             parts.add(usage(queue.getTenantsList()));
         }
         int more = queue.getPendingJobs() - queue.getJobsCount();
-        parts.add(
-                queue.getJobsCount() == 0
-                        ? (more == 0 ? "No job is queued.\n" : "Queued: " + Words.counted(more, "job") + "\n")
-                        : jobs(queue.getJobsList(), ages) + (more == 0 ? "" : "and " + more + " more\n"));
+        if (queue.getJobsCount() > 0) {
+            parts.add(jobs(queue.getJobsList(), ages) + andMore(more));
+        } else if (more > 0) {
+            parts.add("Queued: " + Words.counted(more, "job") + "\n");
+        } else if (queue.getPendingRegionJobs() == 0) {
+            parts.add("No job is queued.\n");
+        }
+        if (queue.getPendingRegionJobs() > 0) {
+            parts.add(regionJobs(queue));
+        }
         return String.join("\n", parts);
+    }
+
+    private static String andMore(int more) {
+        return more == 0 ? "" : "and " + more + " more\n";
+    }
+
+    private static String regionJobs(GetQueueResponse queue) {
+        String heading =
+                "Waiting for or in other regions: " + Words.counted(queue.getPendingRegionJobs(), "job") + "\n";
+        Table table = new Table("JOB", "TENANT", "PRIORITY", "LIMIT", "WAITS FOR");
+        for (QueueEntry job : queue.getRegionJobsList()) {
+            table.row(
+                    job.getName(),
+                    job.getTenant(),
+                    job.getPriority(),
+                    job.getTimeLimitMillis() == 0 ? "" : Ages.length(job.getTimeLimitMillis()),
+                    job.getReason());
+        }
+        return queue.getRegionJobsCount() == 0
+                ? heading
+                : heading + table + andMore(queue.getPendingRegionJobs() - queue.getRegionJobsCount());
     }
 
     private static String shares(List<TenantStatus> tenants) {

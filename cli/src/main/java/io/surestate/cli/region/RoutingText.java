@@ -35,6 +35,17 @@ public final class RoutingText {
         return remote == 0 ? job.getStatus().getFinishedMillis() : remote;
     }
 
+    /** The reason of an explanation, without the refusals that {@link #offers} shows. */
+    public static String reason(ExplainJobResponse reply) {
+        String reason = reply.getExplanation().getReason();
+        for (RegionOffer offer : reply.getRouting().getOffersList()) {
+            if (!offer.getRefusal().isEmpty()) {
+                reason = reason.replace("; " + offer.getRegion() + ": " + offer.getRefusal(), "");
+            }
+        }
+        return reason;
+    }
+
     /** An empty line and a table of the offers as they were when the region was chosen; empty if there were none. */
     public static String offers(ExplainJobResponse reply) {
         JobRouting routing = reply.getRouting();

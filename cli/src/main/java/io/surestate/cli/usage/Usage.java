@@ -1,5 +1,7 @@
 package io.surestate.cli.usage;
 
+import io.surestate.api.NameLists;
+import io.surestate.api.Words;
 import io.surestate.api.v1.AccountingGrpc;
 import io.surestate.api.v1.ListUsageRequest;
 import io.surestate.api.v1.ListUsageResponse;
@@ -13,6 +15,10 @@ import io.surestate.cli.output.Ages;
 import io.surestate.cli.output.OutputFormat;
 import io.surestate.cli.output.Printer;
 import io.surestate.cli.output.Resource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -63,14 +69,22 @@ public final class Usage extends ClusterCommand {
                 .setEndMillis(now);
         UsageTotals totals = new UsageTotals(by);
         boolean incomplete = false;
+        Map<String, List<String>> elsewhere = new TreeMap<>();
         for (ListUsageResponse reply : session.pages(
                 AccountingGrpc.getListUsageMethod(),
                 page -> request.setPage(page).build(),
                 ListUsageResponse::getPage)) {
             reply.getJobsList().forEach(totals::add);
             incomplete |= reply.getIncomplete();
+            reply.getRemoteJobsList()
+                    .forEach(job -> elsewhere
+                            .computeIfAbsent(job.getRegion(), first -> new ArrayList<>())
+                            .add(job.getName()));
         }
         print(totals, incomplete);
+        elsewhere.forEach((region, jobs) -> context.err()
+                .println("Region " + region + " accounts for " + Words.counted(jobs.size(), "job") + " sent there ("
+                        + NameLists.of(jobs) + "); see ssctl --region " + region + " usage."));
         if (incomplete) {
             context.err().println("History limits may have removed jobs of this period; see ssctl cluster history.");
         }

@@ -47,6 +47,12 @@ public record QueueSnapshot(
                 later, clusterMillis, history, past, head, preallocated, first, selected, selectedJobs, tenants);
     }
 
+    /** The same queue with other jobs selected. */
+    public QueueSnapshot withSelected(List<Position> jobs) {
+        return new QueueSnapshot(
+                state, clusterMillis, history, past, head, preallocated, first, jobs, jobs.size(), tenants);
+    }
+
     /** As a timestamp. */
     public long now() {
         return clusterMillis + state.meta().getWallOffsetMillis();

@@ -123,6 +123,24 @@ class ConsoleOperationsTest {
     }
 
     @Test
+    void aJobThatNoRegionTakesIsInTheQueueWithItsReason() {
+        api.post("/v1/resources:apply", "{'resources': [{'region': {'name': 'east', 'local': true}}]}")
+                .json(200);
+        api.post("/v1/jobs", "{'name': 'stray', 'command': ['true'], 'regions': ['any'], 'resources': {'gpu': 16}}")
+                .json(201);
+        try {
+            browser.follow("Queue");
+            browser.awaitText("tbody", "stray", "a region that takes it");
+            browser.follow("Jobs");
+            browser.awaitText("tbody", "stray", "a region that takes it");
+        } finally {
+            api.post("/v1/jobs/stray:cancel", "{}").json(200);
+            api.post("/v1/resources:delete", "{'resources': [{'kind': 'region', 'name': 'east'}]}")
+                    .json(200);
+        }
+    }
+
+    @Test
     void showsQuotasPoolsAndPower() throws IOException {
         browser.follow("Tenants");
         browser.awaitText("tbody", "vision 3", "75 %", "80 GPU 64 guaranteed, 120 at most", "640 GiB");

@@ -10,6 +10,7 @@ import io.surestate.api.v1.GetQueueResponse;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobExplanation;
 import io.surestate.api.v1.JobPhase;
+import io.surestate.api.v1.JobRouting;
 import io.surestate.api.v1.QueueEntry;
 import io.surestate.api.v1.StartBasis;
 import io.surestate.api.v1.TenantLimits;
@@ -24,10 +25,12 @@ import io.surestate.scheduler.estimate.StartEstimates;
 import io.surestate.scheduler.filter.PoolFilter;
 import io.surestate.scheduler.virtual.ClusterRefusal;
 import io.surestate.server.error.Refused;
+import io.surestate.server.federation.RemoteJobs;
 import io.surestate.server.subsystem.scheduling.SchedulingLoop;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -45,9 +48,11 @@ public final class QueueQueries {
     private static final String DRAFT_UID = "draft";
 
     private final SchedulingLoop scheduling;
+    private final RemoteJobs remote;
     private final Executor executor;
 
-    public QueueQueries(SchedulingLoop scheduling, Executor executor) {
+    public QueueQueries(SchedulingLoop scheduling, RemoteJobs remote, Executor executor) {
+        this.remote = remote;
         this.scheduling = scheduling;
         this.executor = executor;
     }
@@ -57,18 +62,13 @@ public final class QueueQueries {
         return query(
                 queue -> queue.snapshot(
                         job -> tenant.isEmpty() || job.getTenant().equals(tenant), limit),
-                snapshot -> response(snapshot, tenant));
+                snapshot -> response(snapshot, tenant, limit));
     }
 
     /** An array is explained by its first pending element, or else by its next one. */
     public CompletableFuture<JobExplanation> explain(StateView view, Job job) {
-        if (JobGates.isRouted(job) && JobGates.isGated(job) && !JobGates.isWaiting(job)) {
-            boolean waits = job.getStatus().getPhase() == JobPhase.JOB_PHASE_PENDING;
-            return CompletableFuture.completedFuture(JobExplanation.newBuilder()
-                    .setReason(GateReason.of(view.state(), job)
-                            .filter(reason -> waits)
-                            .orElse("nothing: it does not wait"))
-                    .build());
+        if (RegionWaits.isGatedByRegion(job)) {
+            return explainRouted(view, job);
         }
         if (job.getStatus().hasArray() && view.state().job(job.getUid()).isPresent() && !JobGates.isGated(job)) {
             return view.state().elements(job).stream()
@@ -93,7 +93,7 @@ public final class QueueQueries {
                 queue -> queue.snapshot(queued -> queued.getUid().equals(job.getUid()), 1),
                 snapshot -> withNodeWait(
                         snapshot,
-                        job,
+                        scheduling.nodeWait(job.getUid()),
                         Explainer.explain(
                                 snapshot,
                                 snapshot.state()
@@ -102,9 +102,20 @@ public final class QueueQueries {
                                         .orElse(job))));
     }
 
+    private CompletableFuture<JobExplanation> explainRouted(StateView view, Job job) {
+        boolean waits = job.getStatus().getPhase() == JobPhase.JOB_PHASE_PENDING;
+        String known = GateReason.of(view.state(), job).filter(reason -> waits).orElse("nothing: it does not wait");
+        JobRouting routing = job.getStatus().getRouting();
+        return waits && !routing.getJobUid().isEmpty() && !routing.getRestored()
+                ? remote.explain(job, known)
+                : CompletableFuture.completedFuture(
+                        JobExplanation.newBuilder().setReason(known).build());
+    }
+
     /** The queue's own estimate assumes that no node starts. */
-    private JobExplanation withNodeWait(QueueSnapshot snapshot, Job job, JobExplanation explanation) {
-        NodeWait wait = scheduling.nodeWait(job.getUid()).orElse(null);
+    private static JobExplanation withNodeWait(
+            QueueSnapshot snapshot, Optional<NodeWait> nodeWait, JobExplanation explanation) {
+        NodeWait wait = nodeWait.orElse(null);
         if (wait == null
                 || snapshot.selected().isEmpty()
                 || explanation.getStartBasis() == StartBasis.START_BASIS_NOW) {
@@ -155,7 +166,12 @@ public final class QueueQueries {
         Job job = draft.build();
         return query(queue -> queue.snapshotWith(job), snapshot -> {
             try {
-                return Explainer.explainDraft(snapshot, job);
+                JobExplanation explanation = Explainer.explainDraft(snapshot, job);
+                boolean mayNeedNodes =
+                        explanation.getPosition() != 0 && explanation.getStartBasis() != StartBasis.START_BASIS_NOW;
+                return mayNeedNodes
+                        ? withNodeWait(snapshot, DraftNodeWait.of(snapshot, DRAFT_UID), explanation)
+                        : explanation;
             } catch (ClusterRefusal refused) {
                 throw Refused.of(refused.code(), String.valueOf(refused.getMessage()));
             }
@@ -183,7 +199,7 @@ public final class QueueQueries {
         }
     }
 
-    private GetQueueResponse response(QueueSnapshot snapshot, String tenant) {
+    private GetQueueResponse response(QueueSnapshot snapshot, String tenant, int limit) {
         GetQueueResponse.Builder response = GetQueueResponse.newBuilder()
                 .setSettings(JobFacts.settings(snapshot.state().meta()))
                 .setPendingJobs(snapshot.selectedJobs())
@@ -208,6 +224,7 @@ public final class QueueQueries {
             snapshot.selected()
                     .forEach(position -> response.addJobs(withNodeWait(entry(snapshot, position, estimates))));
         }
+        RegionWaits.addTo(response, snapshot.state(), tenant, limit);
         return response.build();
     }
 

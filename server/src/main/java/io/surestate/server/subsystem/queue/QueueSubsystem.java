@@ -2,6 +2,7 @@ package io.surestate.server.subsystem.queue;
 
 import io.grpc.BindableService;
 import io.surestate.api.v1.Job;
+import io.surestate.server.federation.RemoteJobs;
 import io.surestate.server.subsystem.ServerContext;
 import io.surestate.server.subsystem.Subsystem;
 import io.surestate.server.subsystem.scheduling.SchedulingLoop;
@@ -17,9 +18,12 @@ public final class QueueSubsystem implements Subsystem {
     private final SchedulingService service;
 
     public QueueSubsystem(
-            ServerContext server, SchedulingLoop scheduling, BiFunction<ClusterState, Job, Job> classify) {
+            ServerContext server,
+            SchedulingLoop scheduling,
+            RemoteJobs remote,
+            BiFunction<ClusterState, Job, Job> classify) {
         Executor executor = server.threads().worker("surestate-estimate", QueueQueries.WAITING_MAX);
-        queries = new QueueQueries(scheduling, executor);
+        queries = new QueueQueries(scheduling, remote, executor);
         service = new SchedulingService(server.mutations(), queries, classify, server.api());
     }
 

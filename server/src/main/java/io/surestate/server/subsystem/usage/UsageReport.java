@@ -1,5 +1,6 @@
 package io.surestate.server.subsystem.usage;
 
+import io.surestate.api.JobGates;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.ClusterMeta;
@@ -68,6 +69,12 @@ final class UsageReport {
         for (Job job : jobs) {
             if (tenant.isEmpty() || job.getTenant().equals(tenant)) {
                 usage(job).ifPresent(reply::addJobs);
+                if (JobGates.isRemote(job) && livedInWindow(job)) {
+                    reply.addRemoteJobsBuilder()
+                            .setUid(job.getUid())
+                            .setName(job.getName())
+                            .setRegion(job.getStatus().getRouting().getRegion());
+                }
             }
             reply.getPageBuilder().setNextPageToken(job.getUid());
             if (allocationsRead >= ALLOCATIONS_PER_PAGE) {
@@ -88,9 +95,13 @@ final class UsageReport {
                                 .noneMatch(oldest -> oldest.endedMillis() != 0 && oldest.endedMillis() < startMillis));
     }
 
-    private Optional<JobUsage> usage(Job job) {
+    private boolean livedInWindow(Job job) {
         long finished = job.getStatus().getFinishedMillis();
-        if (job.getCreatedMillis() > endMillis || (finished != 0 && finished < startMillis)) {
+        return job.getCreatedMillis() <= endMillis && (finished == 0 || finished >= startMillis);
+    }
+
+    private Optional<JobUsage> usage(Job job) {
+        if (!livedInWindow(job)) {
             return Optional.empty();
         }
         JobUsage.Builder sum = JobUsage.newBuilder()

@@ -7,7 +7,7 @@ import { plural, count } from './format.js';
 import { requested, taskCount } from './resources.js';
 import { keyed, numeric, Table } from './table.js';
 import { poll } from './timers.js';
-import { QUEUE_ENTRIES_MAX, reasonOf, shortReason, waits } from './waiting.js';
+import { entriesOf, QUEUE_ENTRIES_MAX, reasonOf, shortReason, waits } from './waiting.js';
 
 const POLL_MS = 2_000;
 const FINISHED_PAGES_MAX = 2;
@@ -52,7 +52,7 @@ export function jobsView(context) {
   /** The scheduler's reasons are not in the watch. */
   async function loadReasons() {
     if (!store.jobs.values().some(waits)) return;
-    const { jobs } = await get('queue', { limit: QUEUE_ENTRIES_MAX }, signal);
+    const jobs = entriesOf(await get('queue', { limit: QUEUE_ENTRIES_MAX }, signal));
     queue = new Map(jobs.map((entry) => [entry.uid, entry]));
   }
 

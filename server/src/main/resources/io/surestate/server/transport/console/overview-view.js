@@ -8,6 +8,7 @@ import { capacity, meanUse } from './resources.js';
 import { Table } from './table.js';
 import { TENANT_COLUMNS } from './tenants-view.js';
 import { poll } from './timers.js';
+import { entriesOf } from './waiting.js';
 
 const POLL_MS = 3_000;
 const ROWS = 6;
@@ -48,7 +49,7 @@ export function overviewView({ store, signal }) {
   });
   poll(POLL_MS, signal, queueErrors, async () => {
     const reply = await get('queue', { limit: ROWS }, signal);
-    queue.show(reply.jobs);
+    queue.show(entriesOf(reply).slice(0, ROWS));
     tenants.show(reply.tenants.sort((a, b) => b.sharePpm - a.sharePpm).slice(0, ROWS));
   });
   return [

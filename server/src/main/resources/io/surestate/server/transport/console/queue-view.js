@@ -5,7 +5,7 @@ import { millis } from './quantity.js';
 import { requested } from './resources.js';
 import { keyed, numeric, Table } from './table.js';
 import { poll } from './timers.js';
-import { expectedStart, QUEUE_ENTRIES_MAX, shortReason } from './waiting.js';
+import { entriesOf, expectedStart, QUEUE_ENTRIES_MAX, shortReason } from './waiting.js';
 
 const POLL_MS = 3_000;
 
@@ -33,9 +33,11 @@ export function queueView({ store, signal }) {
   const summary = note('Loading…');
   const table = new Table(queueColumns(store), 'No job is queued.');
   poll(POLL_MS, signal, errors, async () => {
-    const { jobs, pendingJobs } = await get('queue', { limit: QUEUE_ENTRIES_MAX }, signal);
+    const queue = await get('queue', { limit: QUEUE_ENTRIES_MAX }, signal);
+    const jobs = entriesOf(queue);
+    const waiting = queue.pendingJobs + (queue.pendingRegionJobs ?? 0);
     table.show(jobs);
-    update(summary, plural(pendingJobs, 'job'), jobs.length < pendingJobs && `; the first ${count(jobs.length)} are shown`);
+    update(summary, plural(waiting, 'job'), jobs.length < waiting && `; the first ${count(jobs.length)} are shown`);
   });
   return [
     toolbar('Queue', summary), errors, table.element,

@@ -7,14 +7,18 @@ export const QUEUE_ENTRIES_MAX = 500;
 export const waits = (job) => job.status.phase === 'PENDING' || job.status.phase === 'NOMINATED';
 
 /** @param {object} [entry] of the queue, which lacks jobs that are held or wait for others */
-export function reasonOf({ held, status }, entry) {
+export function reasonOf({ held, regions, status }, entry) {
   if (status.routing?.dispatchId) return `In region ${status.routing.region}`;
   if (!waits({ status })) return status.reason;
   if (held) return 'Held';
   if (status.waitingFor) return 'Waiting for other jobs';
   if (status.deferred) return 'Waiting for its start time';
+  if (regions?.length && !status.array && !status.routing?.region) return entry?.reason ?? 'Waiting for a region that takes it';
   return entry?.reason ?? status.schedulerReason ?? status.reason;
 }
+
+/** The entries of the queue, and after them the jobs that wait for or in other regions. */
+export const entriesOf = ({ jobs, regionJobs = [] }) => [...jobs, ...regionJobs];
 
 export const shortReason = (reason) => clipped(headline(reason), reason);
 

@@ -1,0 +1,32 @@
+package io.surestate.server.subsystem.queue;
+
+import io.surestate.scheduler.autoscale.Autoscaler;
+import io.surestate.scheduler.autoscale.ExpectedDemand;
+import io.surestate.scheduler.autoscale.NodeWait;
+import io.surestate.scheduler.cluster.QueueSnapshot;
+import io.surestate.statemachine.state.PoolMembers;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Finds what the node pools would do for a job that has not been submitted. Pure. */
+final class DraftNodeWait {
+    private DraftNodeWait() {}
+
+    /** @param snapshot has selected the draft */
+    static Optional<NodeWait> of(QueueSnapshot snapshot, String uid) {
+        if (PoolMembers.elastic(snapshot.state()).isEmpty()) {
+            return Optional.empty();
+        }
+        // The jobs ahead of the draft get their nodes first.
+        List<QueueSnapshot.Position> jobs = Stream.concat(
+                        snapshot.first().stream()
+                                .takeWhile(position -> !position.job().getUid().equals(uid)),
+                        snapshot.selected().stream())
+                .toList();
+        return Optional.ofNullable(new Autoscaler(ExpectedDemand.NONE)
+                .decide(snapshot.withSelected(jobs))
+                .waits()
+                .get(uid));
+    }
+}
