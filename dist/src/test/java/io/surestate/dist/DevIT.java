@@ -70,6 +70,17 @@ class DevIT {
     }
 
     @Test
+    void eachRegionGetsThePool() throws IOException, InterruptedException {
+        int port = freePort();
+        Shell shell = new Shell(Map.of("SSCTL_SERVER", "127.0.0.1:" + port));
+        Shell.Running dev = startDev(shell, "--port " + port + " --regions 2 --fake-nodes 2x8 --pool", "can start 2");
+        Shell.Result ran = shell.run(
+                "./ssctl job run --regions region-2 --pool fake --gpus 8 --env FAKE_RUN_MILLIS=1 --wait -- true", 120);
+        assertThat(ran.exit()).as(ran.output()).isZero();
+        interrupt(shell, dev);
+    }
+
+    @Test
     void keepsItsStateOverARestartAndStopsCleanly() throws IOException, InterruptedException {
         int port = freePort();
         Shell shell = new Shell(Map.of("SSCTL_SERVER", "127.0.0.1:" + port));

@@ -65,12 +65,16 @@ public record RemoteJobs(RegionChannels regions) {
     }
 
     /**
-     * Explains a job that waits in a peer as that region explains its copy.
+     * Explains a job that waits for or in a region as that region explains its copy, if it has one.
      *
      * @param known what this region can say by itself
      */
     public CompletableFuture<JobExplanation> explain(Job job, String known) {
         JobRouting routing = job.getStatus().getRouting();
+        if (routing.getJobUid().isEmpty() || routing.getRestored()) {
+            return CompletableFuture.completedFuture(
+                    JobExplanation.newBuilder().setReason(known).build());
+        }
         ExplainJobRequest request =
                 ExplainJobRequest.newBuilder().setJob(routing.getJobUid()).build();
         return regions.unary(routing.getRegion(), SchedulingGrpc.getExplainJobMethod(), request, READ_LIMIT)
@@ -82,6 +86,11 @@ public record RemoteJobs(RegionChannels regions) {
                                 .setReason("in region " + routing.getRegion() + ": "
                                         + copy.getExplanation().getReason())
                                 .build());
+    }
+
+    /** Empty until the peer has confirmed the copy. */
+    public static String copyUid(Job job) {
+        return job.getStatus().getRouting().getJobUid();
     }
 
     static String message(Throwable failure) {

@@ -21,6 +21,7 @@ import io.surestate.server.error.Refused;
 import io.surestate.server.federation.CopyChange;
 import io.surestate.server.federation.CopyResult;
 import io.surestate.server.federation.RemoteChanges;
+import io.surestate.server.federation.RemoteJobs;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.job.JobTimers;
 import io.surestate.statemachine.state.ClusterState;
@@ -65,7 +66,7 @@ record ChangePropagation(RemoteChanges remote, Supplier<ClusterState> state) {
                         JobsGrpc.getRequeueJobMethod(),
                         (job, header) -> Optional.of(request.toBuilder()
                                 .setHeader(header)
-                                .setJob(copyUid(job))
+                                .setJob(RemoteJobs.copyUid(job))
                                 .build()),
                         copy -> false),
                 (members, copies) -> warning(
@@ -81,7 +82,7 @@ record ChangePropagation(RemoteChanges remote, Supplier<ClusterState> state) {
                         JobsGrpc.getSignalJobMethod(),
                         (job, header) -> Optional.of(request.toBuilder()
                                 .setHeader(header)
-                                .setJob(copyUid(job))
+                                .setJob(RemoteJobs.copyUid(job))
                                 .build()),
                         copy -> copy.getTasksList().stream()
                                 .noneMatch(task -> task.getState() == TaskState.TASK_STATE_RUNNING)),
@@ -134,7 +135,7 @@ record ChangePropagation(RemoteChanges remote, Supplier<ClusterState> state) {
 
     /** Only the values that the job has here now: neither an extension that was denied, nor one that a later request has replaced. */
     private Optional<UpdateJobRequest> forCopy(UpdateJobRequest request, Job job, RequestHeader header) {
-        UpdateJobRequest.Builder copy = request.toBuilder().setHeader(header).setJob(copyUid(job));
+        UpdateJobRequest.Builder copy = request.toBuilder().setHeader(header).setJob(RemoteJobs.copyUid(job));
         if (isRecorded(job)) {
             JobSpec spec = job.getSpec();
             if (spec.getHeld() != request.getHeld()) {
@@ -168,10 +169,6 @@ record ChangePropagation(RemoteChanges remote, Supplier<ClusterState> state) {
 
     private static boolean isRunningHere(Job job) {
         return !JobGates.isRemote(job) && job.getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING;
-    }
-
-    private static String copyUid(Job job) {
-        return job.getStatus().getRouting().getJobUid();
     }
 
     /** @param text in which the names of the skipped jobs replace {@code %s} */

@@ -10,7 +10,6 @@ import io.surestate.api.v1.GetQueueResponse;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobExplanation;
 import io.surestate.api.v1.JobPhase;
-import io.surestate.api.v1.JobRouting;
 import io.surestate.api.v1.QueueEntry;
 import io.surestate.api.v1.StartBasis;
 import io.surestate.api.v1.TenantLimits;
@@ -105,8 +104,7 @@ public final class QueueQueries {
     private CompletableFuture<JobExplanation> explainRouted(StateView view, Job job) {
         boolean waits = job.getStatus().getPhase() == JobPhase.JOB_PHASE_PENDING;
         String known = GateReason.of(view.state(), job).filter(reason -> waits).orElse("nothing: it does not wait");
-        JobRouting routing = job.getStatus().getRouting();
-        return waits && !routing.getJobUid().isEmpty() && !routing.getRestored()
+        return waits
                 ? remote.explain(job, known)
                 : CompletableFuture.completedFuture(
                         JobExplanation.newBuilder().setReason(known).build());

@@ -10,7 +10,6 @@ import io.surestate.api.v1.QueueEntry;
 import io.surestate.scheduler.cluster.GateReason;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
-import io.surestate.statemachine.state.RegionTable;
 import java.util.List;
 
 /** Lists the jobs that are in no queue of this region because they wait for another. Pure. */
@@ -24,9 +23,7 @@ final class RegionWaits {
 
     /** @param tenant empty = all */
     static void addTo(GetQueueResponse.Builder response, ClusterState state, String tenant, int limit) {
-        if (RegionTable.all(state).isEmpty()) {
-            return;
-        }
+
         List<Job> jobs = state.jobs().stream()
                 .map(JobEntry::job)
                 .filter(job -> job.getStatus().getPhase() == JobPhase.JOB_PHASE_PENDING && isGatedByRegion(job))
