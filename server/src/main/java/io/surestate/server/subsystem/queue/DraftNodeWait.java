@@ -6,6 +6,7 @@ import io.surestate.scheduler.autoscale.NodeWait;
 import io.surestate.scheduler.cluster.QueueSnapshot;
 import io.surestate.statemachine.state.PoolMembers;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -25,7 +26,7 @@ final class DraftNodeWait {
                         snapshot.selected().stream())
                 .toList();
         return Optional.ofNullable(new Autoscaler(ExpectedDemand.NONE)
-                .decide(snapshot.withSelected(jobs))
+                .decide(snapshot.withSelected(jobs), Map.of())
                 .waits()
                 .get(uid));
     }
