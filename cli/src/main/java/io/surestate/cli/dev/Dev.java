@@ -73,7 +73,7 @@ public final class Dev implements Callable<Integer> {
     @Option(
             names = "--pool",
             description =
-                    "With --fake-nodes: they form the node pool fake, and are on only while jobs need them. A data directory stays so.")
+                    "With --fake-nodes: they form the node pool fake, and are on only while jobs need them. Later starts with the same data directory keep the pool.")
     private boolean pool;
 
     @Option(

@@ -149,7 +149,12 @@ record FailureReason(TaskGroup group, TaskDirectory directory, LaunchRecord laun
 
     private String workingDirectoryHint() {
         String named = launch.inSubmitDirectory() ? group.getSubmitDir() : group.getWorkingDir();
-        String otherwise = group.getImageWorkingDir() ? "the image's" : directory.work() + ", which starts empty";
+        String otherwise = group.getImageWorkingDir()
+                ? "the image's"
+                : directory.work()
+                        + (group.getUpload().isEmpty()
+                                ? ", which starts empty"
+                                : ", which has the upload without what .gitignore and --exclude name");
         return " (working directory: " + (named.isEmpty() ? otherwise : named) + ")";
     }
 }

@@ -67,7 +67,7 @@ final class NodeWaits {
         return pools.stream()
                 .filter(demand -> !demand.pool().dormant().isEmpty() && demand.needsFirstBoot(job))
                 .findFirst()
-                .map(demand -> blocked(demand.pool(), "is starting a node to learn its hardware"));
+                .map(demand -> blocked(demand.pool(), "has to start a node to learn its hardware"));
     }
 
     private Optional<NodeWait> amount(DomainAccount.Shortage shortage) {

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** What the placements since the last view have taken of its {@link DomainOffers}. Belongs to one cluster and its thread. */
@@ -23,7 +24,7 @@ public final class DomainAccount {
 
     private Optional<DomainOffers> offers = Optional.empty();
     private Set<String> withheld = Set.of();
-    private boolean enforced = true;
+    private Predicate<String> enforced = label -> true;
 
     /** Starts again; without offers, nothing is limited. */
     public void show(Optional<DomainOffers> shown) {
@@ -58,7 +59,7 @@ public final class DomainAccount {
     /** The label of the first amount that does not cover a {@link #charged} fit. */
     public Optional<String> lacking(Fit fit) {
         return fit.needs().entrySet().stream()
-                .filter(need -> enforced && need.getValue() > available(need.getKey()))
+                .filter(need -> enforced.test(need.getKey()) && need.getValue() > available(need.getKey()))
                 .map(Map.Entry::getKey)
                 .findFirst();
     }
@@ -90,11 +91,15 @@ public final class DomainAccount {
      */
     public Optional<Shortage> shortage(Supplier<List<Fit>> trial) {
         Map<String, Long> needs = new TreeMap<>();
-        enforced = false;
         try {
-            trial.get().forEach(fit -> fit.needs().forEach((label, amount) -> needs.merge(label, amount, Long::sum)));
+            // A node that is in no fabric pool says nothing about why the gang does not fit those that are.
+            enforced = label -> !offers.orElseThrow().exists(label);
+            List<Fit> fits = trial.get();
+            enforced = label -> false;
+            (fits.isEmpty() ? trial.get() : fits)
+                    .forEach(fit -> fit.needs().forEach((label, amount) -> needs.merge(label, amount, Long::sum)));
         } finally {
-            enforced = true;
+            enforced = label -> true;
         }
         return needs.entrySet().stream()
                 .filter(need -> need.getValue() > available(need.getKey()))

@@ -17,6 +17,9 @@ public interface DomainOffers {
 
     boolean concerns(String label, String node);
 
+    /** False for the label that stands for an amount which a node lacks. */
+    boolean exists(String label);
+
     long available(String label);
 
     /** Says why a job that needs this much waits. */

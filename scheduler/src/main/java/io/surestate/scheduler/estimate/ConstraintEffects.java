@@ -15,6 +15,7 @@ import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.capacity.ClusterConsumables;
+import io.surestate.scheduler.capacity.DomainAccount;
 import io.surestate.scheduler.capacity.NodeFilter;
 import io.surestate.scheduler.capacity.NodeRow;
 import io.surestate.scheduler.capacity.Shape;
@@ -28,6 +29,7 @@ import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.ObjLongConsumer;
@@ -106,6 +108,27 @@ final class ConstraintEffects {
         return scheduler
                 .take(new PendingGang(job.getUid(), 1, 1, variants(job), List.of(), true), scope)
                 .isPresent();
+    }
+
+    /** The budget or fabric pool but for which the job would fit now, or once the cluster is empty. */
+    Optional<DomainAccount.Shortage> shortage(Job job) {
+        return shortage(job, view).or(() -> lastingShortage(job));
+    }
+
+    /** The one that would not suffice even in the empty cluster. */
+    Optional<DomainAccount.Shortage> lastingShortage(Job job) {
+        return state.domains().isEmpty() ? Optional.empty() : shortage(job, PlacementViews.usable(state));
+    }
+
+    private Optional<DomainAccount.Shortage> shortage(Job job, PlacementView nodes) {
+        if (state.domains().isEmpty() || fits(job, nodes, NodeScope.ALL)) {
+            return Optional.empty();
+        }
+        DefaultScheduler scheduler = DefaultScheduler.probing();
+        scheduler.show(nodes);
+        return scheduler
+                .shortage(new PendingGang(job.getUid(), 1, 1, variants(job), List.of(), true), NodeScope.ALL)
+                .filter(found -> state.domains().get(found.label()).isPresent());
     }
 
     private List<JobSpec> variants(Job job) {

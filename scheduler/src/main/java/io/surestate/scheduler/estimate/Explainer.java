@@ -14,6 +14,7 @@ import io.surestate.api.v1.StartBasis;
 import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.calendar.Window;
+import io.surestate.scheduler.capacity.DomainAccount;
 import io.surestate.scheduler.capacity.NodeFilter;
 import io.surestate.scheduler.cluster.BackfillReservation;
 import io.surestate.scheduler.cluster.ClusterQueue;
@@ -206,6 +207,20 @@ public final class Explainer {
                 .setDetail("at most " + Quotas.format(exceeded.resource(), exceeded.max()) + " " + exceeded.resource()
                         + " for tenant " + exceeded.tenant())
                 .setExcludedNodes(effects.nodes())));
+        Optional<ConstraintEffect> amount = effects.shortage(job)
+                .map(shortage -> ConstraintEffect.newBuilder()
+                        .setConstraint(
+                                snapshot.state()
+                                                .domains()
+                                                .get(shortage.label())
+                                                .orElseThrow()
+                                                .isBudget()
+                                        ? "budget"
+                                        : "fabricpool")
+                        .setDetail(shortage.reason())
+                        .setExcludedNodes(effects.nodes())
+                        .build());
+        amount.ifPresent(explanation::addConstraints);
         Optional<Suggestion> suggestion = trials.smallestChange(job);
         suggestion.map(Suggestion::text).ifPresent(explanation::setSuggestion);
         if (explanation.getConstraintsList().stream()
@@ -213,6 +228,8 @@ public final class Explainer {
             explanation.setBindingConstraint(ConstraintEffects.QUARANTINE);
         } else if (violation.isPresent()) {
             explanation.setBindingConstraint("quota");
+        } else if (amount.isPresent()) {
+            explanation.setBindingConstraint(amount.get().getConstraint());
         } else {
             explanation.setBindingConstraint(binding(effects, filters, head.isPresent(), suggestion));
         }
@@ -298,13 +315,18 @@ public final class Explainer {
         if (!effects.fits(job, PlacementViews.empty(state), NodeScope.ALL)) {
             return Stream.of("new hardware: it does not fit the empty cluster");
         }
+        Optional<DomainAccount.Shortage> lasting = effects.lastingShortage(job);
+        if (lasting.isPresent()) {
+            return Stream.of("an increase of " + lasting.get().label());
+        }
         if (!effects.fits(job, PlacementViews.usable(state), NodeScope.ALL)) {
-            return Stream.of(Stream.of(
+            String causes = Stream.of(
                             QuarantineReason.concerns(job) ? QuarantineReason.of(state) : "",
                             DeviceConditionReason.of(state).describe(job),
                             NodeEligibility.withheld(state))
                     .filter(text -> !text.isEmpty())
-                    .collect(Collectors.joining("; ", "hardware that is out of service: ", "")));
+                    .collect(Collectors.joining("; "));
+            return Stream.of("hardware that is out of service" + (causes.isEmpty() ? "" : ": " + causes));
         }
         List<Job> unknown = snapshot.state().jobs().stream()
                 .map(JobEntry::job)

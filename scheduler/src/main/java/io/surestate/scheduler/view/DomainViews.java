@@ -153,10 +153,10 @@ public final class DomainViews implements DomainOffers {
 
     @Override
     public Map<String, Long> startup(String name) {
-        if (state.node(name).filter(unpowered).isEmpty()) {
-            return Collections.emptyMap();
-        }
         Map<String, Long> watts = new TreeMap<>();
+        if (state.node(name).filter(unpowered).isEmpty()) {
+            return watts;
+        }
         amountsOf(name).stream()
                 .filter(DomainAmount::isBudget)
                 .forEach(budget -> watts.put(budget.label(), budget.idle(node(name))));
@@ -186,6 +186,11 @@ public final class DomainViews implements DomainOffers {
     public boolean concerns(String label, String node) {
         return label.equals(NO_POOL)
                 || amountsOf(node).stream().anyMatch(amount -> amount.label().equals(label));
+    }
+
+    @Override
+    public boolean exists(String label) {
+        return state.domains().get(label).isPresent();
     }
 
     @Override

@@ -88,6 +88,11 @@ public record RemoteJobs(RegionChannels regions) {
                                 .build());
     }
 
+    /** The region that the job was sent to; empty = none. */
+    public static String region(Job job) {
+        return job.getStatus().getRouting().getRegion();
+    }
+
     /** Empty until the peer has confirmed the copy. */
     public static String copyUid(Job job) {
         return job.getStatus().getRouting().getJobUid();

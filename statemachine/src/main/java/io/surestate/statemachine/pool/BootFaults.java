@@ -3,6 +3,7 @@ package io.surestate.statemachine.pool;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodePool;
 import io.surestate.api.v1.NodeSpec;
+import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.PoolMember;
 import io.surestate.api.v1.PoolPhase;
 import io.surestate.log.v1.PoolChange;
@@ -22,6 +23,7 @@ public final class BootFaults {
             return;
         }
         PoolMember.Builder member = node.getStatusBuilder().getPoolMemberBuilder();
+        member.clearRedescribed();
         NodePool pool = PoolMembers.pools(txn.state()).get(node.getSpec().getPool());
         if (pool != null && pool.hasTemplate() && !BootHistory.hasBooted(before.get())) {
             return;
@@ -45,6 +47,18 @@ public final class BootFaults {
             member.setFault(change.getFault()).setFaults(change.getFaults());
         } else if (!member.hasFault()) {
             member.clearFaults();
+        }
+    }
+
+    /** Faults were judged by the old template, and the operator may have changed the machines with it. */
+    static void templateChanged(StateTransaction txn, Node.Builder node) {
+        if (txn.hasLevel(FeatureLevels.BOOT_FAULTS) && node.getStatus().hasPoolMember()) {
+            node.getStatusBuilder()
+                    .getPoolMemberBuilder()
+                    .clearFault()
+                    .clearFaults()
+                    .clearEarlier()
+                    .setRedescribed(node.getStatus().getState() == NodeState.NODE_STATE_PLANNED);
         }
     }
 

@@ -15,7 +15,7 @@ import java.util.Optional;
 /**
  * What the members of one pool have shown when they were on.
  *
- * @param booted the members that have ever registered
+ * @param booted the members whose spec is that of a boot
  * @param largest of those
  * @param attested whether the template says so, or any of them was
  * @param believed the template, less what its members have turned out not to have
@@ -30,7 +30,10 @@ public record BootHistory(
         NodeSize seen = new NodeSize(0, 0, 0, 0);
         NodeSize largestSize = seen;
         Optional<NodeSpec> largest = Optional.empty();
-        boolean attested = pool.getTemplate().getAttested();
+        boolean attested = pool.getTemplate().getAttested()
+                || members.stream()
+                        .anyMatch(entry ->
+                                entry.attested() || PoolMembers.member(entry).getAttested());
         int witnesses = 0;
         for (NodeEntry entry : booted) {
             PoolMember member = PoolMembers.member(entry);
@@ -40,7 +43,6 @@ public record BootHistory(
                 largestSize = size;
             }
             seen = seen.max(size);
-            attested |= entry.attested() || member.getAttested();
             witnesses += entry.registered() || member.hasFault() ? 1 : 0;
         }
         NodeTemplate template = pool.getTemplate();
@@ -59,7 +61,8 @@ public record BootHistory(
 
     static boolean hasBooted(NodeEntry entry) {
         return entry.registered()
-                || PoolMembers.member(entry).getBootMillis() > 0
+                || (PoolMembers.member(entry).getBootMillis() > 0
+                        && !PoolMembers.member(entry).getRedescribed())
                 || !entry.node().getSpec().getHostname().isEmpty();
     }
 

@@ -88,7 +88,7 @@ final class ExpectedSpecs {
                         .clearPciAddress()));
     }
 
-    /** With the domains, power ratings and attach hooks of another, where it has none. */
+    /** With the domains, power ratings and attach hooks of another, where it has none. Apply uses this, so a change needs a feature level. */
     static NodeSpec withDetailsOf(NodeSpec node, NodeSpec other) {
         NodeSpec.Builder spec = node.toBuilder().setAttachesPools(node.getAttachesPools() || other.getAttachesPools());
         if (node.getDomainsCount() == 0) {

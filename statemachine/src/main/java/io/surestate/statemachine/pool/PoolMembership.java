@@ -41,6 +41,9 @@ public final class PoolMembership {
             if (wanted) {
                 Node.Builder node = entry.node().toBuilder();
                 join(txn, pool, node);
+                if (newTemplate) {
+                    BootFaults.templateChanged(txn, node);
+                }
                 put(txn, entry, node);
             } else if (entry.node().getSpec().getPool().equals(pool.getName())) {
                 leave(txn, entry);
@@ -144,7 +147,7 @@ public final class PoolMembership {
                         .orElse(NodeSpec.getDefaultInstance());
     }
 
-    /** The operator's labels and the node's place in the topology outlast a new description. */
+    /** The operator's labels, the node's place in the topology and its power ratings outlast a new description. */
     private static void describe(StateTransaction txn, NodeEntry entry, NodeSpec hardware, boolean replace) {
         NodeSpec old = entry.node().getSpec();
         if (entry.registered() || !NodePools.hasHardware(hardware) || (NodePools.hasHardware(old) && !replace)) {
@@ -154,7 +157,9 @@ public final class PoolMembership {
         if (entry.node().getStatus().hasLabelOverrides()) {
             spec.clearLabels().addAllLabels(old.getLabelsList());
         }
-        put(txn, entry, entry.node().toBuilder().setSpec(spec));
+        NodeSpec described =
+                txn.hasLevel(FeatureLevels.BOOT_FAULTS) ? ExpectedSpecs.withDetailsOf(spec.build(), old) : spec.build();
+        put(txn, entry, entry.node().toBuilder().setSpec(described));
     }
 
     static Node.Builder planned(StateTransaction txn, NodePool pool, String name, NodeSpec hardware) {

@@ -43,6 +43,17 @@ public final class ConsumableKind extends MetadataKind<ClusterConsumable> {
     }
 
     @Override
+    public Optional<String> deletionWarning(ClusterState after, String name) {
+        return DependentJobs.warning(
+                after,
+                "consumable " + name,
+                job -> job.getSpec().getGroupsList().stream()
+                        .flatMap(group -> group.getResources().getCountablesList().stream())
+                        .anyMatch(wanted -> wanted.getName().equals(name)),
+                "those that run go on, and the others wait until it is created again");
+    }
+
+    @Override
     Stream<ClusterConsumable> read(ClusterMeta meta) {
         return meta.getCountablesList().stream().map(row -> object(row.getName(), row.getAmount()));
     }

@@ -122,6 +122,12 @@ final class PoolAdmission {
         long max = BudgetLimits.PART_WATTS_MAX;
         require(Ranges.problem("template.power.base (watts)", power.getBaseWatts(), template.hasPower() ? 1 : 0, max));
         require(Ranges.problem("template.power.cpuMax (watts)", power.getCpuMaxWatts(), 0, max));
+        if (power.getCpuMinWatts() > 0 && power.getCpuMaxWatts() == 0) {
+            throw new InvalidResourceException("template.power.cpuMax: absent (expected: with cpuMin)");
+        }
+        if (template.getGpuMinWatts() > 0 && template.getGpuMaxWatts() == 0) {
+            throw new InvalidResourceException("template.gpuMaxPower: absent (expected: with gpuMinPower)");
+        }
         require(Ranges.problem("template.power.cpuMin (watts)", power.getCpuMinWatts(), 0, power.getCpuMaxWatts()));
         require(Ranges.problem("template.gpuMaxPower (watts)", template.getGpuMaxWatts(), 0, max));
         require(Ranges.problem(

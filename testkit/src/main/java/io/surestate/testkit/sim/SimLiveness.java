@@ -117,7 +117,7 @@ final class SimLiveness {
                     * ((group.getResources().getDevicesCount() > 0 ? BudgetRules.DEVICE_WATTS : 1)
                             + (inPool ? BudgetRules.BASE_WATTS : 0));
             // The nodes that have its inputs may have to be started as well.
-            watts += group.getInputsCount() * SimPool.NODES * BudgetRules.BASE_WATTS;
+            watts += (long) group.getInputsCount() * SimPool.NODES * BudgetRules.BASE_WATTS;
             bytes += tasks * group.getResources().getPooledMemoryBytes();
         }
         return watts <= world.budgets().watts() && bytes <= world.budgets().bytes();

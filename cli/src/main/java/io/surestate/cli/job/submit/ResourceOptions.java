@@ -41,7 +41,7 @@ final class ResourceOptions {
                     "Per task, such as 8Gi, or auto to learn it. Default: 1Gi, or less if the nodes are too small for that.")
     private Optional<String> memory = Optional.empty();
 
-    @Option(names = "--mem", paramLabel = "SIZE", description = "The same with Slurm's units, where 8G is 8Gi.")
+    @Option(names = "--mem", paramLabel = "SIZE", description = "Like --memory, in Slurm's units, where 8G is 8Gi.")
     private Optional<String> mem = Optional.empty();
 
     @Option(

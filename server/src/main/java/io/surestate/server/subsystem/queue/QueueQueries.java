@@ -14,6 +14,7 @@ import io.surestate.api.v1.QueueEntry;
 import io.surestate.api.v1.StartBasis;
 import io.surestate.api.v1.TenantLimits;
 import io.surestate.api.v1.TenantStatus;
+import io.surestate.api.v1.WaitCode;
 import io.surestate.scheduler.autoscale.NodeWait;
 import io.surestate.scheduler.cluster.ClusterQueue;
 import io.surestate.scheduler.cluster.GateReason;
@@ -120,8 +121,12 @@ public final class QueueQueries {
             return explanation;
         }
         JobExplanation.Builder changed = explanation.toBuilder().setReason(wait.beside(explanation.getReason()));
-        if (wait.dueMillis() != 0) {
+        boolean blocked = wait.code().getCode() == WaitCode.WAIT_CODE_NODE_POOL;
+        if (wait.dueMillis() != 0 || blocked) {
             changed.setBindingConstraint(PoolFilter.NAME);
+        }
+        if (blocked && explanation.getExpectedStartMillis() == 0) {
+            changed.clearWaitsFor().addWaitsFor(wait.reason());
         }
         if (isSooner(wait, explanation.getExpectedStartMillis())) {
             changed.setExpectedStartMillis(wait.dueMillis())

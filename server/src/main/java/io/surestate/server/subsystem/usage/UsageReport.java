@@ -12,6 +12,7 @@ import io.surestate.api.v1.LiveUsage;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskRef;
 import io.surestate.api.v1.TaskUsage;
+import io.surestate.server.federation.RemoteJobs;
 import io.surestate.server.subsystem.node.telemetry.TelemetryCache;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.job.TaskReports;
@@ -73,7 +74,7 @@ final class UsageReport {
                     reply.addRemoteJobsBuilder()
                             .setUid(job.getUid())
                             .setName(job.getName())
-                            .setRegion(job.getStatus().getRouting().getRegion());
+                            .setRegion(RemoteJobs.region(job));
                 }
             }
             reply.getPageBuilder().setNextPageToken(job.getUid());

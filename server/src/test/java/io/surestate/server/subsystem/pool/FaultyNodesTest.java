@@ -13,6 +13,7 @@ import io.surestate.api.v1.WaitCode;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.ReportTasks;
 import io.surestate.log.v1.UncordonNode;
+import io.surestate.statemachine.state.PoolMembers;
 import org.junit.jupiter.api.Test;
 
 /** Nodes that boot with less than they should have, or not ready. */
@@ -151,6 +152,27 @@ class FaultyNodesTest extends PoolFixture {
         assertThat(starts()).containsExactly("n1");
         pass(10);
         assertThat(status().getLastError()).isEqualTo("node n1 is not attested");
+    }
+
+    @Test
+    void aCorrectedTemplateLeavesNoTraceOfTheWrongOne() {
+        gpuPool(4);
+        brokenOnly("");
+        cluster.submit("all", nodes(4));
+        pass(5);
+        cluster.succeed("all");
+        pass(3 * IDLE_SECONDS);
+        pool(pool -> pool.setMinimum(1).getTemplateBuilder().setGpus(2));
+        pass(3 * IDLE_SECONDS);
+        assertThat(status().getLastError()).endsWith("has 1 device in service instead of 2");
+
+        pool(pool -> pool.setMinimum(4).getTemplateBuilder().setGpus(1));
+        pass(IDLE_SECONDS);
+        int starts = starts().size();
+        pass(10 * IDLE_SECONDS);
+        assertThat(provider.running).hasSize(4);
+        assertThat(starts()).hasSize(starts);
+        assertThat(cluster.server.state().nodes()).noneMatch(PoolMembers::isSuspect);
     }
 
     @Test

@@ -7,6 +7,8 @@ import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.FabricPool;
 import io.surestate.api.v1.FabricPoolType;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobExplanation;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Members;
 import io.surestate.api.v1.NodePower;
@@ -14,7 +16,10 @@ import io.surestate.api.v1.PowerBudget;
 import io.surestate.api.v1.WaitCode;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.PutResources;
+import io.surestate.scheduler.cluster.QueueSnapshot;
+import io.surestate.scheduler.estimate.Explainer;
 import io.surestate.statemachine.resource.ResourceKinds;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -40,6 +45,14 @@ class PoolBudgetTest extends PoolFixture {
     private void budget(long watts) {
         apply(ResourceKinds.BUDGET.wrap(ResourceKinds.BUDGET.admit(
                 PowerBudget.newBuilder().setName("row").setLimitWatts(watts).build())));
+    }
+
+    private void storagePool() {
+        apply(ResourceKinds.FABRIC_POOL.wrap(ResourceKinds.FABRIC_POOL.admit(FabricPool.newBuilder()
+                .setName("nvme")
+                .setType(FabricPoolType.FABRIC_POOL_TYPE_STORAGE)
+                .setCapacityBytes(2L << 30)
+                .build())));
     }
 
     private void ratedPool(int minimum) {
@@ -106,6 +119,18 @@ class PoolBudgetTest extends PoolFixture {
     }
 
     @Test
+    void aNewTemplateKeepsTheRatingsThatBootsHaveShown() {
+        pool(pool -> pool.setMinimum(4));
+        pass(5);
+        pool(pool -> {});
+        pass(3 * IDLE_SECONDS);
+        budget(500);
+        pool(pool -> pool.setMinimum(2).getTemplateBuilder().setCores(2));
+        pass(10);
+        assertThat(starts()).hasSize(4);
+    }
+
+    @Test
     void learnsRatingsFromOneBootIfTheTemplateHasNone() {
         pool(pool -> {});
         budget(2_500);
@@ -118,11 +143,7 @@ class PoolBudgetTest extends PoolFixture {
     @Test
     void aJobWithPooledStorageStartsNodesAsFarAsTheFabricPoolServesIt() {
         pool(pool -> {});
-        apply(ResourceKinds.FABRIC_POOL.wrap(ResourceKinds.FABRIC_POOL.admit(FabricPool.newBuilder()
-                .setName("nvme")
-                .setType(FabricPoolType.FABRIC_POOL_TYPE_STORAGE)
-                .setCapacityBytes(2L << 30)
-                .build())));
+        storagePool();
         Consumer<JobSpec.Builder> pooled =
                 spec -> spec.getGroupsBuilder(0).getResourcesBuilder().setPooledStorageBytes(1L << 30);
         cluster.submit("first", nodes(2).andThen(pooled));
@@ -131,6 +152,41 @@ class PoolBudgetTest extends PoolFixture {
         assertThat(cluster.running()).containsExactly("first");
         assertThat(starts()).hasSize(2);
         assertThat(code("second")).isEqualTo(WaitReasons.of(WaitCode.WAIT_CODE_FABRIC_POOL, "nvme"));
+    }
+
+    private JobExplanation explain(String job) {
+        Job waiting = cluster.job(job);
+        CompletableFuture<QueueSnapshot> queue =
+                cluster.server.core().scheduling().snapshot(all -> all.snapshot(waiting::equals, 1));
+        pass(1);
+        return Explainer.explain(queue.join(), waiting);
+    }
+
+    @Test
+    void anExplanationNamesTheBudgetThatKeepsNodesOff() {
+        ratedPool(0);
+        budget(2_500);
+        cluster.submit("gang", nodes(3));
+        JobExplanation explanation = explain("gang");
+        assertThat(explanation.getBindingConstraint()).isEqualTo("budget");
+        assertThat(explanation.getWaitsForList()).containsExactly("an increase of budget row");
+    }
+
+    @Test
+    void aNodeWithoutHooksDoesNotHideThatTheFabricPoolIsFull() {
+        cluster.node("plain", 1);
+        pool(pool -> pool.getTemplateBuilder().setAttachesPools(true));
+        storagePool();
+        Consumer<JobSpec.Builder> all = spec -> spec.getGroupsBuilder(0)
+                .getResourcesBuilder()
+                .setCpuMillicores(1_000)
+                .setPooledStorageBytes(2L << 30);
+        cluster.submit("first", all);
+        cluster.submit("second", all);
+        pass(10);
+        JobExplanation explanation = explain("second");
+        assertThat(explanation.getReason()).startsWith("fabricpool nvme: 2Gi (free: 0Gi");
+        assertThat(explanation.getBindingConstraint()).isEqualTo("fabricpool");
     }
 
     @Test

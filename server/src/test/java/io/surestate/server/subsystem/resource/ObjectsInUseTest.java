@@ -71,6 +71,24 @@ class ObjectsInUseTest {
     }
 
     @Test
+    void theWarningForAConsumableNamesTheJobsThatNeedIt() {
+        cluster.submit(
+                "licensed",
+                spec -> spec.getGroupsBuilder(0)
+                        .getResourcesBuilder()
+                        .addCountablesBuilder()
+                        .setName("lic")
+                        .setAmount(1));
+        cluster.submit("other", spec -> {});
+
+        assertThat(ResourceKinds.named("consumable")
+                        .orElseThrow()
+                        .deletionWarning(cluster.view().state(), "lic")
+                        .orElseThrow())
+                .startsWith("consumable lic has 1 live job (licensed)");
+    }
+
+    @Test
     void aRegionStaysWhileJobsWaitForItOrForAnyOfWhichItIsTheLast() {
         putRegions();
         cluster.submit("far", spec -> spec.addRegions("west"));
