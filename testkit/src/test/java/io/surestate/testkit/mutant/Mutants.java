@@ -103,7 +103,7 @@ final class Mutants {
                         List.of(agent("AgentCore", "StartGate(lease.valid(nowMillis),", "StartGate(true,"))),
                 new Mutant(
                         "a leader begins before it has applied what was committed",
-                        29,
+                        119,
                         List.of(server(
                                 "controller.ControllerManager",
                                 "if (next.ready()) {\n            awaitBarrier(next);",
@@ -117,11 +117,11 @@ final class Mutants {
                                 "if (view.revision() < 0) {"))),
                 new Mutant(
                         "a watch of a tenant looks for new jobs in the old state",
-                        2,
+                        7,
                         List.of(NOTIFIES_BEFORE_PUBLISHING)),
                 new Mutant(
                         "an agent is sent the old tasks and never the new ones",
-                        2,
+                        1,
                         List.of(
                                 NOTIFIES_BEFORE_PUBLISHING,
                                 server(
