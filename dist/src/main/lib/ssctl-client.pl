@@ -4,7 +4,7 @@
 use strict;
 
 # Of Linux on x86-64 and ARM64. Loading the module Socket takes longer than all the rest of this script.
-my ($AF_UNIX, $SOCK_STREAM, $SOL_SOCKET, $SO_PEERCRED, $SO_SNDTIMEO) = (1, 1, 1, 17, 21);
+my ($AF_UNIX, $SOCK_STREAM, $SOL_SOCKET, $SO_PEERCRED, $SO_SNDTIMEO, $EINTR) = (1, 1, 1, 17, 21, 4);
 my $OUTCOME_UNKNOWN = 4;
 my $UNAVAILABLE = 3;
 # Seconds without an answer to a ping: while a new JVM can take over, and after that.
@@ -65,12 +65,16 @@ sub connect_to {
     return $user == $> ? $socket : ();
 }
 
-# Returns the error, if any.
+# The exit code, once a signal has come.
+my $signalled;
+
+# Returns the error, if any. A signal ends a write to standard output, which may block for good.
 sub write_all {
     my ($handle, $bytes) = @_;
     while (length $bytes) {
+        return 'Interrupted system call' if $signalled && fileno $handle == 1;
         my $written = syswrite $handle, $bytes;
-        return "$!" if !defined $written;
+        return "$!" if !defined $written && $! != $EINTR;
         substr $bytes, 0, $written, '';
     }
     return '';
@@ -81,19 +85,34 @@ sub send_frame {
     return write_all($socket, pack 'a N/a*', $type, $payload);
 }
 
-my $received = '';
+my ($received, $input_wanted, $signal_sent) = ('');
+
+# The alarm ends a read whose data another process has taken meanwhile.
+sub send_input {
+    my ($socket) = @_;
+    local $SIG{ALRM} = sub { };
+    alarm 1;
+    my $length = sysread STDIN, my $data, 65536;
+    alarm 0;
+    return if !defined $length && $! == $EINTR;
+    $input_wanted = 0;
+    return send_frame($socket, defined $length ? ('I', $data) : ('F', "$!"));
+}
 
 # Returns the type and the payload; the type is 'closed' or 'silent' if no frame comes.
 sub next_frame {
     my ($socket, $patience) = @_;
-    vec(my $wanted = '', fileno $socket, 1) = 1;
     my $silence = 0;
     until (length $received >= 5 && length $received >= 5 + unpack 'x N', $received) {
-        if (select(my $ready = $wanted, undef, undef, 1) > 0) {
-            sysread $socket, $received, 65536, length $received or return 'closed';
-        } elsif (++$silence > $patience) {
-            return 'silent';
-        } else {
+        send_frame($socket, 'S', '') if $signalled && !$signal_sent++;
+        my $ready = '';
+        vec($ready, $_, 1) = 1 for fileno $socket, $input_wanted ? 0 : ();
+        my $count = select $ready, undef, undef, 1;
+        if ($count > 0) {
+            send_input($socket) if vec $ready, 0, 1;
+            sysread $socket, $received, 65536, length $received or return 'closed' if vec $ready, fileno $socket, 1;
+        } elsif ($count == 0) {
+            return 'silent' if ++$silence > $patience;
             send_frame($socket, 'P', '');
         }
     }
@@ -105,23 +124,25 @@ sub next_frame {
 # Exits with the command, unless a new JVM can still run it. Returns why no frame came.
 sub relay {
     my ($socket) = @_;
-    # Signals have the effect that they have on a JVM.
+    my ($writes, $printed);
+    # Signals have the effect that they have on a JVM, in which srun first cancels its job.
     local @SIG{qw(PIPE QUIT XFSZ)} = ('IGNORE') x 3;
     my %numbers = (HUP => 1, INT => 2, TERM => 15);
     my @handled = grep { $SIG{$_} ne 'IGNORE' } keys %numbers;
-    local @SIG{@handled} = (sub { exit 128 + $numbers{$_[0]} }) x @handled;
-    binmode $_ for *STDOUT, *STDERR;
-    my ($writes, $printed);
+    local @SIG{@handled} = (sub { $signalled //= 128 + $numbers{$_[0]}; exit $signalled if !$writes }) x @handled;
+    binmode $_ for *STDIN, *STDOUT, *STDERR;
     send_frame($socket, 'Q', join "\0", $$, scalar @arguments, @arguments, %ENV);
     while (1) {
         my ($type, $payload) = next_frame($socket, $writes || $printed ? $PATIENCE_COMMITTED : $PATIENCE);
-        exit $payload if $type eq 'X';
+        exit($signalled // $payload) if $type eq 'X' || $signalled && $type eq 'closed';
         if ($type eq 'R' || $type eq 'W') {
             $writes = $type eq 'W';
             send_frame($socket, 'A', '');
         } elsif ($type eq 'O' || $type eq 'E') {
             $printed = 1;
             send_frame($socket, 'A', write_all($type eq 'O' ? *STDOUT : *STDERR, $payload));
+        } elsif ($type eq 'I') {
+            $input_wanted = 1;
         } elsif ($type ne 'P') {
             return $type if !$writes && !$printed;
             write_all(*STDERR, 'ssctl: the resident process stopped during this command; '

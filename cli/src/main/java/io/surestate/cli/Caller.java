@@ -32,4 +32,28 @@ public interface Caller {
 
     /** Call before the first request to a server. */
     default void commit() {}
+
+    /** Starts this thread when a signal ends the process, which waits for it. */
+    default void addShutdownHook(Thread hook) {
+        Runtime.getRuntime().addShutdownHook(hook);
+    }
+
+    default void removeShutdownHook(Thread hook) {
+        try {
+            Runtime.getRuntime().removeShutdownHook(hook);
+        } catch (IllegalStateException shuttingDown) {
+            // The hook is running.
+        }
+    }
+
+    /** A thread that ends with the command at the latest. */
+    default Thread newThread(Runnable work) {
+        Thread thread = new Thread(work, "ssctl-worker");
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    default CliContext.Pause pause() {
+        return CliContext.Pause.sleeping();
+    }
 }

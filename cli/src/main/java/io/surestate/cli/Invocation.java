@@ -38,8 +38,8 @@ public record Invocation(
                 callerEnvironment(),
                 Path.of(System.getProperty("user.home")),
                 InstantSource.system(),
-                CliContext.Pause.sleeping(),
-                Invocation::daemon,
+                caller.pause(),
+                caller::newThread,
                 interactive,
                 errorIsTerminal,
                 new SecureRandom(),
@@ -51,12 +51,6 @@ public record Invocation(
         standard.failure()
                 .ifPresent(cause -> context.err().println("ssctl: output: not written: " + cause.getMessage()));
         return standard.failure().isPresent() && code == ExitCode.DONE ? ExitCode.REFUSED : code;
-    }
-
-    private static Thread daemon(Runnable work) {
-        Thread thread = new Thread(work, "ssctl-worker");
-        thread.setDaemon(true);
-        return thread;
     }
 
     /** Undoes the launcher's change of an ASCII locale. */

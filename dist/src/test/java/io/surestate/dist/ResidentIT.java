@@ -142,6 +142,7 @@ class ResidentIT {
             value = {
                 "printf '#!/bin/sh' | sbatch --hold; Submitted batch job",
                 "sbatch --hold <(echo '#!/bin/sh'); Submitted batch job",
+                "echo near >input && srun --input input cat; near",
                 "echo absent >hosts && sinfo -n ./hosts -o %n; HOSTNAMES",
                 "echo 'server: \"127.0.0.1:x\"' >own.yaml && SSCTL_SERVER= SSCTL_CONFIG=own.yaml squeue; own.yaml: server"
             })
@@ -205,6 +206,38 @@ class ResidentIT {
         run("touch home/lib/surestate-cli-*.jar");
 
         await().atMost(SOON).until(() -> residents().isEmpty());
+    }
+
+    @Test
+    void srunForwardsItsInputAndReturnsTheOutputAndExitCodeOfItsTask() {
+        Shell.Result result =
+                served("head -c 5000000 /dev/urandom >data; cksum <data; srun sh -c 'cksum; exit 7' <data");
+
+        assertThat(result.exit()).isEqualTo(7);
+        assertThat(result.output().lines().filter(line -> line.endsWith(" 5000000")))
+                .hasSize(2)
+                .containsOnly(result.output().lines().findFirst().orElseThrow());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"TERM, 143", "KILL, 137"})
+    @Tag("packaging")
+    void theJobOfSrunEndsWithItAndNoThreadStays(String signal, int code) throws InterruptedException {
+        long before = jvms();
+        Shell.Running srun = shell.start("srun -J " + signal + " sh -c 'echo runs; exec tail -f /dev/null'");
+        await().atMost(SOON).until(() -> srun.text().contains("runs"));
+
+        run("kill -" + signal + " " + srun.process().pid());
+
+        assertThat(srun.process().waitFor()).isEqualTo(code);
+        assertThat(jvms()).isEqualTo(before);
+        await().atMost(SOON)
+                .until(() ->
+                        run("sacct -X -n -o State --name " + signal).output().contains("CANCELLED"));
+        await().atMost(SOON)
+                .until(() -> !run("cat /proc/" + residents().get(0).pid() + "/task/*/comm")
+                        .output()
+                        .contains("ssctl-"));
     }
 
     @Test

@@ -3,9 +3,15 @@ package io.surestate.cli.resident;
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.util.OptionalInt;
+import java.util.concurrent.Semaphore;
 
-/** Serves one client: starts its command, answers its pings, and interrupts the command when the client exits. */
-record ClientConnection(SocketChannel channel) {
+/**
+ * Serves one client: starts its command, passes on its frames, and ends the command when the client exits.
+ *
+ * @param attachedSlots limits the commands that stay attached to a job
+ */
+record ClientConnection(SocketChannel channel, Semaphore attachedSlots) {
     /** Returns when the command has ended. */
     void serve() {
         Frames frames = new Frames(channel);
@@ -14,13 +20,23 @@ record ClientConnection(SocketChannel channel) {
             if (first.type() != Frames.REQUEST) {
                 return;
             }
-            RemoteCaller caller = new RemoteCaller(frames, ClientRequest.parse(first.payload()));
-            Thread command = new Thread(() -> run(caller), "ssctl-command");
+            ClientStreams streams = new ClientStreams(frames);
+            CommandThreads threads = new CommandThreads();
+            RemoteCaller caller =
+                    new RemoteCaller(ClientRequest.parse(first.payload()), streams, threads, attachedSlots);
+            Thread command = threads.newThread(() -> closeAfter(() -> {
+                OptionalInt code = caller.run();
+                threads.awaitHooks();
+                if (code.isPresent()) {
+                    frames.write(Frames.EXIT, Integer.toString(code.getAsInt()).getBytes(StandardCharsets.US_ASCII));
+                }
+            }));
             command.start();
             try {
-                relay(frames, caller);
+                relay(frames, streams, threads);
             } finally {
-                command.interrupt();
+                threads.runHooks();
+                threads.stop();
                 command.join();
             }
         } catch (IOException closed) {
@@ -30,23 +46,31 @@ record ClientConnection(SocketChannel channel) {
         }
     }
 
-    private void run(RemoteCaller caller) {
+    private interface Work {
+        void run() throws IOException, InterruptedException;
+    }
+
+    private void closeAfter(Work work) {
         try (channel) {
-            caller.run();
-        } catch (IOException clientGone) {
+            work.run();
+        } catch (IOException | InterruptedException clientGone) {
             // Nobody waits for the result.
         }
     }
 
-    private static void relay(Frames frames, RemoteCaller caller) throws IOException {
-        while (true) {
-            Frames.Frame frame = frames.read();
-            if (frame.type() == Frames.PING) {
-                frames.write(Frames.PING);
-            } else if (frame.type() == Frames.ACKNOWLEDGE) {
-                caller.acknowledge(
-                        StandardCharsets.UTF_8.decode(frame.payload()).toString());
+    private void relay(Frames frames, ClientStreams streams, CommandThreads threads) throws IOException {
+        try {
+            while (true) {
+                Frames.Frame frame = frames.read();
+                switch (frame.type()) {
+                    case Frames.PING -> frames.write(Frames.PING);
+                    case Frames.SIGNAL ->
+                        threads.newThread(() -> closeAfter(threads::runHooks)).start();
+                    default -> streams.answer(frame);
+                }
             }
+        } finally {
+            streams.disconnect();
         }
     }
 }

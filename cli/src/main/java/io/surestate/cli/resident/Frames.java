@@ -22,6 +22,12 @@ final class Frames {
     static final char COMMIT_WRITE = 'W';
     static final char OUTPUT = 'O';
     static final char ERROR_OUTPUT = 'E';
+    /** Asks the client for one read of its standard input. Its answer has the bytes; none is the end. */
+    static final char INPUT = 'I';
+    /** From the client, in place of input: the error of the read. */
+    static final char INPUT_ERROR = 'F';
+    /** From the client: a signal ends it as soon as the command has cleaned up and the connection is closed. */
+    static final char SIGNAL = 'S';
     /** The exit code, in decimal. */
     static final char EXIT = 'X';
 

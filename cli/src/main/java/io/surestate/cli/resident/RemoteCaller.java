@@ -1,18 +1,19 @@
 package io.surestate.cli.resident;
 
 import io.surestate.cli.Caller;
+import io.surestate.cli.CliContext;
 import io.surestate.cli.Invocation;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.OptionalInt;
+import java.util.concurrent.Semaphore;
 
 /**
  * Runs one command for a client. Until the commit nothing reaches the client or a server, and a command that ends or is
@@ -25,50 +26,43 @@ final class RemoteCaller implements Caller {
         ABANDONED
     }
 
-    private final Frames frames;
     private final ClientRequest request;
-    private final BlockingQueue<String> acknowledgements = new LinkedBlockingQueue<>();
+    private final ClientStreams streams;
+    private final CommandThreads threads;
+    private final Semaphore attachedSlots;
     private final ByteArrayOutputStream earlyWarnings = new ByteArrayOutputStream();
     private volatile State state = State.TENTATIVE;
     private boolean readOnly;
+    private boolean attached;
 
-    RemoteCaller(Frames frames, ClientRequest request) {
-        this.frames = frames;
+    RemoteCaller(ClientRequest request, ClientStreams streams, CommandThreads threads, Semaphore attachedSlots) {
         this.request = request;
+        this.streams = streams;
+        this.threads = threads;
+        this.attachedSlots = attachedSlots;
     }
 
-    void run() throws IOException {
+    /** Returns the exit code; empty if the command is left to the client. */
+    OptionalInt run() {
         if (request.hasArgumentFile()) {
-            return;
+            return OptionalInt.empty();
         }
-        InputStream in = new InputStream() {
-            @Override
-            public int read() {
-                throw abandon();
+        try {
+            int code = new Invocation(
+                            new Input(),
+                            new Output(Frames.OUTPUT),
+                            new Output(Frames.ERROR_OUTPUT),
+                            request.environment(),
+                            false,
+                            () -> false,
+                            this)
+                    .run(request.arguments().toArray(String[]::new));
+            return state == State.COMMITTED ? OptionalInt.of(code) : OptionalInt.empty();
+        } finally {
+            if (attached) {
+                attachedSlots.release();
             }
-
-            @Override
-            public int read(byte[] bytes, int from, int count) {
-                throw abandon();
-            }
-        };
-        int code = new Invocation(
-                        in,
-                        new Output(Frames.OUTPUT),
-                        new Output(Frames.ERROR_OUTPUT),
-                        request.environment(),
-                        false,
-                        () -> false,
-                        this)
-                .run(request.arguments().toArray(String[]::new));
-        if (state == State.COMMITTED) {
-            frames.write(Frames.EXIT, Integer.toString(code).getBytes(StandardCharsets.US_ASCII));
         }
-    }
-
-    /** Takes the client's answer to a commit or an output. Any thread. */
-    void acknowledge(String error) {
-        acknowledgements.add(error);
     }
 
     @Override
@@ -96,6 +90,42 @@ final class RemoteCaller implements Caller {
             throw abandon();
         }
         readOnly = ResidentCommands.isReadOnly(command);
+        if (ResidentCommands.staysAttached(command)) {
+            attached = sharesControlGroup() && attachedSlots.tryAcquire();
+            if (!attached) {
+                throw abandon();
+            }
+        }
+    }
+
+    /** Otherwise the end of another login session or service could kill this process while the client's job runs. */
+    private boolean sharesControlGroup() {
+        try {
+            return Files.readString(proc().resolve("cgroup"))
+                    .equals(Files.readString(SELF.proc().resolve("cgroup")));
+        } catch (IOException unknown) {
+            return false;
+        }
+    }
+
+    @Override
+    public void addShutdownHook(Thread hook) {
+        threads.addHook(hook);
+    }
+
+    @Override
+    public void removeShutdownHook(Thread hook) {
+        threads.removeHook(hook);
+    }
+
+    @Override
+    public Thread newThread(Runnable work) {
+        return threads.newThread(work);
+    }
+
+    @Override
+    public CliContext.Pause pause() {
+        return threads::sleep;
     }
 
     @Override
@@ -122,10 +152,10 @@ final class RemoteCaller implements Caller {
         }
         if (state == State.TENTATIVE) {
             try {
-                send(readOnly ? Frames.COMMIT_READ : Frames.COMMIT_WRITE, new byte[0]);
+                streams.send(readOnly ? Frames.COMMIT_READ : Frames.COMMIT_WRITE);
                 state = State.COMMITTED;
                 if (earlyWarnings.size() > 0) {
-                    send(Frames.ERROR_OUTPUT, earlyWarnings.toByteArray());
+                    streams.send(Frames.ERROR_OUTPUT, earlyWarnings.toByteArray());
                 }
             } catch (IOException failed) {
                 if (state != State.COMMITTED) {
@@ -142,16 +172,29 @@ final class RemoteCaller implements Caller {
         return new IllegalStateException("the command needs a process of its own");
     }
 
-    private synchronized void send(char type, byte[] payload) throws IOException {
-        frames.write(type, payload);
-        try {
-            String error = acknowledgements.take();
-            if (!error.isEmpty()) {
-                throw new IOException(error);
+    private final class Input extends InputStream {
+        private ByteBuffer received = ByteBuffer.allocate(0);
+
+        @Override
+        public int read() throws IOException {
+            byte[] one = new byte[1];
+            return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+        }
+
+        @Override
+        public int read(byte[] bytes, int from, int count) throws IOException {
+            if (state != State.COMMITTED) {
+                throw abandon();
             }
-        } catch (InterruptedException clientGone) {
-            Thread.currentThread().interrupt();
-            throw new IOException(clientGone);
+            if (count > 0 && !received.hasRemaining()) {
+                received = streams.read();
+                if (!received.hasRemaining()) {
+                    return -1;
+                }
+            }
+            int length = Math.min(count, received.remaining());
+            received.get(bytes, from, length);
+            return length;
         }
     }
 
@@ -170,7 +213,7 @@ final class RemoteCaller implements Caller {
         @Override
         public void write(byte[] bytes, int from, int count) throws IOException {
             if (state == State.COMMITTED) {
-                send(type, Arrays.copyOfRange(bytes, from, from + count));
+                streams.send(type, Arrays.copyOfRange(bytes, from, from + count));
             } else if (type == Frames.ERROR_OUTPUT) {
                 earlyWarnings.write(bytes, from, count);
             } else {

@@ -4,7 +4,7 @@ import java.util.Set;
 
 /**
  * The commands that the resident process runs. A command may be listed if it prompts for nothing, starts no process,
- * handles no signal, and reads files only through its {@link io.surestate.cli.Caller}.
+ * and gets its files, threads and shutdown hooks only from its {@link io.surestate.cli.Caller}.
  */
 final class ResidentCommands {
     private static final Set<String> READ_ONLY = Set.of(
@@ -31,7 +31,12 @@ final class ResidentCommands {
     private ResidentCommands() {}
 
     static boolean includes(String command) {
-        return isReadOnly(command) || MUTATING.contains(command);
+        return isReadOnly(command) || MUTATING.contains(command) || staysAttached(command);
+    }
+
+    /** Whether the command runs for as long as a job does. */
+    static boolean staysAttached(String command) {
+        return command.equals("ssctl slurm srun");
     }
 
     static boolean isReadOnly(String command) {

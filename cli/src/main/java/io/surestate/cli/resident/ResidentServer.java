@@ -19,6 +19,9 @@ final class ResidentServer implements AutoCloseable {
     /** Further commands run in their own processes. */
     private static final int COMMANDS_MAX = 32;
 
+    /** Of those, the ones that stay attached to a job. Each may buffer some megabytes of input. */
+    private static final int ATTACHED_MAX = 8;
+
     private static final long CHECK_MILLIS = 1_000;
 
     private final Path socket;
@@ -27,6 +30,7 @@ final class ResidentServer implements AutoCloseable {
     private final List<Object> programIdentity;
     private final ServerSocketChannel listener;
     private final Semaphore slots = new Semaphore(COMMANDS_MAX);
+    private final Semaphore attachedSlots = new Semaphore(ATTACHED_MAX);
     private volatile long activeNanos = System.nanoTime();
     private volatile boolean stopping;
 
@@ -70,7 +74,7 @@ final class ResidentServer implements AutoCloseable {
         new Thread(
                         () -> {
                             try {
-                                new ClientConnection(client).serve();
+                                new ClientConnection(client, attachedSlots).serve();
                             } finally {
                                 activeNanos = System.nanoTime();
                                 slots.release();

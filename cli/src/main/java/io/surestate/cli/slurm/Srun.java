@@ -71,6 +71,9 @@ final class Srun extends SlurmCommand {
         }
         Submitter submitter = Submitter.of(context, "srun");
         SbatchOptions.completeForSrun(options, submitter);
+        if (needsOwnProcess(options)) {
+            context.caller().requireOwnProcess();
+        }
         Optional<JobAllocation> allocation = JobAllocation.find(context.environment())
                 .filter(own -> options.get("jobid").map(own::hasId).orElse(true));
         if (allocation.isPresent() || options.has("jobid")) {
@@ -101,6 +104,21 @@ final class Srun extends SlurmCommand {
                     ? runInContainers(session, submission, options, submitter)
                     : runAsJob(session, submission, options, submitter);
         }
+    }
+
+    /** The options decide that. */
+    @Override
+    boolean mayNameFile(List<String> words) {
+        return false;
+    }
+
+    /** For the caller's terminal, its files, or its place in a job. */
+    private boolean needsOwnProcess(SlurmOptions options) {
+        return options.has("pty")
+                || options.has("jobid")
+                || options.namesHostFile()
+                || options.get("input").filter(JobInput::isLocalFile).isPresent()
+                || context.environment().containsKey("SURESTATE_HOSTFILE");
     }
 
     private static void refuseWhatOneCommandIgnores(SlurmOptions options) {

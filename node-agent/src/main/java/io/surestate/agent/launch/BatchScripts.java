@@ -39,6 +39,7 @@ public final class BatchScripts {
                 "surestate-batch",
                 "surestate-step",
                 "surestate-interactive",
+                "surestate-srun.pl",
                 DISPATCHER)) {
             Scripts.makeExecutable(Scripts.install(BatchScripts.class, script, directory));
         }

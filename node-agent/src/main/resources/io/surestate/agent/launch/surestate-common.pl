@@ -26,6 +26,17 @@ sub by_kind {
     return \%values;
 }
 
+# Expands a pattern of Slurm, such as %x-%4j.out, for the first task. Letters without a value stay as they are.
+sub expand_file_name {
+    my ($pattern, %further) = @_;
+    my %values = ('%' => '%', t => 0, n => 0, j => $ENV{SLURM_JOB_ID}, A => $ENV{SLURM_ARRAY_JOB_ID} // $ENV{SLURM_JOB_ID},
+        a => $ENV{SLURM_ARRAY_TASK_ID}, x => $ENV{SLURM_JOB_NAME}, u => $ENV{USER}, N => $ENV{SURESTATE_NODE}, %further);
+    return $pattern =~ s{(%(\d{0,2})(.))}{
+        my ($field, $width, $value) = ($1, $2, $values{$3});
+        !defined $value ? $field : $value =~ /\A\d+\z/ ? sprintf("%0${width}s", $value) : $value
+    }ger;
+}
+
 # Sets soft limits, each at most to this node's hard limit. Items are NAME:VALUE, with ! after those that the user named.
 sub set_limits {
     my ($items) = @_;

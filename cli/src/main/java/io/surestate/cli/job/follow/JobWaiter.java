@@ -19,7 +19,6 @@ import java.util.Optional;
 
 /** Waits for a job to finish, over any number of leader changes. Not thread-safe. */
 public final class JobWaiter {
-    private static final Duration POLL_INTERVAL_MIN = Duration.ofMillis(100);
     private static final Duration POLL_INTERVAL_MAX = Duration.ofSeconds(1);
     /** The wait fails after this long without a response. */
     static final Duration SILENCE_MAX = Duration.ofMinutes(5);
@@ -61,7 +60,7 @@ public final class JobWaiter {
 
     private int await(String job, Optional<Duration> limit, DetachNotice notice) {
         long begun = context.time().millis();
-        Duration interval = POLL_INTERVAL_MIN;
+        PollInterval interval = new PollInterval(POLL_INTERVAL_MAX);
         long lastResponseMillis = begun;
         while (true) {
             PollResult seen = poll(job, lastResponseMillis);
@@ -76,12 +75,10 @@ public final class JobWaiter {
                     && context.time().millis() - begun >= limit.get().toMillis()) {
                 throw timedOut(job, seen, limit.get());
             }
-            context.pause().sleep(interval);
+            context.pause().sleep(interval.next());
             if (Thread.currentThread().isInterrupted()) {
                 throw CliException.refused("INTERRUPTED: stopped waiting for " + job);
             }
-            Duration longer = interval.multipliedBy(3).dividedBy(2);
-            interval = longer.compareTo(POLL_INTERVAL_MAX) < 0 ? longer : POLL_INTERVAL_MAX;
         }
     }
 

@@ -4,19 +4,17 @@ import io.surestate.cli.CliContext;
 
 /** Runs an action if a signal ends ssctl before this is closed. */
 public final class OnSignal implements AutoCloseable {
+    private final CliContext context;
     private final Thread hook;
 
     public OnSignal(CliContext context, Runnable action) {
-        hook = context.threads().newThread(action);
-        Runtime.getRuntime().addShutdownHook(hook);
+        this.context = context;
+        this.hook = context.threads().newThread(action);
+        context.caller().addShutdownHook(hook);
     }
 
     @Override
     public void close() {
-        try {
-            Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException shuttingDown) {
-            // The action is running.
-        }
+        context.caller().removeShutdownHook(hook);
     }
 }

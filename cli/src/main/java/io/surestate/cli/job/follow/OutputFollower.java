@@ -20,7 +20,7 @@ import java.util.concurrent.CompletionException;
 /** Prints or streams the output of a job's tasks. Not thread-safe; streaming starts one thread per task. */
 public final class OutputFollower {
     private static final int FOLLOWED_MAX = 64;
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
+    private static final Duration POLL_INTERVAL_MAX = Duration.ofMillis(300);
 
     private final CliContext context;
     private final Session session;
@@ -132,6 +132,7 @@ public final class OutputFollower {
         // By task, the first attempt that is still to be shown.
         Map<String, Integer> next = new HashMap<>();
         PendingReason reason = new PendingReason(context);
+        PollInterval interval = new PollInterval(POLL_INTERVAL_MAX);
         for (GetJobResponse reply = first;
                 !Thread.currentThread().isInterrupted();
                 reply = jobs.getPatiently(choice.job())) {
@@ -159,8 +160,9 @@ public final class OutputFollower {
             }
             if (outputs.isEmpty()) {
                 reason.observe(reply);
-                context.pause().sleep(POLL_INTERVAL);
+                context.pause().sleep(interval.next());
             } else {
+                interval.reset();
                 reason = new PendingReason(context);
             }
         }

@@ -30,7 +30,7 @@ public final class InputChunks {
     private InputChunks() {}
 
     public static InputChunks ofStandardInput(CliContext context) {
-        return start(context, context.in(), isTerminal());
+        return start(context, context.in(), isTerminal(context));
     }
 
     public static InputChunks ofFile(CliContext context, Path file) {
@@ -41,9 +41,11 @@ public final class InputChunks {
         }
     }
 
-    private static boolean isTerminal() {
+    private static boolean isTerminal(CliContext context) {
         try {
-            return Files.readSymbolicLink(Path.of("/proc/self/fd/0")).toString().matches("/dev/(pts/|tty).*");
+            return Files.readSymbolicLink(context.caller().proc().resolve("fd/0"))
+                    .toString()
+                    .matches("/dev/(pts/|tty).*");
         } catch (IOException | UnsupportedOperationException unknown) {
             return false;
         }

@@ -1,0 +1,160 @@
+package io.surestate.dist;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.surestate.agent.launch.BatchScripts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Compares the agent's srun for one local task with that of ssctl, in the files and variables of a job on two CPUs. */
+class LocalStepIT {
+    private static final Duration SOON = Duration.ofMinutes(1);
+    private static final String SSCTL = Shell.source()
+            .resolve("dist/target/surestate/bin/ssctl")
+            .toAbsolutePath()
+            .toString();
+    private static final String WITH_JVM = "srun() { " + SSCTL + " slurm srun \"$@\"; }; ";
+
+    @TempDir
+    Path directory;
+
+    private Shell shell;
+
+    @BeforeEach
+    void enterJob() throws IOException {
+        Path scripts = Files.createDirectory(directory.resolve("scripts"));
+        BatchScripts.install(scripts);
+        Files.createDirectory(directory.resolve(".surestate"));
+        Files.createDirectory(directory.resolve(".surestate-batch"));
+        allocate("n1 slots=1\n", "host1", "2");
+        Map<String, String> variables = new HashMap<>(Map.of(
+                "SURESTATE_HOSTFILE", directory + "/.surestate/hostfile",
+                "SURESTATE_SCRIPTS", scripts.toString(),
+                "SURESTATE_NODE", "n1",
+                "SURESTATE_GROUP", "main",
+                "SURESTATE_INDEX", "0",
+                "SLURMD_NODENAME", "host1",
+                "SLURM_JOB_ID", "17",
+                "SLURM_JOB_NAME", "train",
+                "PATH", scripts + "/slurm:" + System.getenv("PATH")));
+        // Shows which command lines need a JVM.
+        variables.put("SSCTL", "echo");
+        shell = new Shell(directory, variables);
+    }
+
+    private void allocate(String hosts, String addresses, String cpus) throws IOException {
+        Files.writeString(directory.resolve(".surestate-batch/hostfile"), hosts);
+        Files.writeString(directory.resolve(".surestate-batch/allocation"), addresses + "\n" + cpus + "\n\n\n");
+    }
+
+    private static String bash(String script) {
+        return "bash -c '" + script.replace("'", "'\\''") + "'";
+    }
+
+    private Shell.Result run(String script) {
+        return shell.run(bash("rm -rf .surestate-batch/step-*; exec </dev/null; " + script), SOON.toSeconds());
+    }
+
+    @Test
+    void aTaskFindsWhatItFindsUnderSsctl() {
+        assertSameAsSsctl(
+                """
+                module() { echo loaded; }; export -f module; export PMI_RANK=3 SLURM_NTASKS=4 TEXT=$'a b\\nc'
+                umask 027; ulimit -Sn 200; echo piped | srun -c2 --cpu-bind=q --ntasks-per-node 1 bash -c '
+                  cat; pwd; umask; ulimit -Sn; module; env | grep -E "^(SLURM|PMI|TEXT|SURESTATE_STEP)" | grep -v TASK_PID | sort; exit 7'
+                """, "piped", "loaded", "SLURM_NTASKS=1", "SLURM_STEP_NODELIST=host1", "Exited with exit code 7");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '~', quoteCharacter = '"', textBlock = """
+            SLURM_NTASKS=4 srun -N1 -n 1 -E -l --export=ALL -- printenv SLURM_NTASKS ~ 0: 4
+            echo old >train-17.0-00%.log; srun -u -o '%x-%J-%2t%a%%.log' sh -c 'echo a; echo b >&2'; sort train-*; rm train-* ~ b
+            echo old >kept; srun --open-mode=append --error kept sh -c 'echo a; echo b >&2'; cat kept ~ old
+            srun -o absent/file true ~ No such file
+            srun absent ~ Exited with exit code 127
+            srun --exclusive -K sh -c 'kill -9 $$' ~ Killed by signal 9
+            """)
+    @Tag("slurm")
+    void optionsAndFailuresAreThoseOfSsctl(String script, String expected) {
+        assertSameAsSsctl(script, expected);
+    }
+
+    private void assertSameAsSsctl(String script, String... expected) {
+        Shell.Result local = run(script);
+
+        assertThat(local.output()).contains(expected).doesNotContain("slurm srun");
+        assertThat(local).isEqualTo(run(WITH_JVM + script));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "srun",
+                "srun -n",
+                "srun -n2 true",
+                "srun -c3 true",
+                "srun -K0 true",
+                "srun --gpus=1 true",
+                "srun --label=x true",
+                "srun -o none true",
+                "srun true : -n1 true",
+                "srun --pty sh",
+                "SRUN_OUTPUT=x srun true",
+                "PYXIS_CONTAINER_IMAGE=x srun true",
+                "SURESTATE_NODE=n2 srun true",
+                "SLURM_HET_SIZE=2 srun true"
+            })
+    void anyOtherStepIsLeftToSsctl(String command) {
+        assertThat(run(command).output()).startsWith("slurm srun");
+    }
+
+    @Test
+    void aJobOfSeveralNodesLeavesAStepToSsctlOnceThisNodeIsBusy() throws IOException {
+        allocate("n1 slots=1\nn2 slots=1\n", "host[1-2]", "1(x2)");
+
+        assertThat(run("srun true").output()).startsWith("slurm srun");
+        assertThat(run("srun -n1 sh -c 'echo first; env -u SURESTATE_STEP srun -n1 true'")
+                        .output())
+                .isEqualToNormalizingWhitespace("first slurm srun -n1 true");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @Tag("slurm")
+    void bothKindsOfSrunWaitForTheOthersCpus(boolean jvmFirst) throws IOException, InterruptedException {
+        Shell.Running first = shell.start(
+                bash((jvmFirst ? WITH_JVM : "") + "mkfifo end; srun -c2 sh -c 'echo runs; cat end' </dev/null"));
+        await().atMost(SOON).until(() -> first.text().contains("runs"));
+        Shell.Running second = shell.start(bash((jvmFirst ? "" : WITH_JVM) + "srun echo second </dev/null"));
+        await().atMost(SOON).until(() -> second.text().contains("waiting for CPUs"));
+
+        Files.writeString(directory.resolve("end"), "");
+
+        assertThat(second.process().waitFor()).isZero();
+        await().atMost(SOON).until(() -> second.text().contains("second"));
+    }
+
+    @Test
+    void aSignalStopsTheTaskBeforeSrunExits() throws InterruptedException {
+        Shell.Running srun = shell.start(bash(
+                "exec srun sh -c 'trap \"touch saved; exit\" TERM; echo runs; tail -f /dev/null & wait' </dev/null"));
+        await().atMost(SOON).until(() -> srun.text().contains("runs"));
+
+        shell.run("kill -TERM " + srun.process().pid(), SOON.toSeconds());
+
+        assertThat(srun.process().waitFor()).isEqualTo(143);
+        assertThat(directory.resolve("saved")).exists();
+    }
+}

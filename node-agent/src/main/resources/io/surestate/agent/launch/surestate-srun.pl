@@ -1,0 +1,164 @@
+# srun for a step of one task on this node, without a JVM. Every other step, and every error in a command line, is left
+# to ssctl (io.surestate.cli.slurm.step), with which this shares the files of slots and steps. LocalStepIT compares the two.
+use strict;
+use warnings;
+use Fcntl qw(F_SETLK F_SETLKW F_UNLCK F_WRLCK O_CREAT O_WRONLY SEEK_SET);
+
+# The options that such a step may have, with the values that need no further work; undef = it takes no value.
+my %VALUES = (
+    (map { $_ => qr/\A1\z/ } qw(ntasks nodes ntasks-per-node)),
+    (map { $_ => qr/\A(?!(?:all|none|[0-9]+)\z)./ } qw(output error)),
+    (map { $_ => qr/\Anone\z/ } qw(gpu-bind mpi)),
+    (map { $_ => qr// } qw(job-name cpu-bind)),
+    (map { $_ => undef } qw(label unbuffered overlap exact exclusive preserve-env quiet kill-on-bad-exit)),
+    'cpus-per-task' => qr/\A[1-9][0-9]{0,5}\z/,
+    'export' => qr/\AALL\z/,
+    'open-mode' => qr/\A(?:append|truncate)\z/,
+);
+my %LONG_NAMES = qw(n ntasks N nodes c cpus-per-task o output e error J job-name l label u unbuffered E preserve-env
+    Q quiet K kill-on-bad-exit);
+my $OPTION_VARIABLES = qr/\A(?:SRUN_(?!CPUS_PER_TASK\z)|PYXIS_
+    |SLURM_(?:OPEN_MODE|LABELIO|WAIT|TASK_PROLOG|TASK_EPILOG|MPI_TYPE|HET_SIZE|UMASK|GPU_BIND|GPUS_PER_TASK)\z)/x;
+my %EXIT_CODES = (HUP => 129, INT => 130, TERM => 143);
+my ($POLL_SECONDS, $SILENT_POLLS, $STOP_MARGIN_SECONDS) = (0.25, 20, 5);
+
+# Returns the options by long name and the command, or nothing.
+sub parse_options {
+    my (@words) = @_;
+    my %options;
+    while (@words && $words[0] =~ /\A-/) {
+        my $word = shift @words;
+        last if $word eq '--';
+        my ($name, $value) = $word =~ /\A--([^=]+)(?:=(.*))?\z/s ? ($1, $2) : $word =~ /\A-(.)(.+)?\z/s ? ($LONG_NAMES{$1}, $2) : ();
+        return if !defined $name || !exists $VALUES{$name};
+        $value //= shift @words if $VALUES{$name};
+        return if $VALUES{$name} ? !defined $value || $value !~ $VALUES{$name} : defined $value;
+        $options{$name} = $value // 1;
+    }
+    return @words && !grep({ $_ eq ':' } @words) ? (\%options, @words) : ();
+}
+
+# Returns the job's number of nodes, its CPUs on each, and the CPUs of the task; nothing unless the step is one task here.
+sub place_task {
+    my ($options, $state) = @_;
+    my @hosts = split /\n/, slurp("$state/hostfile") // return;
+    my ($cpus) = (slurp("$state/allocation") // return) =~ /\A.+\n([1-9][0-9]*)(?:\(x[0-9]+\))?\n/ or return;
+    my ($first, $tasks) = split / slots=/, $hosts[0];
+    my $one_task = $options->{ntasks} || (@hosts == 1 || $options->{nodes}) && ($tasks == 1 || $options->{'ntasks-per-node'});
+    my ($inherited) = grep { /\A[0-9]{1,6}\z/ } map { $ENV{$_} // '' } qw(SRUN_CPUS_PER_TASK SLURM_CPUS_PER_TASK);
+    $inherited = 0 + ($inherited // 0) || 1;
+    my $wanted = $options->{'cpus-per-task'} // ($inherited < $cpus ? $inherited : $cpus);
+    return $one_task && $first eq $ENV{SURESTATE_NODE} && $wanted <= $cpus ? (scalar @hosts, $cpus, $wanted) : ();
+}
+
+# With struct flock of 64-bit Linux. A length of 0 means all bytes from the start.
+sub lock_bytes {
+    my ($file, $command, $type, $start, $length) = @_;
+    return fcntl $file, $command, my $range = pack 's s x4 q q i x4', $type, SEEK_SET, $start, $length, 0;
+}
+
+# Byte 0 serializes the attempts, and the next bytes stand for the CPUs of the job's first node.
+sub take_cpus {
+    my ($slots, $existing, $wanted) = @_;
+    lock_bytes($slots, F_SETLKW, F_WRLCK, 0, 1) or die "srun: the job's CPUs cannot be locked: $!\n";
+    for my $slot (1 .. $existing) {
+        $wanted-- if $wanted && lock_bytes($slots, F_SETLK, F_WRLCK, $slot, 1);
+    }
+    lock_bytes($slots, F_SETLK, F_UNLCK, 0, $wanted ? 0 : 1);
+    return !$wanted;
+}
+
+sub refuse {
+    warn "ssctl: srun: $_[0]\n";
+    exit 1;
+}
+
+# Returns the step's number and its id, which is unique in the job.
+sub claim_step {
+    my ($state) = @_;
+    my $number = 0;
+    my $prefix = "$ENV{SURESTATE_GROUP}.$ENV{SURESTATE_INDEX}.";
+    until (mkdir "$state/step-$prefix$number") {
+        -d "$state/step-$prefix$number" or refuse("$state/step-$prefix$number: cannot be created");
+        $number++;
+    }
+    return ($number, $prefix . $number);
+}
+
+sub variable_fields {
+    my ($options) = @_;
+    my %variables = %ENV;
+    delete @variables{qw(PMI_FD PMI_RANK PMI_SIZE PMIX_NAMESPACE PMIX_RANK SLURM_STEP_ID)};
+    my %slurm = (
+        (map { $_ => 1 } qw(STEP_NUM_TASKS STEP_NUM_NODES STEP_TASKS_PER_NODE)),
+        (map { $_ => 1 } $options->{'preserve-env'} ? () : qw(NTASKS NPROCS NNODES TASKS_PER_NODE)),
+        (map { uc(tr/-/_/r) => $options->{$_} } grep { $options->{$_} } qw(cpus-per-task ntasks-per-node)),
+        (map { $_ => $ENV{SLURMD_NODENAME} } qw(STEP_NODELIST LAUNCH_NODE_IPADDR)),
+        (map { $_ => 0 } qw(NODEID GTIDS PROCID LOCALID)),
+    );
+    $variables{"SLURM_$_"} = $slurm{$_} for keys %slurm;
+    return map { "variable $_=$variables{$_}" } sort keys %variables;
+}
+
+# Also empties the files that exist, since the task appends to them.
+sub output_fields {
+    my ($options, $number) = @_;
+    my %patterns = (output => $options->{output}, error => $options->{error} // $options->{output});
+    my @fields = $options->{label} ? 'label 0: ' : ();
+    for my $stream (grep { defined $patterns{$_} } qw(output error)) {
+        my $file = expand_file_name($patterns{$stream}, s => $number, J => "$ENV{SLURM_JOB_ID}.$number",
+            a => $ENV{SLURM_ARRAY_TASK_ID} // '', u => $ENV{USER} // '');
+        truncate $file, 0 or refuse("$file: $!") if -f $file && ($options->{'open-mode'} // '') ne 'append';
+        push @fields, "$stream $file";
+    }
+    return @fields;
+}
+
+# Returns the exit code of srun. A signal stops the step, and srun waits for that until the grace period is over.
+sub run_step {
+    my ($scripts, $directory, $id) = @_;
+    my $signalled;
+    my @handled = grep { ($SIG{$_} // '') ne 'IGNORE' } keys %EXIT_CODES;
+    local $SIG{QUIT} = sub { };
+    local $SIG{ALRM} = sub { exit $signalled };
+    local @SIG{@handled} = (sub {
+        return if $signalled;
+        $signalled = $EXIT_CODES{ $_[0] };
+        open my $stop, '>', "$directory/stop";
+        alarm($STOP_MARGIN_SECONDS + ($ENV{SURESTATE_STOP_GRACE_MILLIS} // 30_000) / 1000);
+    }) x @handled;
+    my $step = fork // refuse("fork: $!");
+    exec "$scripts/surestate-step", 'run', $id or refuse("$scripts/surestate-step: $!") if !$step;
+    waitpid $step, 0;
+    return $signalled // ($? & 127 ? 128 + ($? & 127) : $? >> 8);
+}
+
+# Exits with the step, or returns without any effect if it needs ssctl.
+sub run_local_step {
+    my ($scripts, @arguments) = @_;
+    # The task is not in the foreground process group, so ssctl must read a terminal for it.
+    return if -t STDIN || grep { /$OPTION_VARIABLES/ } keys %ENV;
+    return if grep { !defined } @ENV{qw(SURESTATE_HOSTFILE SURESTATE_NODE SLURMD_NODENAME SLURM_JOB_ID)};
+    my ($options, @command) = parse_options(@arguments) or return;
+    my $state = state_directory();
+    my ($nodes, $cpus, $wanted) = place_task($options, $state) or return;
+    sysopen my $slots, "$state/slots", O_WRONLY | O_CREAT or return;
+    my $placed = $options->{overlap} || defined $ENV{SURESTATE_STEP} || ($ENV{SLURM_OVERLAP} // '') eq '1'
+        || take_cpus($slots, $cpus, $wanted);
+    # Another node may have free CPUs.
+    return if !$placed && $nodes > 1;
+    warn "srun: warning: no counterpart in Surestate, ignored: --cpu-bind\n" if defined $options->{'cpu-bind'};
+    for (my $polls = 0; !$placed; $polls++) {
+        warn "srun: waiting for CPUs or GPUs that other steps use; --overlap shares them\n" if $polls == $SILENT_POLLS;
+        select undef, undef, undef, $POLL_SECONDS;
+        $placed = take_cpus($slots, $cpus, $wanted);
+    }
+    my ($number, $id) = claim_step($state);
+    my @fields = ((map { "word $_" } @command), variable_fields($options), 'rank 0', output_fields($options, $number));
+    my $plan;
+    open($plan, '>', "$state/step-$id/plan") && print({$plan} map { "$_\0" } @fields) && close($plan)
+        or refuse("$state/step-$id/plan: $!");
+    exit run_step($scripts, "$state/step-$id", $id);
+}
+
+1;
