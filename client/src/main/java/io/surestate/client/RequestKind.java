@@ -2,6 +2,7 @@ package io.surestate.client;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
 import io.surestate.api.v1.RequestHeader;
 
 /**
@@ -26,5 +27,12 @@ record RequestKind(boolean mutation, String requestId) {
     /** Whether the request is idempotent. */
     boolean repeatable() {
         return !mutation || !requestId.isEmpty();
+    }
+
+    /** Whether two servers may have it at once. A change of the servers has no header, and yet is no read. */
+    boolean mayHedge(MethodDescriptor<?, ?> method) {
+        return mutation
+                ? repeatable()
+                : String.valueOf(method.getBareMethodName()).matches("(Get|List|Explain|Who).*");
     }
 }

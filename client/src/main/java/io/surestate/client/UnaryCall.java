@@ -126,11 +126,7 @@ final class UnaryCall<Q, R> {
     }
 
     private boolean mayHedge() {
-        // A change of the servers has no header, and is no read.
-        boolean isSafe = kind.mutation()
-                ? kind.repeatable()
-                : String.valueOf(method.getBareMethodName()).matches("(Get|List|Explain|Who).*");
-        return isSafe
+        return kind.mayHedge(method)
                 && retries.millisLeft() > 0
                 && request instanceof Message message
                 && message.getSerializedSize() <= ClientLimits.HEDGED_BYTES_MAX

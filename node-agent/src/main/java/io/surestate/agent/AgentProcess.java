@@ -6,10 +6,8 @@ import io.surestate.agent.output.OutputStreams;
 import io.surestate.daemon.ServiceManager;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
@@ -29,7 +27,7 @@ final class AgentProcess implements AutoCloseable {
     private final Runnable afterPoll;
     private final OutputStreams output;
     private final List<AutoCloseable> owned;
-    private final List<ScheduledFuture<?>> rounds = new ArrayList<>();
+    private volatile boolean hurried;
     private Optional<FakePower> power = Optional.empty();
 
     /**
@@ -55,19 +53,15 @@ final class AgentProcess implements AutoCloseable {
         power = Optional.of(directory).filter(Files::isDirectory).map(present -> new FakePower(present, cores));
     }
 
-    /** Starts the poll loop, which also pings the systemd watchdog. */
+    /** Starts the poll loops; that of the cores also pings the systemd watchdog. */
     void start(ServiceManager manager) {
-        rounds.add(threads.agent()
-                .scheduleWithFixedDelay(
-                        () -> {
-                            guarded(this::poll);
-                            manager.beat();
-                        },
-                        0,
-                        POLL_MILLIS,
-                        TimeUnit.MILLISECONDS));
-        rounds.add(threads.output()
-                .scheduleWithFixedDelay(() -> guarded(output::poll), POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS));
+        Runnable round = () -> {
+            guarded(this::poll);
+            manager.beat();
+        };
+        threads.agent().execute(new PollLoop(threads.agent(), round, POLL_MILLIS, () -> hurried));
+        threads.output()
+                .execute(new PollLoop(threads.output(), () -> guarded(output::poll), POLL_MILLIS, () -> hurried));
     }
 
     private void poll() {
@@ -76,6 +70,8 @@ final class AgentProcess implements AutoCloseable {
             guarded(() -> core.poll(clock.nowMillis()));
         }
         afterPoll.run();
+        // Among thousands of simulated nodes, one always has news.
+        hurried = cores.size() == 1 && cores.get(0).expectsChanges(clock.nowMillis());
     }
 
     /** An exception does not stop the loop; a JVM error does. */

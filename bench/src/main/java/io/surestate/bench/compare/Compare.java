@@ -30,8 +30,10 @@ import picocli.CommandLine.Option;
 /** Measures Surestate and its peers in turns, so that drift of the machine affects both alike. */
 @Command(
         name = "compare",
-        description = "Measure device claims beside etcd, scheduling beside kube-scheduler, failover and pauses.",
-        footer = "Needs etcd on the PATH, and for scheduling also kube-apiserver and kube-scheduler.")
+        description =
+                "Measure device claims beside etcd, scheduling beside kube-scheduler, commands beside Slurm, failover and pauses.",
+        footer =
+                "Needs etcd on the PATH, and for scheduling also kube-apiserver and kube-scheduler. Commands need root, and leave out Slurm unless it is installed.")
 public final class Compare implements Callable<Integer> {
     private static final List<Shape> SHAPES =
             List.of(new Shape(1, 1), new Shape(1, 16), new Shape(1, 256), new Shape(64, 8));
@@ -47,7 +49,8 @@ public final class Compare implements Callable<Integer> {
     enum Part {
         commits,
         scheduling,
-        failover
+        failover,
+        commands
     }
 
     private record Shape(int devices, int inFlight) {}
@@ -83,6 +86,18 @@ public final class Compare implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         require(Part.commits, "etcd");
         require(Part.scheduling, "etcd", "kube-apiserver", "kube-scheduler");
+        String commands = parts.contains(Part.commands) ? CommandTimes.table() : "";
+        if (!parts.equals(Set.of(Part.commands))) {
+            measureServers();
+            rows.forEach(System.out::println);
+        }
+        if (!commands.isEmpty()) {
+            System.out.print("\n" + commands);
+        }
+        return CommandLine.ExitCode.OK;
+    }
+
+    private void measureServers() throws IOException, InterruptedException {
         BenchCluster.useShippedFlags(ServerPauses.JVM_FLAG);
         BenchCluster.run(ClusterLayout::withDefaultTiming, (cluster, api, threads) -> {
             api.submit(Api.shellJob("first", 1, "true"));
@@ -106,8 +121,6 @@ public final class Compare implements Callable<Integer> {
                         millis.size(), millis.get(millis.size() / 2), millis.get(millis.size() - 1));
             }
         });
-        rows.forEach(System.out::println);
-        return CommandLine.ExitCode.OK;
     }
 
     private void require(Part part, String... programs) {

@@ -41,6 +41,7 @@ import org.slf4j.LoggerFactory;
 public final class AgentCore implements AgentLink.Events {
     private static final Logger LOG = LoggerFactory.getLogger(AgentCore.class);
     private static final int BACKOFF_DOUBLINGS_MAX = 10;
+    private static final long CHANGES_MILLIS = 1_000;
 
     private final AgentIdentity identity;
     private final AgentLink link;
@@ -63,6 +64,7 @@ public final class AgentCore implements AgentLink.Events {
     private DesiredState lastDesired = DesiredState.getDefaultInstance();
     private List<GuardedTask> guarded = List.of();
     private long guardedDeadlineMillis = -1;
+    private long changesUntilMillis = Long.MIN_VALUE;
     private long lastStream;
     private int failures;
     private int hintsFollowed;
@@ -141,6 +143,11 @@ public final class AgentCore implements AgentLink.Events {
         endLease(nowMillis);
         converse(nowMillis);
         var unused = guard(List.of());
+    }
+
+    /** Whether the desired state is so new that tasks are likely to start or end, and more frequent polls pay. */
+    public boolean expectsChanges(long nowMillis) {
+        return nowMillis < changesUntilMillis;
     }
 
     private void converse(long nowMillis) {
@@ -273,7 +280,7 @@ public final class AgentCore implements AgentLink.Events {
         } else if (session instanceof Serving serving && serving.stream() == stream) {
             switch (message.getBodyCase()) {
                 case HEARTBEAT_ACK -> renew(message.getHeartbeatAck(), nowMillis);
-                case DESIRED -> desire(serving, message.getDesired());
+                case DESIRED -> desire(serving, message.getDesired(), nowMillis);
                 case REPORT_ACK -> reports.acknowledged(message.getReportAck().getSequence());
                 case OUTPUT -> output.handle(message.getOutput());
                 case EXEC -> output.handle(message.getExec());
@@ -315,12 +322,13 @@ public final class AgentCore implements AgentLink.Events {
         }
     }
 
-    private void desire(Serving serving, DesiredState desired) {
+    private void desire(Serving serving, DesiredState desired, long nowMillis) {
         boolean newer = serving.desired()
                 .map(old -> desired.getRevision() >= old.getRevision())
                 .orElse(true);
         if (newer) {
             lastDesired = desired;
+            changesUntilMillis = nowMillis + CHANGES_MILLIS;
             runner.follow(desired);
             health.order(desired.hasRepair() ? Optional.of(desired.getRepair()) : Optional.empty());
             session = serving.with(desired);

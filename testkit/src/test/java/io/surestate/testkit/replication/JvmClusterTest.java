@@ -19,7 +19,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -30,7 +29,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,18 +53,6 @@ class JvmClusterTest {
     private static io.surestate.api.v1.GetDigestResponse digestOf(ClusterLayout layout, int server, long revision) {
         try (Api one = new Api(java.util.List.of(layout.endpoint(server)))) {
             return one.digest(revision);
-        }
-    }
-
-    /** First index of the oldest log file that a server still has. */
-    private static long oldestLogEntry(ClusterLayout layout, int server) throws IOException {
-        Path log = layout.config(server).dataDir().resolve("raft/log");
-        try (Stream<Path> files = Files.walk(log)) {
-            return files.map(file -> file.getFileName().toString())
-                    .filter(name -> name.startsWith("log_"))
-                    .mapToLong(name -> Long.parseLong(name.replaceAll("log_(inprogress_)?(\\d+).*", "$2")))
-                    .min()
-                    .orElseThrow();
         }
     }
 
@@ -147,7 +133,7 @@ class JvmClusterTest {
                 api.submit(Api.shellJob("job-" + i, 3, "true # " + "fills the log ".repeat(150)));
             }
             cluster.restart(restarted);
-            assertThat(oldestLogEntry(layout, leader)).isGreaterThan(digestAtStop);
+            assertThat(RaftLogs.firstIndex(layout.config(leader).dataDir())).isGreaterThan(digestAtStop);
             cluster.restart(lagging);
             await().atMost(Duration.ofMinutes(2)).until(() -> {
                 long newest = digestOf(layout, leader, 0).getDigest().getRevision();
