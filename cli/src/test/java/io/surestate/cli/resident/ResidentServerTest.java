@@ -11,6 +11,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,7 +63,7 @@ class ResidentServerTest {
                 SocketChannel client = SocketChannel.open(listener.getLocalAddress())) {
             new Frames(client).write(Frames.REQUEST, request.replace('|', '\0').getBytes(StandardCharsets.UTF_8));
 
-            new ClientConnection(listener.accept()).serve();
+            new ClientConnection(listener.accept(), new Semaphore(0)).serve();
 
             assertThat(client.read(ByteBuffer.allocate(1))).isEqualTo(-1);
         }
