@@ -4,7 +4,7 @@
 use strict;
 
 # Of Linux on x86-64 and ARM64. Loading the module Socket takes longer than all the rest of this script.
-my ($AF_UNIX, $SOCK_STREAM, $SOL_SOCKET, $SO_PEERCRED, $SO_SNDTIMEO, $EINTR) = (1, 1, 1, 17, 21, 4);
+my ($AF_UNIX, $SOCK_STREAM, $SOL_SOCKET, $SO_PEERCRED, $SO_SNDTIMEO, $EINTR, $PIPE_BUF) = (1, 1, 1, 17, 21, 4, 4096);
 my $OUTCOME_UNKNOWN = 4;
 my $UNAVAILABLE = 3;
 # Seconds without an answer to a ping: while a new JVM can take over, and after that.
@@ -68,12 +68,18 @@ sub connect_to {
 # The exit code, once a signal has come.
 my $signalled;
 
-# Returns the error, if any. A signal ends a write to standard output, which may block for good.
+sub is_writable {
+    my ($handle) = @_;
+    vec(my $wanted = '', fileno $handle, 1) = 1;
+    return select(undef, $wanted, undef, 0) > 0;
+}
+
+# Returns the error, if any. After a signal, what a standard stream does not take at once is dropped.
 sub write_all {
     my ($handle, $bytes) = @_;
     while (length $bytes) {
-        return 'Interrupted system call' if $signalled && fileno $handle == 1;
-        my $written = syswrite $handle, $bytes;
+        return '' if $signalled && fileno $handle <= 2 && !is_writable($handle);
+        my $written = syswrite $handle, $bytes, $signalled ? $PIPE_BUF : length $bytes;
         return "$!" if !defined $written && $! != $EINTR;
         substr $bytes, 0, $written, '';
     }
@@ -146,7 +152,7 @@ sub relay {
         } elsif ($type ne 'P') {
             return $type if !$writes && !$printed;
             write_all(*STDERR, 'ssctl: the resident process stopped during this command; '
-                . ($writes ? "the request may or may not have taken effect\n" : "the output is incomplete\n"));
+                . ($writes ? "the request may or may not have taken effect; squeue shows what runs\n" : "the output is incomplete\n"));
             exit($writes ? $OUTCOME_UNKNOWN : $UNAVAILABLE);
         }
     }

@@ -114,7 +114,8 @@ class LocalStepIT {
                 "SRUN_OUTPUT=x srun true",
                 "PYXIS_CONTAINER_IMAGE=x srun true",
                 "SURESTATE_NODE=n2 srun true",
-                "SLURM_HET_SIZE=2 srun true"
+                "SLURM_HET_SIZE=2 srun true",
+                "PERL_UNICODE=A srun true"
             })
     void anyOtherStepIsLeftToSsctl(String command) {
         assertThat(run(command).output()).startsWith("slurm srun");

@@ -240,6 +240,34 @@ class ResidentIT {
                         .contains("ssctl-"));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    @Tag("packaging")
+    void aSignalCancelsTheJobWhileNobodyReadsTheOutput(int descriptor) {
+        Shell.Result result = served("""
+                mkfifo pipe%1$d; exec 7<>pipe%1$d
+                srun -J blocked%1$d sh -c 'yes | head -c 1000000 >&%1$d; exec tail -f /dev/null' </dev/null %1$d>pipe%1$d &
+                until grep -q pipe_write /proc/$!/wchan; do sleep 0.1; done
+                kill -TERM $!; wait $!""".formatted(descriptor));
+
+        assertThat(result).isEqualTo(new Shell.Result(143, ""));
+        await().atMost(SOON)
+                .until(() -> run("sacct -X -n -o State --name blocked" + descriptor)
+                        .output()
+                        .contains("CANCELLED"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "srun echo ran 0>/dev/null, ran",
+        "srun tail -f /dev/null </, the input cannot be read",
+        "srun absent </dev/null, 'not found: its script, or'"
+    })
+    @Tag("packaging")
+    void srunNamesWhatIsWrongAndTakesTheInputOfNohupForNone(String command, String expected) {
+        assertThat(served(command).output()).contains(expected);
+    }
+
     @Test
     void aDirectoryThatOthersCanEnterIsNotUsed() {
         assertThat(isServed("chmod 755 ssctl; ssctl whoami; chmod 700 ssctl")).isFalse();

@@ -155,8 +155,12 @@ final class Srun extends SlurmCommand {
                 return enterOnceRunning(session, job, onTerminal);
             }
             input.ifPresent(forwarded -> forwarded.forward(session, job, submission));
-            OutputFollower.followFirstTask(context, session, job.getUid());
-            input.ifPresent(JobInput::rethrowFailure);
+            try {
+                OutputFollower.followFirstTask(context, session, job.getUid());
+            } finally {
+                // It is the cause if the job was cancelled before it had any output.
+                input.ifPresent(JobInput::rethrowFailure);
+            }
             return submission.awaitTasks(job);
         });
     }

@@ -5,6 +5,7 @@ import io.surestate.agent.launch.LaunchRecord;
 import io.surestate.agent.launch.TaskDirectory;
 import io.surestate.agent.oci.ContainerPrograms;
 import io.surestate.agent.output.OutputParts;
+import io.surestate.api.BatchSupervisor;
 import io.surestate.api.InitContainers;
 import io.surestate.api.Signals;
 import io.surestate.api.Terminations;
@@ -110,9 +111,10 @@ record FailureReason(TaskGroup group, TaskDirectory directory, LaunchRecord laun
     }
 
     private static String program(TaskGroup container) {
-        return container.getCommandCount() > 0 && !container.getImageEntrypoint()
-                ? container.getCommand(0)
-                : "its program";
+        if (container.getCommandCount() == 0 || container.getImageEntrypoint()) {
+            return "its program";
+        }
+        return container.getCommand(0).equals(BatchSupervisor.PROGRAM) ? "its script" : container.getCommand(0);
     }
 
     private String detail(int code) {

@@ -138,6 +138,8 @@ sub run_local_step {
     my ($scripts, @arguments) = @_;
     # The task is not in the foreground process group, so ssctl must read a terminal for it.
     return if -t STDIN || grep { /$OPTION_VARIABLES/ } keys %ENV;
+    # PERL_UNICODE makes Perl decode the arguments.
+    return if ${^UNICODE};
     return if grep { !defined } @ENV{qw(SURESTATE_HOSTFILE SURESTATE_NODE SLURMD_NODENAME SLURM_JOB_ID)};
     my ($options, @command) = parse_options(@arguments) or return;
     my $state = state_directory();

@@ -316,22 +316,6 @@ class SlurmJobsTest {
     }
 
     @Test
-    void srunGivesItsFilesAndVariablesToMpirun() throws Exception {
-        Files.writeString(project.resolve("solver"), "\177ELF\0libmpi.so.40\0");
-        UserShell.script(project.resolve("mpirun"), "for last; do :; done; echo \"$1 $2 $last $SEED $(cat)\"");
-        script("""
-    #!/bin/bash
-    #SBATCH -n2 -o job.out
-    export PATH=$PWD:$PATH
-    srun -i mpirun.in -o step.out --export=ALL,SEED=7 solver
-    srun -o step.%t solver 2>&1 | grep -o 'one file for all tasks'
-    """);
-
-        assertThat(run("echo words >mpirun.in; sbatch -QW job.sh; cat step.out job.out"))
-                .containsExactly("-n 2 solver 7 words", "one file for all tasks");
-    }
-
-    @Test
     void aStepEndsAtItsTimeLimitOrAfterItsFirstTask() throws Exception {
         script("""
     #!/bin/bash

@@ -5,6 +5,8 @@ import io.surestate.cli.job.follow.OnSignal;
 import io.surestate.client.SurestateException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntSupplier;
 
 /** Cleans up after work that does not return, because it throws or a signal ends the process. */
@@ -13,13 +15,18 @@ public final class ExitGuard {
 
     public static int run(CliContext context, Runnable cleanUp, IntSupplier work) {
         AtomicBoolean needed = new AtomicBoolean(true);
+        Lock cleaning = new ReentrantLock();
         Runnable once = () -> {
+            // The process ends with the hook, so that must wait for a clean-up that a failure has begun.
+            cleaning.lock();
             try {
                 if (needed.getAndSet(false)) {
                     cleanUp.run();
                 }
             } catch (SurestateException | UncheckedIOException failed) {
                 context.err().println("srun: tasks may still be running: " + failed.getMessage());
+            } finally {
+                cleaning.unlock();
             }
         };
         OnSignal onSignal = new OnSignal(context, once);

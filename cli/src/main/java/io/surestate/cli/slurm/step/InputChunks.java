@@ -7,7 +7,9 @@ import io.surestate.cli.CliException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +32,9 @@ public final class InputChunks {
     private InputChunks() {}
 
     public static InputChunks ofStandardInput(CliContext context) {
-        return start(context, context.in(), isTerminal(context));
+        return isWriteOnly(context)
+                ? start(context, InputStream.nullInputStream(), false)
+                : start(context, context.in(), isTerminal(context));
     }
 
     public static InputChunks ofFile(CliContext context, Path file) {
@@ -38,6 +42,16 @@ public final class InputChunks {
             return start(context, Files.newInputStream(file), false);
         } catch (IOException unreadable) {
             throw CliException.usage("--input: " + file + " (expected: a readable file)");
+        }
+    }
+
+    /** As under nohup, which means that there is no input. */
+    private static boolean isWriteOnly(CliContext context) {
+        try {
+            return !Files.getPosixFilePermissions(context.caller().proc().resolve("fd/0"), LinkOption.NOFOLLOW_LINKS)
+                    .contains(PosixFilePermission.OWNER_READ);
+        } catch (IOException | UnsupportedOperationException unknown) {
+            return false;
         }
     }
 
