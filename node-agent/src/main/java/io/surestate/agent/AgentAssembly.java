@@ -142,26 +142,23 @@ final class AgentAssembly {
         threads.repeat("retention", () -> driver.expire(Instant.now()), CLEANUP_MILLIS);
         threads.repeat("segments", segments::refresh, CLEANUP_MILLIS);
         RunningTasks running = new RunningTasks(driver);
-        OutputStreams output = new OutputStreams(client, threads.output(), this::outputDirectory, running::contains);
+        GrpcAgentLink link = new GrpcAgentLink(client, threads.agent(), clock);
+        OutputStreams output =
+                new OutputStreams(link::channel, threads.output(), this::outputDirectory, running::contains);
         AgentCore core = new AgentCore(
                 identity,
                 new AgentCore.Parts(
-                        AttestationAssembly.around(
-                                new GrpcAgentLink(client, threads.agent(), clock),
-                                agent.config(),
-                                agent.tls(),
-                                agent.dataDir(),
-                                threads),
+                        AttestationAssembly.around(link, agent.config(), agent.tls(), agent.dataDir(), threads),
                         runner,
                         watchdog(scans, ownWatchdog),
                         new TaskStreams(
                                 output,
                                 new ExecSessions(
-                                        client,
+                                        link::channel,
                                         new TaskExec(
                                                 ContainersAssembly.stepImages(agent.config(), settings), scans.table()),
                                         threads.commands()),
-                                new ArchiveStreams(client, new TaskArchive(settings), threads.commands())),
+                                new ArchiveStreams(link::channel, new TaskArchive(settings), threads.commands())),
                         node.devices()::snapshot,
                         telemetry(usage),
                         agent.random(),

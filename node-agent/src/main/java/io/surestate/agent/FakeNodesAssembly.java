@@ -39,15 +39,18 @@ final class FakeNodesAssembly {
         FakeNodes.Count count = FakeNodes.Count.parse(set(config.fakeNodes()));
         String prefix = dataDir.nodeId(random).substring(0, 24);
         BootClock clock = monotonicClock();
-        List<ClusterClient> clients = new ArrayList<>(List.of(agent.newClient()));
-        OutputStreams output =
-                new OutputStreams(clients.get(0), agent.threads().output(), id -> agent.data("no-output"), id -> false);
+        List<ClusterClient> clients = new ArrayList<>();
+        List<GrpcAgentLink> links = new ArrayList<>();
+        OutputStreams output = new OutputStreams(
+                () -> links.get(0).channel(), agent.threads().output(), id -> agent.data("no-output"), id -> false);
         List<AgentCore> cores = new ArrayList<>();
         for (int number = 0; number < count.nodes(); number++) {
             if (number % STREAMS_PER_CONNECTION == 0) {
                 clients.add(agent.newClient());
             }
-            ClusterClient client = clients.get(clients.size() - 1);
+            GrpcAgentLink link = new GrpcAgentLink(
+                    clients.get(clients.size() - 1), agent.threads().agent(), clock);
+            links.add(link);
             int fake = number;
             NodeSnapshot snapshot = NodeSnapshot.of(FakeNodes.spec(number, count.devices()).toBuilder()
                     .setMasterPorts(set(config.masterPorts()))
@@ -57,10 +60,10 @@ final class FakeNodesAssembly {
             cores.add(new AgentCore(
                     agent.newIdentity(FakeNodes.name(number), prefix + String.format("%08x", number), ByteString.EMPTY),
                     new AgentCore.Parts(
-                            new GrpcAgentLink(client, agent.threads().agent(), clock),
+                            link,
                             new TaskRunner(driver, List.of(power, new ReadinessStage(Prober.SIMULATED))),
                             FakeNodes.watchdog(),
-                            new SimulatedStreams(output, client),
+                            new SimulatedStreams(output, link::channel),
                             () -> snapshot,
                             () -> Optional.of(FakeTelemetry.of(fake, count.devices(), clock.nowMillis())
                                     .with(driver.usage())

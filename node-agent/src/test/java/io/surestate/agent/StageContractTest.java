@@ -41,7 +41,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Kills a whole agent while a task is in each of its stages. The next agent must leave nothing of that task. The network stage changes the
- * machine's packet filter, so {@code NetworkIsolationTest} does the same for it in a network namespace.
+ * machine's packet filter, so {@code NetworkIsolationTest} does the same for it in a network namespace. The imex
+ * stage makes a file that is meant to stay, and the readiness stage keeps nothing outside the process.
  */
 @Tag("agent")
 class StageContractTest {
@@ -183,7 +184,8 @@ class StageContractTest {
         assertThat(listed.find()).isTrue();
         assertThat(listed.group(1).split(", ", -1))
                 .isSubsetOf(Stream.concat(
-                                Stream.of("network"), Stream.of(Point.values()).map(point -> point.stage))
+                                Stream.of("network", "imex", "readiness"),
+                                Stream.of(Point.values()).map(point -> point.stage))
                         .toList());
     }
 

@@ -1,8 +1,10 @@
 package io.surestate.agent.net;
 
+import io.grpc.Channel;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.surestate.agent.core.AgentLink;
+import io.surestate.agent.core.AgentLink.Events;
 import io.surestate.agent.core.BootClock;
 import io.surestate.api.v1.AgentMessage;
 import io.surestate.api.v1.AgentsGrpc;
@@ -25,16 +27,27 @@ public final class GrpcAgentLink implements AgentLink {
     private final Executor agentThread;
     private final BootClock clock;
     private Optional<Stream> current = Optional.empty();
+    private volatile Endpoint server;
 
     public GrpcAgentLink(ClusterClient client, Executor agentThread, BootClock clock) {
         this.client = client;
         this.agentThread = agentThread;
         this.clock = clock;
+        this.server = client.endpoints().current();
+    }
+
+    /**
+     * The connection to the server of the newest control stream, which alone can relay the output that it asks for. The
+     * client's current server may be another, since a slow download makes it fail over. Any thread.
+     */
+    public Channel channel() {
+        return client.channel(server);
     }
 
     @Override
     public void open(long number, Events events) {
         Endpoint endpoint = client.endpoints().current();
+        server = endpoint;
         Stream stream = new Stream(number, endpoint, events);
         current = Optional.of(stream);
         AgentsGrpc.newStub(client.channel(endpoint)).connect(stream);

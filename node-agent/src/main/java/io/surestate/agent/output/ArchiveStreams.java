@@ -1,6 +1,7 @@
 package io.surestate.agent.output;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Channel;
 import io.grpc.StatusException;
 import io.grpc.stub.BlockingClientCall;
 import io.surestate.agent.launch.TaskArchive;
@@ -10,7 +11,6 @@ import io.surestate.api.v1.AgentsGrpc;
 import io.surestate.api.v1.OutputChunk;
 import io.surestate.api.v1.OutputRequest;
 import io.surestate.api.v1.SendOutputResponse;
-import io.surestate.client.ClusterClient;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -19,20 +19,21 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 
 /** Sends the files of tasks, a bounded number of archives at a time and only as fast as they are read. Thread-safe. */
 public final class ArchiveStreams {
     /** The exit code of tar when a file changed while it was read, as those of a running task do. */
     private static final int FILES_CHANGED = 1;
 
-    private final ClusterClient client;
+    private final Supplier<Channel> leader;
     private final TaskArchive archives;
     private final Executor threads;
     private final Semaphore slots = new Semaphore(AgentLimits.FETCHES_PER_NODE_MAX);
 
     /** Each archive occupies two of the threads. */
-    public ArchiveStreams(ClusterClient client, TaskArchive archives, Executor threads) {
-        this.client = client;
+    public ArchiveStreams(Supplier<Channel> leader, TaskArchive archives, Executor threads) {
+        this.leader = leader;
         this.archives = archives;
         this.threads = threads;
     }
@@ -45,9 +46,8 @@ public final class ArchiveStreams {
     }
 
     private void serve(OutputRequest request) {
-        BlockingClientCall<OutputChunk, SendOutputResponse> call = AgentsGrpc.newBlockingV2Stub(
-                        client.channel(client.endpoints().current()))
-                .sendOutput();
+        BlockingClientCall<OutputChunk, SendOutputResponse> call =
+                AgentsGrpc.newBlockingV2Stub(leader.get()).sendOutput();
         OutputChunk header = OutputChunk.newBuilder()
                 .setStreamId(request.getStreamId())
                 .setArchive(true)

@@ -1,16 +1,17 @@
 package io.surestate.agent.output;
 
+import io.grpc.Channel;
 import io.surestate.agent.launch.TaskExec;
 import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.AgentsGrpc;
 import io.surestate.api.v1.ExecOrder;
-import io.surestate.client.ClusterClient;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 
 /** The commands that callers run within tasks of this node, a bounded number at one time. Thread-safe. */
 public final class ExecSessions {
-    private final ClusterClient client;
+    private final Supplier<Channel> leader;
     private final TaskExec entry;
     private final Executor threads;
     private final Semaphore commands = new Semaphore(AgentLimits.EXECS_PER_NODE_MAX);
@@ -18,15 +19,15 @@ public final class ExecSessions {
     private final Semaphore connections = new Semaphore(AgentLimits.FORWARDS_PER_NODE_MAX);
 
     /** @param threads takes four pieces of work for each command at one time, some of which wait long */
-    public ExecSessions(ClusterClient client, TaskExec entry, Executor threads) {
-        this.client = client;
+    public ExecSessions(Supplier<Channel> leader, TaskExec entry, Executor threads) {
+        this.leader = leader;
         this.entry = entry;
         this.threads = threads;
     }
 
     void handle(ExecOrder order) {
         ExecSession session = new ExecSession(order, entry, threads);
-        AgentsGrpc.newStub(client.channel(client.endpoints().current())).attachExec(session);
+        AgentsGrpc.newStub(leader.get()).attachExec(session);
         boolean forward = order.getStart().getPort() != 0;
         Semaphore places = forward ? connections : commands;
         if (!places.tryAcquire()) {

@@ -1,5 +1,6 @@
 package io.surestate.agent.output;
 
+import io.grpc.Channel;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.surestate.agent.core.OutputService;
@@ -9,7 +10,6 @@ import io.surestate.api.v1.OutputChunk;
 import io.surestate.api.v1.OutputRequest;
 import io.surestate.api.v1.OutputSource;
 import io.surestate.api.v1.SendOutputResponse;
-import io.surestate.client.ClusterClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,19 +31,23 @@ import org.slf4j.LoggerFactory;
 public final class OutputStreams implements OutputService {
     private static final Logger LOG = LoggerFactory.getLogger(OutputStreams.class);
 
-    private final ClusterClient client;
+    private final Supplier<Channel> leader;
     private final Executor outputThread;
     private final Function<String, Path> directories;
     private final Predicate<String> runs;
     private final Map<String, Stream> streams = new HashMap<>();
 
     /**
+     * @param leader the connection of the control stream; thread-safe
      * @param directories where an allocation's output lies; may be asked for anything
      * @param runs whether an allocation may still write; thread-safe
      */
     public OutputStreams(
-            ClusterClient client, Executor outputThread, Function<String, Path> directories, Predicate<String> runs) {
-        this.client = client;
+            Supplier<Channel> leader,
+            Executor outputThread,
+            Function<String, Path> directories,
+            Predicate<String> runs) {
+        this.leader = leader;
         this.outputThread = outputThread;
         this.directories = directories;
         this.runs = runs;
@@ -63,7 +68,7 @@ public final class OutputStreams implements OutputService {
         String name = request.getSource() == OutputSource.OUTPUT_SOURCE_STDERR ? "stderr" : "stdout";
         OutputParts parts = new OutputParts(directories.apply(request.getAllocationId()), name);
         Stream stream = new Stream(request, reader(request, parts));
-        AgentsGrpc.newStub(client.channel(client.endpoints().current())).sendOutput(stream);
+        AgentsGrpc.newStub(leader.get()).sendOutput(stream);
         if (streams.size() >= AgentLimits.OUTPUT_STREAMS_MAX) {
             stream.refuse("output streams: " + streams.size() + " (expected: fewer than "
                     + AgentLimits.OUTPUT_STREAMS_MAX + " at one time)");

@@ -1,5 +1,6 @@
 package io.surestate.agent.output;
 
+import io.grpc.Channel;
 import io.grpc.stub.StreamObserver;
 import io.surestate.agent.core.OutputService;
 import io.surestate.api.v1.AgentsGrpc;
@@ -7,10 +8,10 @@ import io.surestate.api.v1.ExecOrder;
 import io.surestate.api.v1.ExecOutput;
 import io.surestate.api.v1.ExecRequest;
 import io.surestate.api.v1.OutputRequest;
-import io.surestate.client.ClusterClient;
+import java.util.function.Supplier;
 
 /** The output service of simulated tasks; refuses exec at once. */
-public record SimulatedStreams(OutputStreams output, ClusterClient client) implements OutputService {
+public record SimulatedStreams(OutputStreams output, Supplier<Channel> leader) implements OutputService {
     @Override
     public void handle(OutputRequest request) {
         output.handle(request);
@@ -18,8 +19,7 @@ public record SimulatedStreams(OutputStreams output, ClusterClient client) imple
 
     @Override
     public void handle(ExecOrder order) {
-        StreamObserver<ExecOutput> call =
-                AgentsGrpc.newStub(client.channel(client.endpoints().current())).attachExec(new DiscardedInput());
+        StreamObserver<ExecOutput> call = AgentsGrpc.newStub(leader.get()).attachExec(new DiscardedInput());
         call.onNext(ExecOutput.newBuilder()
                 .setStreamId(order.getStreamId())
                 .setError("allocation: " + order.getAllocationId()
