@@ -109,7 +109,8 @@ class MpiStepsTest extends TwoNodeSlurm {
                 mkdir -p image/etc image/lib64 image/lib image/bin; cp /usr/bin/busybox image/bin/sh
                 cp -L /lib64/* image/lib64; cp -L /lib/*-linux-gnu/lib{c,m,dl,rt,util,pthread,resolv}.so.? image/lib
                 printf 'PATH=/env/bin\\nGLOO_SOCKET_IFNAME=eth0\\n' >image/etc/environment
-                cp -al '%s' image/env; mksquashfs image pytorch.sqsh -quiet -no-progress -no-duplicates -noI -noD -noF >/dev/null
+                cp -al '%1$s' image/env 2>/dev/null || cp -aT '%1$s' image/env
+                mksquashfs image pytorch.sqsh -quiet -no-progress -no-duplicates -noI -noD -noF >/dev/null
                 sbatch -QW train.sbatch; grep 'rank . of' train.out | sort
                 """.formatted(python.getParent())))
                 .containsExactly("0: rank 0 of 2: y = 3.00 x + 2.00", "1: rank 1 of 2: y = 3.00 x + 2.00");
