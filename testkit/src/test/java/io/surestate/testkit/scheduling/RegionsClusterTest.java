@@ -161,6 +161,8 @@ class RegionsClusterTest {
     @Test
     @Order(1)
     void theBestRegionRunsTheJobAndTheOriginShowsAndCancelsIt() throws IOException {
+        // The first round trips include the start of the servers, which hides the delays of the links.
+        awaitOutput(() -> east.admin("region list"), "west .* \\d\\dms");
         east.alice(RUN + "--name far --regions west,north" + script("far"));
         awaitOutput(() -> east.alice("job logs far"), "west");
         awaitOutput(() -> east.alice("job get far"), "(?s)RUNNING.*Region: +west, as job .*main/0 +1 +RUNNING +west");
