@@ -32,3 +32,8 @@ try:
     raise AssertionError("no error")
 except SurestateError as error:
     assert error.code == "NOT_FOUND"
+
+# The next script expects a cluster without live jobs.
+client = Client(tenant="python")
+for replica in list(client.list()):
+    client.wait(replica)
