@@ -1,6 +1,7 @@
 package io.surestate.cli;
 
 import java.nio.file.Path;
+import java.time.Duration;
 
 /**
  * The process that the user started. A command runs in that process, which the defaults describe, or on its behalf in the
@@ -53,7 +54,12 @@ public interface Caller {
         return thread;
     }
 
-    default CliContext.Pause pause() {
-        return CliContext.Pause.sleeping();
+    /** Returns at once if the thread is interrupted, which stays marked. */
+    default void sleep(Duration length) {
+        try {
+            Thread.sleep(length.toMillis());
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

@@ -59,13 +59,7 @@ public record CliContext(
 
         /** Sleeps for real. */
         static Pause sleeping() {
-            return length -> {
-                try {
-                    Thread.sleep(length.toMillis());
-                } catch (InterruptedException e) {
-                    Thread.currentThread().interrupt();
-                }
-            };
+            return Caller.SELF::sleep;
         }
     }
 }

@@ -38,7 +38,7 @@ public record Invocation(
                 callerEnvironment(),
                 Path.of(System.getProperty("user.home")),
                 InstantSource.system(),
-                caller.pause(),
+                caller::sleep,
                 caller::newThread,
                 interactive,
                 errorIsTerminal,

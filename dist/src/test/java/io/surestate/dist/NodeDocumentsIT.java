@@ -182,7 +182,8 @@ class NodeDocumentsIT {
     void whatIsShownOfAJobIsTaken() throws IOException {
         Files.writeString(
                 directory.resolve("shown.yaml"),
-                "name: shown\ngroups: [{name: main, command: ['true']}]\n" + NODES.block("checkpoint:") + NODES.block("retry:"));
+                "name: shown\ngroups: [{name: main, command: ['true']}]\n" + NODES.block("checkpoint:")
+                        + NODES.block("retry:"));
         assertThat(run("ssctl job submit -f shown.yaml")).contains("shown");
     }
 }

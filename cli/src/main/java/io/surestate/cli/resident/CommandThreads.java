@@ -1,6 +1,6 @@
 package io.surestate.cli.resident;
 
-import io.surestate.cli.CliContext;
+import io.surestate.cli.Caller;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +25,7 @@ final class CommandThreads {
     /** Throws once the command has ended, so that no retry loop outlives it. */
     void sleep(Duration length) {
         requireRunning();
-        CliContext.Pause.sleeping().sleep(length);
+        Caller.SELF.sleep(length);
         requireRunning();
     }
 

@@ -1,7 +1,6 @@
 package io.surestate.cli.resident;
 
 import io.surestate.cli.Caller;
-import io.surestate.cli.CliContext;
 import io.surestate.cli.Invocation;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -11,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.OptionalInt;
 import java.util.concurrent.Semaphore;
@@ -124,8 +124,8 @@ final class RemoteCaller implements Caller {
     }
 
     @Override
-    public CliContext.Pause pause() {
-        return threads::sleep;
+    public void sleep(Duration length) {
+        threads.sleep(length);
     }
 
     @Override
