@@ -95,7 +95,7 @@ final class Mutants {
                                 "boolean withheld = false;"))),
                 new Mutant(
                         "a node is given up before its lease ends",
-                        1,
+                        2,
                         List.of(core("node.Leases", "                + meta.getSettings().getLeaseMillis()\n", ""))),
                 new Mutant(
                         "an agent starts tasks without a lease",
@@ -134,7 +134,7 @@ final class Mutants {
                                         "if (resend.intervalMillis() < 0) {"))),
                 new Mutant(
                         "new work is placed on cordoned nodes",
-                        2,
+                        3,
                         List.of(
                                 core("state.NodeEntry", "return ready() && !cordoned() &&", "return ready() &&"),
                                 core(

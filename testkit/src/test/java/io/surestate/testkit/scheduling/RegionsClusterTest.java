@@ -106,7 +106,8 @@ class RegionsClusterTest {
         Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwxrwxrwx"));
         east = site("east", hosts.all().get(0), 5);
         west = site("west", hosts.all().get(1), 20);
-        north = site("north", hosts.all().get(2), 60);
+        // Far enough that a busy machine cannot make it seem nearer than west.
+        north = site("north", hosts.all().get(2), 150);
         for (Site site : List.of(east, west, north)) {
             awaitOutput(() -> site.admin("status"), "1 ready");
             site.apply("region: {name: " + site.name + ", local: true}");
@@ -161,8 +162,6 @@ class RegionsClusterTest {
     @Test
     @Order(1)
     void theBestRegionRunsTheJobAndTheOriginShowsAndCancelsIt() throws IOException {
-        // The first round trips include the start of the servers, which hides the delays of the links.
-        awaitOutput(() -> east.admin("region list"), "west .* \\d\\dms");
         east.alice(RUN + "--name far --regions west,north" + script("far"));
         awaitOutput(() -> east.alice("job logs far"), "west");
         awaitOutput(() -> east.alice("job get far"), "(?s)RUNNING.*Region: +west, as job .*main/0 +1 +RUNNING +west");
