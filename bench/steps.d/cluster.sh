@@ -5,7 +5,7 @@ if [[ -z ${work:-} ]]; then
   ((EUID == 0)) || { echo "$0: needs root" >&2; exit 2; }
   if [[ -z ${SURESTATE_DISTRIBUTION:-} ]]; then
     top=$(cd "$(dirname "$0")/.." && pwd -P)
-    "$top/ssctl" --version >/dev/null
+    "$top/ssctl" version >/dev/null
     export SURESTATE_DISTRIBUTION=$top/dist/target/surestate
   fi
   work=$(mktemp -d /var/tmp/surestate-bench.XXXXXX)
