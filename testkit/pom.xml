@@ -17,7 +17,6 @@
       <groupId>io.surestate</groupId>
       <artifactId>surestate-cli</artifactId>
       <version>${project.version}</version>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.surestate</groupId>

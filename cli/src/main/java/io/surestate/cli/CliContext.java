@@ -56,10 +56,5 @@ public record CliContext(
     public interface Pause {
         /** Returns after about {@code length}; at once if the thread is interrupted, which stays marked. */
         void sleep(Duration length);
-
-        /** Sleeps for real. */
-        static Pause sleeping() {
-            return Caller.SELF::sleep;
-        }
     }
 }

@@ -4,9 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.surestate.cli.local.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -59,7 +58,7 @@ class DevIT {
 
     @Test
     void aPoolOfSimulatedNodesGrowsForAJob() throws IOException, InterruptedException {
-        int port = freePort();
+        int port = FreePorts.take(1).get(0);
         Shell shell = new Shell(Map.of("SSCTL_SERVER", "127.0.0.1:" + port));
         Shell.Running dev = startDev(shell, "--port " + port + " --fake-nodes 20x8 --pool", "can start 20");
         Shell.Result ran =
@@ -71,7 +70,7 @@ class DevIT {
 
     @Test
     void eachRegionGetsThePool() throws IOException, InterruptedException {
-        int port = freePort();
+        int port = FreePorts.take(1).get(0);
         Shell shell = new Shell(Map.of("SSCTL_SERVER", "127.0.0.1:" + port));
         Shell.Running dev = startDev(shell, "--port " + port + " --regions 2 --fake-nodes 2x8 --pool", "can start 2");
         Shell.Result ran = shell.run(
@@ -82,7 +81,7 @@ class DevIT {
 
     @Test
     void keepsItsStateOverARestartAndStopsCleanly() throws IOException, InterruptedException {
-        int port = freePort();
+        int port = FreePorts.take(1).get(0);
         Shell shell = new Shell(Map.of("SSCTL_SERVER", "127.0.0.1:" + port));
         String arguments = "--port " + port + " --data-dir " + directory.resolve("dev");
 
@@ -101,17 +100,11 @@ class DevIT {
         interrupt(shell, second);
     }
 
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
-    }
-
     @Test
     void thePythonExampleRunsFromTheWheel() throws IOException, InterruptedException {
         Shell shell = new Shell(Map.of());
         assumeTrue(shell.run("python3 --version", 60).exit() == 0, "skipped: python3 is not installed");
-        Shell.Running dev = startDev(shell, "--port " + freePort(), "Ctrl-C");
+        Shell.Running dev = startDev(shell, "--port " + FreePorts.take(1).get(0), "Ctrl-C");
         Matcher url = Pattern.compile("HTTP API +(\\S+)").matcher(dev.text());
         Matcher example = Pattern.compile("(?s)```python\n(.*?)```")
                 .matcher(Files.readString(Shell.source().resolve("docs/use/python.md")));

@@ -1,9 +1,11 @@
 package io.surestate.dist;
 
+import static io.surestate.dist.Shell.bash;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.surestate.agent.launch.BatchScripts;
+import io.surestate.cli.slurm.batch.SbatchOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,10 +61,6 @@ class LocalStepIT {
         Files.writeString(directory.resolve(".surestate-batch/allocation"), addresses + "\n" + cpus + "\n\n\n");
     }
 
-    private static String bash(String script) {
-        return "bash -c '" + script.replace("'", "'\\''") + "'";
-    }
-
     private Shell.Result run(String script) {
         return shell.run(bash("rm -rf .surestate-batch/step-*; exec </dev/null; " + script), SOON.toSeconds());
     }
@@ -89,6 +87,31 @@ class LocalStepIT {
     @Tag("slurm")
     void optionsAndFailuresAreThoseOfSsctl(String script, String expected) {
         assertSameAsSsctl(script, expected);
+    }
+
+    @Test
+    void aTaskFindsTheInstallationOfSsctl() throws IOException {
+        Files.createSymbolicLink(directory.resolve("ssctl"), Path.of(SSCTL));
+        String home = Path.of(SSCTL).toRealPath().getParent().getParent() + "\n";
+
+        assertThat(run("SSCTL=" + SSCTL + " srun printenv SURESTATE_HOME").output())
+                .isEqualTo(home);
+        assertThat(run("PATH=$PWD:$PATH env -u SSCTL srun printenv SURESTATE_HOME")
+                        .output())
+                .isEqualTo(home);
+    }
+
+    @Test
+    void aClosedInputIsEmpty() {
+        assertThat(run("srun readlink /proc/self/fd/0 <&-").output()).isEqualTo("/dev/null\n");
+    }
+
+    @Test
+    void everyVariableThatSetsAnOptionLeavesTheStepToSsctl() {
+        assertThat(SbatchOptions.SRUN_VARIABLES.keySet())
+                .isNotEmpty()
+                .allSatisfy(name ->
+                        assertThat(run(name + "=1 srun true").output()).as(name).startsWith("slurm srun"));
     }
 
     private void assertSameAsSsctl(String script, String... expected) {

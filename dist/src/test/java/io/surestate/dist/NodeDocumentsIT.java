@@ -3,9 +3,8 @@ package io.surestate.dist;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.surestate.cli.local.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -51,7 +50,7 @@ class NodeDocumentsIT {
 
     @BeforeAll
     void startACluster() throws IOException {
-        int port = freePort();
+        int port = FreePorts.take(1).get(0);
         Path installed = Shell.source()
                 .resolve("dist/target/surestate/bin")
                 .toAbsolutePath()
@@ -102,12 +101,6 @@ class NodeDocumentsIT {
                 discovery: {plugins: [%s]}
                 """.formatted(
                         name, port, directory.resolve(name), tools.resolve("qpus")));
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     private void interrupt(Shell.Running program) throws InterruptedException {

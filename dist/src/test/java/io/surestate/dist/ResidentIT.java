@@ -3,6 +3,7 @@ package io.surestate.dist;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.surestate.cli.local.FreePorts;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -37,10 +38,7 @@ class ResidentIT {
     @BeforeAll
     void startCluster(@TempDir Path temporary) throws IOException {
         directory = temporary.toRealPath();
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        int port = FreePorts.take(1).get(0);
         // Counts the commands that start a JVM of their own.
         Path java = Files.writeString(
                 directory.resolve("java"),
@@ -85,7 +83,7 @@ class ResidentIT {
     }
 
     private Shell.Result run(String script) {
-        return shell.run("bash -c '" + script.replace("'", "'\\''") + "'", SOON.toSeconds());
+        return shell.run(Shell.bash(script), SOON.toSeconds());
     }
 
     private long jvms() {

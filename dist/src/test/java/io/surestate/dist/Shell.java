@@ -44,6 +44,11 @@ final class Shell {
         return SOURCE;
     }
 
+    /** The command that runs a script in a shell of its own. */
+    static String bash(String script) {
+        return "bash -c '" + script.replace("'", "'\\''") + "'";
+    }
+
     Result run(String command, long secondsMax) {
         Running running = start(command);
         try {

@@ -3,9 +3,8 @@ package io.surestate.dist;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.surestate.cli.local.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,7 +26,7 @@ class SimulateLiveIT {
 
     @Test
     void answersFromARunningClusterAndLeavesItAsItIs() throws IOException, InterruptedException {
-        int port = freePort();
+        int port = FreePorts.take(1).get(0);
         Shell shell = new Shell(Map.of("SSCTL_SERVER", "127.0.0.1:" + port));
         Shell.Running dev = shell.start(
                 "./ssctl dev --port " + port + " --data-dir " + directory.resolve("dev") + " --fake-nodes 4x8");
@@ -68,11 +67,5 @@ class SimulateLiveIT {
         Shell.Result result = shell.run("./ssctl " + command, 60);
         assertThat(result.exit()).as(result.output()).isZero();
         return result.output();
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 }

@@ -3,9 +3,8 @@ package io.surestate.dist;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.surestate.cli.local.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,7 +38,7 @@ class TutorialIT {
 
     @Test
     void theJobSurvivesTheLostNode() throws IOException, InterruptedException {
-        int port = freePort();
+        int port = FreePorts.take(1).get(0);
         Path installed = Shell.source().resolve("dist/target/surestate/bin").toAbsolutePath();
         Shell shell = new Shell(
                 directory,
@@ -117,11 +116,5 @@ class TutorialIT {
 
     private static boolean isAgent(ProcessHandle process, String node) {
         return process.info().commandLine().orElse("").endsWith("--config " + node + ".yaml");
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 }

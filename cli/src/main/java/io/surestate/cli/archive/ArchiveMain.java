@@ -2,6 +2,7 @@ package io.surestate.cli.archive;
 
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
+import io.surestate.cli.Caller;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.Ssctl;
 import io.surestate.cli.local.FreePorts;
@@ -118,7 +119,7 @@ public final class ArchiveMain {
                 Map.ofEntries(variable),
                 Path.of("/nonexistent"),
                 InstantSource.system(),
-                CliContext.Pause.sleeping(),
+                Caller.SELF::sleep,
                 Thread::new,
                 false,
                 () -> false,

@@ -16,8 +16,7 @@ final class CommandThreads {
     synchronized Thread newThread(Runnable work) {
         requireRunning();
         threads.removeIf(thread -> thread.getState() == Thread.State.TERMINATED);
-        Thread thread = new Thread(work, "ssctl-worker");
-        thread.setDaemon(true);
+        Thread thread = Caller.SELF.newThread(work);
         threads.add(thread);
         return thread;
     }

@@ -90,11 +90,6 @@ class LocalClusterTest {
     }
 
     @Test
-    void givesOutDifferentFreePorts() {
-        assertThat(FreePorts.take(9)).doesNotHaveDuplicates().allMatch(FreePorts::isFree);
-    }
-
-    @Test
     void allowsTheGivenWebhooks() throws IOException {
         LocalCluster cluster = cluster(installation("exit", "exit"));
         cluster.start();

@@ -12,6 +12,11 @@ sub state_directory {
     return $ENV{SURESTATE_HOSTFILE} =~ s{[^/]+/[^/]+\z}{.surestate-batch}r;
 }
 
+# The time between SIGTERM and SIGKILL when the task is stopped.
+sub stop_grace_seconds {
+    return ($ENV{SURESTATE_STOP_GRACE_MILLIS} // 30_000) / 1000;
+}
+
 # Nothing if it cannot be opened.
 sub slurp {
     open my $file, '<', $_[0] or return;

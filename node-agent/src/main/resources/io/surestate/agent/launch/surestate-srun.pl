@@ -2,6 +2,7 @@
 # to ssctl (io.surestate.cli.slurm.step), with which this shares the files of slots and steps. LocalStepIT compares the two.
 use strict;
 use warnings;
+use Cwd qw(realpath);
 use Fcntl qw(F_SETLK F_SETLKW F_UNLCK F_WRLCK O_CREAT O_WRONLY SEEK_SET);
 
 # The options that such a step may have, with the values that need no further work; undef = it takes no value.
@@ -125,7 +126,7 @@ sub run_step {
         return if $signalled;
         $signalled = $EXIT_CODES{ $_[0] };
         open my $stop, '>', "$directory/stop";
-        alarm($STOP_MARGIN_SECONDS + ($ENV{SURESTATE_STOP_GRACE_MILLIS} // 30_000) / 1000);
+        alarm($STOP_MARGIN_SECONDS + stop_grace_seconds());
     }) x @handled;
     my $step = fork // refuse("fork: $!");
     exec "$scripts/surestate-step", 'run', $id or refuse("$scripts/surestate-step: $!") if !$step;
@@ -133,9 +134,16 @@ sub run_step {
     return $signalled // ($? & 127 ? 128 + ($? & 127) : $? >> 8);
 }
 
+# What the launcher of ssctl exports, and so the tasks of every other step inherit.
+sub launcher_variables {
+    my ($ssctl) = @_;
+    my ($launcher) = grep { -f && -x } $ssctl =~ m{/} ? $ssctl : map { "$_/$ssctl" } split /:/, $ENV{PATH} // '';
+    return $launcher ? (SURESTATE_HOME => realpath($launcher) =~ s{(?:/[^/]*){2}\z}{}r) : ();
+}
+
 # Exits with the step, or returns without any effect if it needs ssctl.
 sub run_local_step {
-    my ($scripts, @arguments) = @_;
+    my ($scripts, $ssctl, @arguments) = @_;
     # The task is not in the foreground process group, so ssctl must read a terminal for it.
     return if -t STDIN || grep { /$OPTION_VARIABLES/ } keys %ENV;
     # PERL_UNICODE makes Perl decode the arguments.
@@ -160,6 +168,7 @@ sub run_local_step {
     my $plan;
     open($plan, '>', "$state/step-$id/plan") && print({$plan} map { "$_\0" } @fields) && close($plan)
         or refuse("$state/step-$id/plan: $!");
+    local %ENV = (%ENV, launcher_variables($ssctl));
     exit run_step($scripts, "$state/step-$id", $id);
 }
 

@@ -3,6 +3,7 @@ package io.surestate.testkit.cluster;
 import io.surestate.api.HostPort;
 import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.limits.SchedulingLimits;
+import io.surestate.cli.local.FreePorts;
 import io.surestate.client.Credentials;
 import io.surestate.client.Endpoint;
 import io.surestate.manifest.config.ConfigFile;

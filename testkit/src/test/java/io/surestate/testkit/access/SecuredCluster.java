@@ -17,6 +17,7 @@ import io.grpc.TlsChannelCredentials;
 import io.grpc.stub.MetadataUtils;
 import io.surestate.api.Headers;
 import io.surestate.api.Tokens;
+import io.surestate.cli.Caller;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.Ssctl;
 import io.surestate.server.access.auth.AuthConfig;
@@ -157,7 +158,7 @@ public final class SecuredCluster implements AutoCloseable {
                 environment,
                 layout.directory(),
                 InstantSource.system(),
-                CliContext.Pause.sleeping(),
+                Caller.SELF::sleep,
                 Thread::new,
                 false,
                 () -> false,

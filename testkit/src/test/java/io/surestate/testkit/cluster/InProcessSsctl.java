@@ -2,6 +2,7 @@ package io.surestate.testkit.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.surestate.cli.Caller;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.Ssctl;
 import java.io.ByteArrayInputStream;
@@ -31,7 +32,7 @@ public record InProcessSsctl(Path home, Map<String, String> environment) {
                 environment,
                 home,
                 InstantSource.system(),
-                CliContext.Pause.sleeping(),
+                Caller.SELF::sleep,
                 Thread::new,
                 false,
                 () -> false,

@@ -2,8 +2,8 @@ package io.surestate.testkit.http;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.surestate.cli.local.FreePorts;
 import io.surestate.testkit.cluster.ClusterLayout;
-import io.surestate.testkit.cluster.FreePorts;
 import io.surestate.testkit.cluster.TestPki;
 import io.surestate.testkit.example.Repository;
 import io.surestate.tls.TlsFiles;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.surestate.cli.Caller;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.Ssctl;
 import io.surestate.testkit.cluster.ClusterLayout;
@@ -84,7 +85,7 @@ class ServiceCommandsTest {
                     ssctl.environment(),
                     directory,
                     quick.time(),
-                    CliContext.Pause.sleeping(),
+                    Caller.SELF::sleep,
                     Thread::new,
                     false,
                     () -> false,

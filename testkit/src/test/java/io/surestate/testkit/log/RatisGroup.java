@@ -1,5 +1,6 @@
 package io.surestate.testkit.log;
 
+import io.surestate.cli.local.FreePorts;
 import io.surestate.server.replication.log.Peers;
 import io.surestate.server.replication.log.ProposalFailedException;
 import io.surestate.server.replication.log.ReplicatedLog;
@@ -7,7 +8,6 @@ import io.surestate.server.replication.log.SnapshotSource;
 import io.surestate.server.replication.log.Voter;
 import io.surestate.server.replication.raft.RaftSettings;
 import io.surestate.server.replication.raft.RatisLog;
-import io.surestate.testkit.cluster.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.surestate.testkit.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.surestate.cli.local.FreePorts;
 import io.surestate.log.v1.LogEntry;
 import io.surestate.server.replication.log.Leadership;
 import io.surestate.server.replication.log.LogConsumer;
@@ -12,7 +13,6 @@ import io.surestate.server.replication.raft.RaftSettings;
 import io.surestate.server.replication.raft.RatisLog;
 import io.surestate.statemachine.AppliedEntry;
 import io.surestate.statemachine.CommittedEntry;
-import io.surestate.testkit.cluster.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -3,11 +3,11 @@ package io.surestate.testkit.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.surestate.cli.local.FreePorts;
 import io.surestate.server.replication.log.SnapshotSource;
 import io.surestate.server.replication.log.Voter;
 import io.surestate.server.replication.raft.RaftSettings;
 import io.surestate.server.replication.raft.RatisLog;
-import io.surestate.testkit.cluster.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

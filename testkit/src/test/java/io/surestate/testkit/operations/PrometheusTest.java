@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.surestate.cli.local.FreePorts;
 import io.surestate.testkit.access.SecuredCluster;
 import io.surestate.testkit.cluster.ClusterLayout;
-import io.surestate.testkit.cluster.FreePorts;
 import io.surestate.testkit.cluster.ProcessCluster;
 import io.surestate.testkit.example.Repository;
 import java.io.IOException;

@@ -8,6 +8,7 @@ import io.surestate.api.v1.Countable;
 import io.surestate.api.v1.RequestHeader;
 import io.surestate.api.v1.SetCountableRequest;
 import io.surestate.api.v1.StateDigest;
+import io.surestate.cli.Caller;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.Ssctl;
 import io.surestate.testkit.cluster.Api;
@@ -54,7 +55,7 @@ class ServerMembershipTest {
                 Map.of("SSCTL_SERVER", addresses),
                 layout.directory(),
                 InstantSource.system(),
-                CliContext.Pause.sleeping(),
+                Caller.SELF::sleep,
                 Thread::new,
                 false,
                 () -> false,

@@ -1,7 +1,7 @@
 package io.surestate.testkit.service;
 
+import io.surestate.cli.local.FreePorts;
 import io.surestate.testkit.cluster.ClusterLayout;
-import io.surestate.testkit.cluster.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

@@ -35,27 +35,19 @@ public final class SbatchOptions {
                     + "label|l unbuffered|u kill-on-bad-exit|K? wait|W= overcommit|O overlap exact whole jobid= relative|r= mpi= pty preserve-env|E het-group|pack-group= surestate-components surestate-own-job surestate-as-tasks",
             UnsupportedOptions.REFUSED_BY_SRUN);
     /** The options of srun that are read from variables. Those that describe the job are read where they are used. */
-    private static final Map<String, String> SRUN_VARIABLES = Map.of(
-            "SLURM_OPEN_MODE",
-            "open-mode",
-            "SLURM_LABELIO",
-            "label",
-            "SLURM_WAIT",
-            "wait",
-            "SLURM_TASK_PROLOG",
-            "task-prolog",
-            "SLURM_TASK_EPILOG",
-            "task-epilog",
-            "SRUN_CONTAINER",
-            "container",
-            "SRUN_EXPORT_ENV",
-            "export",
-            "SRUN_INPUT",
-            "input",
-            "SRUN_OUTPUT",
-            "output",
-            "SRUN_ERROR",
-            "error");
+    public static final Map<String, String> SRUN_VARIABLES = Map.ofEntries(
+            Map.entry("SLURM_OPEN_MODE", "open-mode"),
+            Map.entry("SLURM_LABELIO", "label"),
+            Map.entry("SLURM_WAIT", "wait"),
+            Map.entry("SLURM_TASK_PROLOG", "task-prolog"),
+            Map.entry("SLURM_TASK_EPILOG", "task-epilog"),
+            Map.entry("SRUN_CONTAINER", "container"),
+            Map.entry("SRUN_EXPORT_ENV", "export"),
+            Map.entry("SRUN_INPUT", "input"),
+            Map.entry("SRUN_OUTPUT", "output"),
+            Map.entry("SRUN_ERROR", "error"),
+            Map.entry("SLURM_MPI_TYPE", "mpi"),
+            Map.entry("SRUN_SEGMENT_SIZE", Segments.OPTION));
 
     private static final Pattern PER_TASK = Pattern.compile("cpu[:=]([0-9]+)|gres[:/]gpu(:[\\w.+-]+)??[:=]([0-9]+)");
     private static final List<String> GPU_OPTIONS = List.of("gpus", "gpus-per-node", "gpus-per-task");
@@ -200,8 +192,6 @@ public final class SbatchOptions {
     /** Adds what variables say to the command line of srun, and checks the result. */
     public static void completeForSrun(SlurmOptions options, Submitter submitter) {
         options.addDefaults(submitter.environment(), SRUN_VARIABLES);
-        options.addDefaults(submitter.environment(), Map.of("SLURM_MPI_TYPE", "mpi"));
-        options.addDefaults(submitter.environment(), Map.of("SRUN_SEGMENT_SIZE", Segments.OPTION));
         for (SlurmOptions component : options.components()) {
             component.conflicts().forEach(submitter::warn);
             ContainerOptions.addDefaults(component, submitter.environment());
