@@ -89,8 +89,9 @@
     <!-- Error Prone takes more time than the compiler itself: it reads the tests only in CI, or with -Plint-tests. -->
     <lint.tests>-Xlint:all,-processing</lint.tests>
 
-    <!-- Extra JVM flags for test JVMs; modules add to it. -->
-    <surefire.jvm.args>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=4</surefire.jvm.args>
+    <!-- Most tests end before the optimizing compiler pays for itself. The profiles of simulations, which compute for minutes, use it. -->
+    <surefire.jit.level>1</surefire.jit.level>
+    <surefire.jvm.args>-Xmx1g -XX:+UseSerialGC -XX:ReservedCodeCacheSize=240m -XX:TieredStopAtLevel=${surefire.jit.level}</surefire.jvm.args>
   </properties>
 
   <dependencyManagement>
@@ -581,6 +582,7 @@
     <profile>
       <id>long</id>
       <properties>
+        <surefire.jit.level>4</surefire.jit.level>
         <groups />
       </properties>
     </profile>
@@ -606,6 +608,7 @@
     <profile>
       <id>simulation</id>
       <properties>
+        <surefire.jit.level>4</surefire.jit.level>
         <groups>simulation</groups>
       </properties>
     </profile>
@@ -678,6 +681,7 @@
     <profile>
       <id>regions</id>
       <properties>
+        <surefire.jit.level>4</surefire.jit.level>
         <groups>regions</groups>
       </properties>
     </profile>
@@ -731,6 +735,7 @@
     <profile>
       <id>sim</id>
       <properties>
+        <surefire.jit.level>4</surefire.jit.level>
         <groups />
         <test>SimulationTest</test>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>

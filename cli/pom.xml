@@ -12,11 +12,6 @@
   <name>Surestate cli</name>
   <description>ssctl</description>
 
-  <properties>
-    <!-- These tests end before the best machine code pays. -->
-    <surefire.jvm.args>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1</surefire.jvm.args>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.surestate</groupId>

@@ -12,11 +12,6 @@
   <name>Surestate client</name>
   <description>Java client: leader following and safe retries</description>
 
-  <properties>
-    <!-- These tests end before the best machine code pays. -->
-    <surefire.jvm.args>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1</surefire.jvm.args>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.surestate</groupId>

@@ -12,11 +12,6 @@
   <name>Surestate daemon</name>
   <description>What server and agent have in common as programs of a machine</description>
 
-  <properties>
-    <!-- These tests end before the best machine code pays. -->
-    <surefire.jvm.args>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1</surefire.jvm.args>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>org.slf4j</groupId>

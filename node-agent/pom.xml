@@ -12,11 +12,6 @@
   <name>Surestate node-agent</name>
   <description>surestate-agent: discovery, lease and keeper, task drivers</description>
 
-  <properties>
-    <!-- These tests end before the best machine code pays. -->
-    <surefire.jvm.args>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1</surefire.jvm.args>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.surestate</groupId>

@@ -12,11 +12,6 @@
   <name>Surestate TLS</name>
   <description>Certificates and TLS contexts for servers, agents and clients</description>
 
-  <properties>
-    <!-- These tests end before the best machine code pays. -->
-    <surefire.jvm.args>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1</surefire.jvm.args>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>org.slf4j</groupId>
