@@ -582,8 +582,8 @@
     <profile>
       <id>long</id>
       <properties>
-        <surefire.jit.level>4</surefire.jit.level>
         <groups />
+        <surefire.jit.level>4</surefire.jit.level>
       </properties>
     </profile>
     <!-- The long tests of one area; CONTRIBUTING.md lists them. -->
@@ -608,8 +608,8 @@
     <profile>
       <id>simulation</id>
       <properties>
-        <surefire.jit.level>4</surefire.jit.level>
         <groups>simulation</groups>
+        <surefire.jit.level>4</surefire.jit.level>
       </properties>
     </profile>
     <profile>
@@ -681,8 +681,8 @@
     <profile>
       <id>regions</id>
       <properties>
-        <surefire.jit.level>4</surefire.jit.level>
         <groups>regions</groups>
+        <surefire.jit.level>4</surefire.jit.level>
       </properties>
     </profile>
     <profile>
@@ -735,8 +735,8 @@
     <profile>
       <id>sim</id>
       <properties>
-        <surefire.jit.level>4</surefire.jit.level>
         <groups />
+        <surefire.jit.level>4</surefire.jit.level>
         <test>SimulationTest</test>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
       </properties>

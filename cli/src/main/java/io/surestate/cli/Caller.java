@@ -1,7 +1,9 @@
 package io.surestate.cli;
 
+import io.surestate.client.ClusterClient;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.Supplier;
 
 /**
  * The process that the user started. A command runs in that process, which the defaults describe, or on its behalf in the
@@ -33,6 +35,11 @@ public interface Caller {
 
     /** Call before the first request to a server. */
     default void commit() {}
+
+    /** The client for a session, which an earlier command may have opened with equal settings. */
+    default BorrowedClient client(Object settings, Supplier<ClusterClient> open) {
+        return BorrowedClient.once(open.get());
+    }
 
     /** Starts this thread when a signal ends the process, which waits for it. */
     default void addShutdownHook(Thread hook) {

@@ -64,6 +64,11 @@ final class Channels implements AutoCloseable {
         return !closed && to(endpoint).getState(true) == ConnectivityState.READY;
     }
 
+    synchronized boolean isConnected(Endpoint endpoint) {
+        ManagedChannel channel = channels.get(endpoint);
+        return channel != null && channel.getState(false) == ConnectivityState.READY;
+    }
+
     /** A connection keeps the identity of its handshake, so calls after a renewal get a new one. Open calls go on. */
     private void followCertificates(TlsStore store) {
         if (clock.nanos() - reloadedNanos >= TimeUnit.MILLISECONDS.toNanos(TlsStore.RELOAD_MILLIS)) {

@@ -121,6 +121,11 @@ public final class ClusterClient implements AutoCloseable {
         return channels.to(endpoint);
     }
 
+    /** Whether a connection to the server that would get the next call is open. Opens none. */
+    public boolean isConnected() {
+        return channels.isConnected(endpoints.current());
+    }
+
     LeaderRouting routing() {
         return routing;
     }

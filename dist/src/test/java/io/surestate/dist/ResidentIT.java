@@ -153,6 +153,33 @@ class ResidentIT {
     }
 
     @Test
+    @Tag("packaging")
+    void aConnectionIsSharedOnlyByCommandsWithTheSameCredentials() {
+        int port = FreePorts.take(3).get(0);
+        String init = "ssctl cluster init --no-agents --cluster-id tls --host n1=127.0.0.1:" + port + " --dir ";
+        run(init + "tls; " + init
+                + "other; sed -i \"s|/var/lib|$PWD|\" tls/hosts/n1/surestated.yaml; cp tls/ca.pem ca.pem");
+        Shell.Running server = shell.start("surestated --config tls/hosts/n1/surestated.yaml --bootstrap");
+        String whoami = "SSCTL_SERVER= SSCTL_CONFIG=$PWD/tls/ssctl.yaml ssctl --ca $PWD/ca.pem whoami";
+        String sockets = "ss -Htn state established dport = :" + port + " | awk '{ print $3 }'";
+        try {
+            await().atMost(SOON).until(() -> run(whoami).exit() == 0);
+            await().atMost(SOON).until(() -> {
+                String before = served(whoami + " >/dev/null; " + sockets).output();
+                return !before.isBlank()
+                        && before.equals(
+                                served(whoami + " >/dev/null; " + sockets).output());
+            });
+
+            assertThat(served("SSCTL_TOKEN=wrong " + whoami).output()).contains("UNAUTHENTICATED");
+            assertThat(served(whoami).output()).contains("admin");
+            assertThat(served("cp other/ca.pem ca.pem; " + whoami).output()).contains("UNAUTHENTICATED");
+        } finally {
+            server.process().destroyForcibly();
+        }
+    }
+
+    @Test
     void aSignalEndsTheCommandAsItEndsAJvm() throws IOException, InterruptedException {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Shell.Running waiting =

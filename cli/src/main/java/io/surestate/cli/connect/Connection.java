@@ -1,5 +1,6 @@
 package io.surestate.cli.connect;
 
+import io.surestate.cli.BorrowedClient;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.CliException;
 import io.surestate.cli.input.Durations;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -124,8 +126,7 @@ public final class Connection {
                         UserConfig.directory(context.environment(), context.home())
                                 .resolve("config.yaml"))
                 .map(Path::toString));
-        List<Endpoint> servers = servers();
-        return open(servers, timeout(), credentials(options(), servers));
+        return openWith(options(), servers());
     }
 
     Session open(Credentials credentials) {
@@ -134,8 +135,7 @@ public final class Connection {
 
     /** To the usual servers, without the credentials of the command line, which are for another region. */
     Session openHome() {
-        List<Endpoint> servers = servers();
-        return open(servers, timeout(), credentials(new CredentialSetting.Source(ca, "", "", "", ""), servers));
+        return openWith(new CredentialSetting.Source(ca, "", "", "", ""), servers());
     }
 
     /** Settings are read at the paths given, which must therefore mean here what they mean to the caller. */
@@ -183,27 +183,39 @@ public final class Connection {
     }
 
     /** A login ranks below options and variables, and above the configuration file. */
-    private Optional<Credentials> login(String caFile, List<Endpoint> servers) {
-        if (caFile.isEmpty() || hasExplicitIdentity()) {
-            return Optional.empty();
-        }
-        LoginStore store = logins(caFile, servers);
-        return store.find()
-                .map(login -> CredentialSetting.load(new CredentialSetting.Source(caFile, "", "", "", ""))
-                        .withToken(new RefreshingToken(store, login.tokens(), context.time())));
+    private Optional<LoginStore.Entry> login(String caFile, List<Endpoint> servers) {
+        return caFile.isEmpty() || hasExplicitIdentity()
+                ? Optional.empty()
+                : logins(caFile, servers).find();
     }
 
-    private Credentials credentials(CredentialSetting.Source options, List<Endpoint> servers) {
-        if (!plaintext) {
-            CredentialSetting.Source settings = setting().resolve(options, servers);
-            checkFiles(Stream.of(settings.ca(), settings.cert(), settings.key(), settings.tokenFile()));
-            return login(settings.ca(), servers).orElseGet(() -> CredentialSetting.load(settings));
-        }
-        if (!options.equals(CredentialSetting.Source.NONE)) {
+    private Session openWith(CredentialSetting.Source options, List<Endpoint> servers) {
+        Duration limit = timeout();
+        if (plaintext && !options.equals(CredentialSetting.Source.NONE)) {
             throw CliException.usage(
                     "--plaintext: given with credentials (expected: no --ca, --cert, --key or --token-file)");
         }
-        return Credentials.plaintext();
+        CredentialSetting.Source source = plaintext ? options : setting().resolve(options, servers);
+        checkFiles(Stream.of(source.ca(), source.cert(), source.key(), source.tokenFile()));
+        Optional<LoginStore.Entry> login = login(source.ca(), servers);
+        // A login is refreshed in the caller's directory, through the caller's proxy.
+        ClientSettings settings =
+                ClientSettings.of(servers, source, login.map(found -> List.of(found, loginVariables())));
+        Credentials credentials = login.map(found -> CredentialSetting.load(
+                                new CredentialSetting.Source(source.ca(), "", "", "", ""))
+                        .withToken(new RefreshingToken(logins(source.ca(), servers), found.tokens(), context.time())))
+                .orElseGet(() -> CredentialSetting.load(source));
+        context.caller().commit();
+        return session(
+                context.caller().client(settings, () -> new ClusterClient(servers, context.random(), credentials)),
+                servers,
+                limit);
+    }
+
+    private Map<String, String> loginVariables() {
+        return context.environment().entrySet().stream()
+                .filter(variable -> variable.getKey().matches("(?i).*_proxy|HOME|XDG_CONFIG_HOME"))
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
     /** The command with which this user reaches a local server without TLS, given the environment and configuration. */
@@ -225,8 +237,12 @@ public final class Connection {
     /** Opens a session with these servers, timeout and credentials, ignoring the options. */
     public Session open(List<Endpoint> servers, Duration limit, Credentials credentials) {
         context.caller().commit();
+        return session(BorrowedClient.once(new ClusterClient(servers, context.random(), credentials)), servers, limit);
+    }
+
+    private Session session(BorrowedClient client, List<Endpoint> servers, Duration limit) {
         return new Session(
-                new ClusterClient(servers, context.random(), credentials),
+                client,
                 limit,
                 tenant,
                 context.random(),

@@ -11,6 +11,7 @@ import io.surestate.api.v1.PageRequest;
 import io.surestate.api.v1.ReadOptions;
 import io.surestate.api.v1.RequestHeader;
 import io.surestate.api.v1.WatchRequest;
+import io.surestate.cli.BorrowedClient;
 import io.surestate.client.AnswerStream;
 import io.surestate.client.ClusterClient;
 import io.surestate.client.ExecCall;
@@ -33,14 +34,14 @@ public final class Session implements AutoCloseable {
 
     private static final int PAGE_SIZE = 1_000;
 
-    private final ClusterClient client;
+    private final BorrowedClient client;
     private final Duration timeout;
     private final String tenant;
     private final RequestIds requestIds;
     private final Runnable onSlowCall;
     private final AtomicBoolean explained = new AtomicBoolean();
 
-    Session(ClusterClient client, Duration timeout, String tenant, RandomGenerator random, Runnable onSlowCall) {
+    Session(BorrowedClient client, Duration timeout, String tenant, RandomGenerator random, Runnable onSlowCall) {
         this.onSlowCall = onSlowCall;
         this.client = client;
         this.timeout = timeout;
@@ -63,12 +64,13 @@ public final class Session implements AutoCloseable {
 
     /** As {@link ClusterClient#call}, with the session's timeout. */
     public <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
-        return explaining(() -> client.call(method, request, timeout), onSlowCall);
+        return explaining(() -> client.call(cluster -> cluster.call(method, request, timeout)), onSlowCall);
     }
 
     /** For a large request, which may take long on a slow link: with at least this timeout. */
     public <Q, R> R call(MethodDescriptor<Q, R> method, Q request, Duration atLeast) {
-        return client.call(method, request, timeout.compareTo(atLeast) < 0 ? atLeast : timeout);
+        return client.call(
+                cluster -> cluster.call(method, request, timeout.compareTo(atLeast) < 0 ? atLeast : timeout));
     }
 
     /** Runs a blocking call. The session's first that lasts {@link #UNEXPLAINED_MAX} gets its explanation run, on another thread. */
@@ -123,12 +125,12 @@ public final class Session implements AutoCloseable {
 
     /** As {@link ClusterClient#stream}. */
     public <Q, R> AnswerStream<R> stream(MethodDescriptor<Q, R> method, Q request) {
-        return client.stream(method, request, timeout);
+        return client.keep().stream(method, request, timeout);
     }
 
     /** As {@link ClusterClient#exec}. */
     public ExecCall exec(ExecStart start) {
-        return client.exec(start, timeout);
+        return client.keep().exec(start, timeout);
     }
 
     /**
@@ -136,7 +138,7 @@ public final class Session implements AutoCloseable {
      * ClientLimits#WATCH_PATIENCE_MILLIS}.
      */
     public ResumingWatch watch(WatchRequest request) {
-        return new ResumingWatch(client, request, Duration.ofMillis(ClientLimits.WATCH_PATIENCE_MILLIS));
+        return new ResumingWatch(client.keep(), request, Duration.ofMillis(ClientLimits.WATCH_PATIENCE_MILLIS));
     }
 
     /** Returns the timeout of each call. */

@@ -11,7 +11,7 @@ import java.util.concurrent.Semaphore;
  *
  * @param attachedSlots limits the commands that stay attached to a job
  */
-record ClientConnection(SocketChannel channel, Semaphore attachedSlots) {
+record ClientConnection(SocketChannel channel, Semaphore attachedSlots, ClientPool clients) {
     /** Returns when the command has ended. */
     void serve() {
         Frames frames = new Frames(channel);
@@ -23,7 +23,7 @@ record ClientConnection(SocketChannel channel, Semaphore attachedSlots) {
             ClientStreams streams = new ClientStreams(frames);
             CommandThreads threads = new CommandThreads();
             RemoteCaller caller =
-                    new RemoteCaller(ClientRequest.parse(first.payload()), streams, threads, attachedSlots);
+                    new RemoteCaller(ClientRequest.parse(first.payload()), streams, threads, attachedSlots, clients);
             Thread command = threads.newThread(() -> closeAfter(() -> {
                 OptionalInt code = caller.run();
                 threads.awaitHooks();

@@ -1,7 +1,9 @@
 package io.surestate.cli.resident;
 
+import io.surestate.cli.BorrowedClient;
 import io.surestate.cli.Caller;
 import io.surestate.cli.Invocation;
+import io.surestate.client.ClusterClient;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,6 +16,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.OptionalInt;
 import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 
 /**
  * Runs one command for a client. Until the commit nothing reaches the client or a server, and a command that ends or is
@@ -30,12 +33,19 @@ final class RemoteCaller implements Caller {
     private final ClientStreams streams;
     private final CommandThreads threads;
     private final Semaphore attachedSlots;
+    private final ClientPool clients;
     private final ByteArrayOutputStream earlyWarnings = new ByteArrayOutputStream();
     private volatile State state = State.TENTATIVE;
     private boolean readOnly;
     private boolean attached;
 
-    RemoteCaller(ClientRequest request, ClientStreams streams, CommandThreads threads, Semaphore attachedSlots) {
+    RemoteCaller(
+            ClientRequest request,
+            ClientStreams streams,
+            CommandThreads threads,
+            Semaphore attachedSlots,
+            ClientPool clients) {
+        this.clients = clients;
         this.request = request;
         this.streams = streams;
         this.threads = threads;
@@ -163,6 +173,11 @@ final class RemoteCaller implements Caller {
                 }
             }
         }
+    }
+
+    @Override
+    public BorrowedClient client(Object settings, Supplier<ClusterClient> open) {
+        return clients.borrow(settings, open);
     }
 
     private IllegalStateException abandon() {

@@ -31,6 +31,7 @@ final class ResidentServer implements AutoCloseable {
     private final ServerSocketChannel listener;
     private final Semaphore slots = new Semaphore(COMMANDS_MAX);
     private final Semaphore attachedSlots = new Semaphore(ATTACHED_MAX);
+    private final ClientPool clients = new ClientPool(System::nanoTime);
     private volatile long activeNanos = System.nanoTime();
     private volatile boolean stopping;
 
@@ -56,6 +57,8 @@ final class ResidentServer implements AutoCloseable {
                 SocketChannel client = listener.accept();
                 if (client != null) {
                     admit(client);
+                } else {
+                    clients.closeStale();
                 }
             }
         }
@@ -74,7 +77,7 @@ final class ResidentServer implements AutoCloseable {
         new Thread(
                         () -> {
                             try {
-                                new ClientConnection(client, attachedSlots).serve();
+                                new ClientConnection(client, attachedSlots, clients).serve();
                             } finally {
                                 activeNanos = System.nanoTime();
                                 slots.release();

@@ -63,7 +63,7 @@ class ResidentServerTest {
                 SocketChannel client = SocketChannel.open(listener.getLocalAddress())) {
             new Frames(client).write(Frames.REQUEST, request.replace('|', '\0').getBytes(StandardCharsets.UTF_8));
 
-            new ClientConnection(listener.accept(), new Semaphore(0)).serve();
+            new ClientConnection(listener.accept(), new Semaphore(0), new ClientPool(System::nanoTime)).serve();
 
             assertThat(client.read(ByteBuffer.allocate(1))).isEqualTo(-1);
         }
