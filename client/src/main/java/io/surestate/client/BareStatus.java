@@ -1,6 +1,7 @@
 package io.surestate.client;
 
 import io.grpc.Status;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import io.surestate.api.ProtocolMismatch;
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.ErrorCode;
@@ -24,6 +25,9 @@ final class BareStatus {
 
     /** gRPC's message, with code UNKNOWN, for a call in flight when the connection closed. */
     private static final String CLOSED = "channel closed";
+
+    /** The start of gRPC's message for a connection that it gave up. */
+    private static final String NO_PING_ANSWER = "Keepalive failed";
 
     private final Status status;
     private final Endpoint server;
@@ -126,6 +130,13 @@ final class BareStatus {
                     ErrorCode.ERROR_CODE_UNAVAILABLE,
                     "has a host name that does not resolve",
                     "a host that this one can look up");
+        }
+        if (description().startsWith(NO_PING_ANSWER)
+                || causes().anyMatch(SslHandshakeTimeoutException.class::isInstance)) {
+            return failure(
+                    ErrorCode.ERROR_CODE_UNAVAILABLE,
+                    "did not answer in time",
+                    "a running server, and a network that reaches it");
         }
         Optional<String> noConnection = causes().filter(ConnectException.class::isInstance)
                 .reduce((outer, inner) -> inner)

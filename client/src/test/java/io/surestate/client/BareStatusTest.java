@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import com.sun.net.httpserver.HttpServer;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ErrorDetail;
 import io.surestate.api.v1.GetJobRequest;
@@ -98,6 +99,18 @@ class BareStatusTest {
             assertThat(failure.code()).isEqualTo(ErrorCode.ERROR_CODE_DEADLINE_EXCEEDED);
             assertThat(failure.getMessage()).contains("did not answer in time");
         }
+    }
+
+    @Test
+    void aFrozenServerIsNotSaidToHaveClosedTheConnection() {
+        List<Status> gaveUp = List.of(
+                Status.UNAVAILABLE.withDescription("Keepalive failed. The connection is likely gone"),
+                Status.UNAVAILABLE.withCause(new SslHandshakeTimeoutException("handshake timed out after 10000ms")));
+
+        assertThat(gaveUp)
+                .allSatisfy(status -> assertThat(BareStatus.explain(status, Endpoint.parse("127.0.0.1:7300"))
+                                .getMessage())
+                        .contains("did not answer in time"));
     }
 
     @Test

@@ -7,6 +7,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.PublicKey;
@@ -121,7 +122,7 @@ public final class Pem {
 
     static String read(Path file) {
         requirePath("certificate or key", file);
-        try (InputStream in = Files.newInputStream(file)) {
+        try (InputStream in = open(file)) {
             byte[] bytes = in.readNBytes(FILE_BYTES_MAX + 1);
             if (bytes.length > FILE_BYTES_MAX) {
                 throw new TlsException(file + ": too large (expected: at most " + FILE_BYTES_MAX + " bytes)");
@@ -136,5 +137,13 @@ public final class Pem {
         } catch (IOException unreadable) {
             throw new TlsException(file + ": cannot be read: " + unreadable.getMessage(), unreadable);
         }
+    }
+
+    /** A pipe would block, since files are read again to notice changes. */
+    private static InputStream open(Path file) throws IOException {
+        if (Files.readAttributes(file, BasicFileAttributes.class).isOther()) {
+            throw new TlsException(file + ": a pipe or a device (expected: a PEM file)");
+        }
+        return Files.newInputStream(file);
     }
 }

@@ -23,6 +23,7 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -190,5 +191,17 @@ class TlsStoreTest {
 
     private static ByteBuffer buffer() {
         return ByteBuffer.allocate(1 << 16);
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void aNamedPipeIsRefusedInsteadOfAwaited(@TempDir Path pipes) throws IOException, InterruptedException {
+        Path pipe = pipes.resolve("ca.pem");
+        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
+                .isZero();
+
+        assertThatThrownBy(() -> TlsStore.trusting(pipe))
+                .isInstanceOf(TlsException.class)
+                .hasMessageContaining("a pipe");
     }
 }
