@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The documented Python program at work, where Debian's python3-grpcio, protobuf-compiler and protobuf-compiler-grpc are installed. */
+/** The documented Python program at work, where the Debian packages that the manual names are installed. */
 @Tag("http")
 class PythonExampleTest {
     /** Debian's, which sees the packages of Debian. */
@@ -77,6 +77,9 @@ class PythonExampleTest {
         assumeInstalled("protobuf-compiler", "protoc", "--version");
         assumeTrue(
                 Files.isExecutable(Path.of("/usr/bin/grpc_python_plugin")), "protobuf-compiler-grpc is not installed");
+        assumeTrue(
+                Files.exists(Path.of("/usr/include/google/protobuf/descriptor.proto")),
+                "libprotobuf-dev is not installed");
         Path stubs = generateStubs();
         ClusterLayout layout = ClusterLayout.of(directory.resolve("cluster"), 1);
         try (ProcessCluster cluster = ProcessCluster.start(layout);
