@@ -11,6 +11,7 @@ import io.surestate.testkit.cluster.Api;
 import io.surestate.testkit.cluster.ClusterLayout;
 import io.surestate.testkit.cluster.JvmCluster;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
@@ -24,12 +25,16 @@ class LinearizableReadsTest {
     private static final int CALLERS = 8;
     private static final int READS = 100;
 
+    /** A read may fail during an election, so a pause of this JVM must not cause one. */
+    private static final ClusterLayout.Timing STEADY_LEADER = new ClusterLayout.Timing(
+            Duration.ofMinutes(1), Duration.ofSeconds(1), Duration.ofSeconds(1), Duration.ofSeconds(5));
+
     @TempDir
     private Path directory;
 
     @Test
     void readsThatArriveTogetherAtAFollowerAreAllAnswered() throws Exception {
-        ClusterLayout layout = ClusterLayout.of(directory, 3);
+        ClusterLayout layout = ClusterLayout.of(directory, 3).with(STEADY_LEADER);
         ExecutorService threads = Executors.newFixedThreadPool(CALLERS);
         try (JvmCluster cluster = JvmCluster.start(layout);
                 Api api = Api.of(layout)) {
