@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -155,7 +156,12 @@ class ResidentIT {
     @Test
     @Tag("packaging")
     void aConnectionIsSharedOnlyByCommandsWithTheSameCredentials() {
-        int port = FreePorts.take(3).get(0);
+        // The server listens on the next two ports too.
+        int port = Stream.generate(() -> FreePorts.take(3))
+                .filter(ports -> ports.get(2) == ports.get(0) + 2)
+                .findFirst()
+                .orElseThrow()
+                .get(0);
         String init = "ssctl cluster init --no-agents --cluster-id tls --host n1=127.0.0.1:" + port + " --dir ";
         run(init + "tls; " + init
                 + "other; sed -i \"s|/var/lib|$PWD|\" tls/hosts/n1/surestated.yaml; cp tls/ca.pem ca.pem");

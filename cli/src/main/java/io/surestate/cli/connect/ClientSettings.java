@@ -1,47 +1,29 @@
 package io.surestate.cli.connect;
 
+import io.surestate.cli.oidc.LoginStore;
 import io.surestate.client.Endpoint;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import io.surestate.tls.CertifiedKey;
+import io.surestate.tls.TlsStore;
+import java.security.cert.X509Certificate;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Optional;
 
 /**
- * All that a client is made from, so that commands with equal settings may use the same one.
- *
- * @param identity whatever else decides who calls, such as a login
- * @param certificates the contents of the files for the handshake; a token file is read for each call
+ * All that a client is made from, so that commands with equal settings may use the same one. Certificates count as they
+ * were loaded; a token file counts by its name, because it is read for each call.
  */
 record ClientSettings(
-        List<Endpoint> servers, CredentialSetting.Source source, Object identity, List<String> certificates) {
-    private static final int BYTES_MAX = 1 << 20;
-
-    static ClientSettings of(List<Endpoint> servers, CredentialSetting.Source source, Object identity) {
-        return new ClientSettings(
-                servers,
-                source,
-                identity,
-                Stream.of(source.ca(), source.cert(), source.key())
-                        .map(ClientSettings::contents)
-                        .toList());
-    }
-
-    /** A pipe can be read only once. What is wrong with a file is reported when the credentials are loaded. */
-    private static String contents(String name) {
-        try {
-            Path file = Path.of(name);
-            if (!Files.isRegularFile(file)) {
-                return "";
-            }
-            try (InputStream in = Files.newInputStream(file)) {
-                return new String(in.readNBytes(BYTES_MAX), StandardCharsets.ISO_8859_1);
-            }
-        } catch (IOException unreadable) {
-            return "";
-        }
+        List<Endpoint> servers,
+        CredentialSetting.Source source,
+        Optional<LoginStore.Login> login,
+        Optional<List<X509Certificate>> authorities,
+        Optional<CertifiedKey> key) {
+    ClientSettings(
+            List<Endpoint> servers,
+            CredentialSetting.Source source,
+            Optional<LoginStore.Login> login,
+            Optional<TlsStore> tls) {
+        this(servers, source, login, tls.map(TlsStore::authorities), tls.flatMap(TlsStore::key));
     }
 
     /** Leaves out the secrets. */

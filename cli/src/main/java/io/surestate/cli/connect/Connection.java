@@ -5,18 +5,17 @@ import io.surestate.cli.CliContext;
 import io.surestate.cli.CliException;
 import io.surestate.cli.input.Durations;
 import io.surestate.cli.oidc.LoginStore;
-import io.surestate.cli.oidc.RefreshingToken;
 import io.surestate.client.ClusterClient;
 import io.surestate.client.Credentials;
 import io.surestate.client.Endpoint;
 import io.surestate.manifest.Quantity;
 import io.surestate.manifest.config.ConfigException;
 import io.surestate.manifest.oidc.HttpsProxy;
+import io.surestate.tls.TlsStore;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -135,7 +134,7 @@ public final class Connection {
 
     /** To the usual servers, without the credentials of the command line, which are for another region. */
     Session openHome() {
-        return openWith(new CredentialSetting.Source(ca, "", "", "", ""), servers());
+        return openWith(options().withoutIdentity(), servers());
     }
 
     /** Settings are read at the paths given, which must therefore mean here what they mean to the caller. */
@@ -183,10 +182,10 @@ public final class Connection {
     }
 
     /** A login ranks below options and variables, and above the configuration file. */
-    private Optional<LoginStore.Entry> login(String caFile, List<Endpoint> servers) {
+    private Optional<LoginStore.Login> login(String caFile, List<Endpoint> servers) {
         return caFile.isEmpty() || hasExplicitIdentity()
                 ? Optional.empty()
-                : logins(caFile, servers).find();
+                : logins(caFile, servers).login();
     }
 
     private Session openWith(CredentialSetting.Source options, List<Endpoint> servers) {
@@ -197,25 +196,18 @@ public final class Connection {
         }
         CredentialSetting.Source source = plaintext ? options : setting().resolve(options, servers);
         checkFiles(Stream.of(source.ca(), source.cert(), source.key(), source.tokenFile()));
-        Optional<LoginStore.Entry> login = login(source.ca(), servers);
-        // A login is refreshed in the caller's directory, through the caller's proxy.
-        ClientSettings settings =
-                ClientSettings.of(servers, source, login.map(found -> List.of(found, loginVariables())));
-        Credentials credentials = login.map(found -> CredentialSetting.load(
-                                new CredentialSetting.Source(source.ca(), "", "", "", ""))
-                        .withToken(new RefreshingToken(logins(source.ca(), servers), found.tokens(), context.time())))
-                .orElseGet(() -> CredentialSetting.load(source));
+        Optional<LoginStore.Login> login = login(source.ca(), servers);
+        CredentialSetting.Source used = login.isPresent() ? source.withoutIdentity() : source;
+        Optional<TlsStore> certificates = CredentialSetting.certificates(used);
+        Credentials loaded = CredentialSetting.load(used, certificates);
+        Credentials credentials = login.map(found -> loaded.withToken(found.token(context.time())))
+                .orElse(loaded);
+        ClientSettings settings = new ClientSettings(servers, used, login, certificates);
         context.caller().commit();
         return session(
                 context.caller().client(settings, () -> new ClusterClient(servers, context.random(), credentials)),
                 servers,
                 limit);
-    }
-
-    private Map<String, String> loginVariables() {
-        return context.environment().entrySet().stream()
-                .filter(variable -> variable.getKey().matches("(?i).*_proxy|HOME|XDG_CONFIG_HOME"))
-                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
     /** The command with which this user reaches a local server without TLS, given the environment and configuration. */

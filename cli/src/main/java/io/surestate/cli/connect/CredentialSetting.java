@@ -7,6 +7,8 @@ import io.surestate.client.Credentials;
 import io.surestate.client.Endpoint;
 import io.surestate.manifest.config.ConfigException;
 import io.surestate.tls.TlsException;
+import io.surestate.tls.TlsFiles;
+import io.surestate.tls.TlsStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -14,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +34,10 @@ final class CredentialSetting {
     /** What one source gives; empty = not given. */
     record Source(String ca, String cert, String key, String token, String tokenFile) {
         static final Source NONE = new Source("", "", "", "", "");
+
+        Source withoutIdentity() {
+            return new Source(ca, "", "", "", "");
+        }
 
         boolean hasIdentity() {
             return !(cert + key + token + tokenFile).isEmpty();
@@ -73,29 +80,36 @@ final class CredentialSetting {
 
     /** Reads the files that the settings name. */
     static Credentials load(Source settings) {
-        if (settings.ca().isEmpty()) {
-            if (settings.hasIdentity()) {
-                throw CliException.usage(
-                        "--ca: absent (expected: the cluster's CA certificate in --ca, SSCTL_CA or the configuration file; tokens and certificates need TLS)");
-            }
-            return Credentials.plaintext();
-        }
-        Credentials tls = tls(settings);
+        return load(settings, certificates(settings));
+    }
+
+    /** As above, with the result of {@link #certificates}. */
+    static Credentials load(Source settings, Optional<TlsStore> certificates) {
+        Credentials tls = certificates.map(Credentials::tls).orElseGet(Credentials::plaintext);
         if (!settings.token().isEmpty()) {
             return tls.withToken(settings::token);
         }
         return settings.tokenFile().isEmpty() ? tls : tls.withToken(tokenFrom(Path.of(settings.tokenFile())));
     }
 
-    private static Credentials tls(Source settings) {
+    /** Reads the certificates and the key; empty = no TLS. */
+    static Optional<TlsStore> certificates(Source settings) {
+        if (settings.ca().isEmpty()) {
+            if (settings.hasIdentity()) {
+                throw CliException.usage(
+                        "--ca: absent (expected: the cluster's CA certificate in --ca, SSCTL_CA or the configuration file; tokens and certificates need TLS)");
+            }
+            return Optional.empty();
+        }
         if (settings.cert().isEmpty() != settings.key().isEmpty()) {
             throw CliException.usage("--cert, --key: only one given (expected: both, from the same source)");
         }
         try {
             Path ca = Path.of(settings.ca());
-            return settings.cert().isEmpty()
-                    ? Credentials.tls(ca)
-                    : Credentials.tls(ca, Path.of(settings.cert()), Path.of(settings.key()));
+            return Optional.of(
+                    settings.cert().isEmpty()
+                            ? TlsStore.trusting(ca)
+                            : TlsStore.ofClient(new TlsFiles(ca, Path.of(settings.cert()), Path.of(settings.key()))));
         } catch (TlsException unusable) {
             throw CliException.usage(String.valueOf(unusable.getMessage()));
         }

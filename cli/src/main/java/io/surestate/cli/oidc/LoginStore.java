@@ -18,7 +18,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The stored login for one cluster, in a directory with a private file per cluster. Safe for concurrent threads and processes. */
 public final class LoginStore {
@@ -39,6 +41,14 @@ public final class LoginStore {
         }
     }
 
+    /** A login with the store that refreshes it. Equal ones give equal tokens, through the same proxy. */
+    public record Login(LoginStore store, Entry entry) {
+        /** Supplies the ID token, and refreshes it when it is about to expire. */
+        public Supplier<String> token(InstantSource time) {
+            return new RefreshingToken(store, entry.tokens(), time);
+        }
+    }
+
     private interface Change<T> {
         T apply() throws IOException;
     }
@@ -56,6 +66,11 @@ public final class LoginStore {
         return entries().stream()
                 .filter(entry -> entry.servers().containsAll(servers))
                 .findFirst();
+    }
+
+    /** As {@link #find}, for use in calls. */
+    public Optional<Login> login() {
+        return find().map(entry -> new Login(this, entry));
     }
 
     /** Replaces every login for any of the servers. */
@@ -137,5 +152,19 @@ public final class LoginStore {
                 return change.apply();
             }
         }
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof LoginStore store
+                && directory.equals(store.directory)
+                && ca.equals(store.ca)
+                && servers.equals(store.servers)
+                && proxy.equals(store.proxy);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(directory, ca, servers, proxy);
     }
 }

@@ -6,7 +6,7 @@ import java.time.InstantSource;
 import java.util.function.Supplier;
 
 /** Supplies the ID token of a login to each call, and refreshes it before it expires. Thread-safe; blocks while refreshing. */
-public final class RefreshingToken implements Supplier<String> {
+final class RefreshingToken implements Supplier<String> {
     private static final long RETRY_MILLIS = 30_000;
 
     private final LoginStore store;
@@ -14,7 +14,7 @@ public final class RefreshingToken implements Supplier<String> {
     private OidcTokens tokens;
     private long failedMillis;
 
-    public RefreshingToken(LoginStore store, OidcTokens tokens, InstantSource time) {
+    RefreshingToken(LoginStore store, OidcTokens tokens, InstantSource time) {
         this.store = store;
         this.tokens = tokens;
         this.time = time;

@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -154,5 +155,15 @@ public final class HttpsProxy {
         } catch (UnknownHostException malformed) {
             return new byte[0];
         }
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof HttpsProxy proxy && url.equals(proxy.url) && exceptions.equals(proxy.exceptions);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(url, exceptions);
     }
 }
