@@ -506,4 +506,13 @@ public final class FakeCluster implements AutoCloseable {
             caller.onError(status(lost ? refusal(ErrorCode.ERROR_CODE_UNAVAILABLE, "gone") : watchEnd));
         }
     }
+
+    /** The first request of this kind. */
+    public <M extends Message> M requested(Class<M> kind) {
+        return requests.stream()
+                .filter(kind::isInstance)
+                .map(kind::cast)
+                .findFirst()
+                .orElseThrow();
+    }
 }

@@ -1,11 +1,19 @@
 package io.surestate.cli;
 
+import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.Checkpoint;
+import io.surestate.api.v1.Claim;
+import io.surestate.api.v1.CoreShare;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceKind;
+import io.surestate.api.v1.DeviceShare;
 import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.EnvVar;
 import io.surestate.api.v1.GetJobResponse;
+import io.surestate.api.v1.HeldGang;
+import io.surestate.api.v1.Hold;
+import io.surestate.api.v1.HoldState;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEvent;
 import io.surestate.api.v1.JobEventKind;
@@ -139,6 +147,39 @@ public final class Samples {
                 .setDevicesTotal(2)
                 .setDevicesFree(1)
                 .setAllocations(1)
+                .build();
+    }
+
+    static Hold hold() {
+        return Hold.newBuilder()
+                .setId("h-1")
+                .setTenant("default")
+                .setScheduler("mine")
+                .setState(HoldState.HOLD_STATE_STANDING)
+                .setCreatedMillis(BIRTH)
+                .setExpiresMillis(BIRTH + 185_000)
+                .setAllocations(2)
+                .addGangs(HeldGang.newBuilder().setName("notebook-7"))
+                .build();
+    }
+
+    static Allocation namedAllocation(AllocationState state) {
+        return Allocation.newBuilder()
+                .setId("a-1")
+                .setName("notebook-7")
+                .setNode("node-a")
+                .setState(state)
+                .setHold("h-1")
+                .setEpoch(40)
+                .setRevision(44)
+                .setScheduler("mine")
+                .setPrincipal("anonymous")
+                .setCreatedMillis(BIRTH)
+                .setChangedMillis(BIRTH)
+                .setClaim(Claim.newBuilder()
+                        .addCores(CoreShare.newBuilder().setCoreId(3).setMilli(1_000))
+                        .setMemoryBytes(4L << 30)
+                        .addDevices(DeviceShare.newBuilder().setOrdinal(1).setMilli(1_000)))
                 .build();
     }
 }
