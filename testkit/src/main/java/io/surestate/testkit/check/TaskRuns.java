@@ -60,6 +60,11 @@ public final class TaskRuns {
      */
     public Optional<String> allocated(Allocation allocation, long committedStep) {
         Allocation before = counted.put(allocation.getId(), allocation);
+        if (allocation.getState() == AllocationState.ALLOCATION_STATE_RELEASING
+                && allocation.getRevision() == allocation.getEpoch()) {
+            // Stopped by the entry that made it, so it never starts, and the next attempt may have the same epoch.
+            newestBound.replace(member(allocation.getTask()), allocation.getEpoch(), allocation.getEpoch() - 1);
+        }
         boolean bound = allocation.getState() == AllocationState.ALLOCATION_STATE_BOUND
                 && (before == null || before.getState() != AllocationState.ALLOCATION_STATE_BOUND);
         return bound && allocation.hasTask() ? epoch(allocation, committedStep) : Optional.empty();

@@ -8,6 +8,8 @@ import io.surestate.api.v1.Claim;
 import io.surestate.api.v1.CoreShare;
 import io.surestate.api.v1.TaskRef;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class TaskRunsTest {
     private final TaskRuns runs = new TaskRuns(run -> run.machine().equals("asleep"));
@@ -60,6 +62,20 @@ class TaskRunsTest {
         runs.ended("n2-2");
         assertThat(runs.started(stale, 0))
                 .hasValueSatisfying(what -> assertThat(what).contains("stale epoch"));
+    }
+
+    /** One entry can lose two tasks: the first moves to a spare, and the second restarts the gang. */
+    @ParameterizedTest
+    @CsvSource({"10, true", "11, false"})
+    void anEpochRepeatsOnlyAfterAnAllocationThatItsOwnEntryStopped(long stoppedAt, boolean allowed) {
+        Allocation stopped = given("n1", 1).allocation().toBuilder()
+                .setState(AllocationState.ALLOCATION_STATE_RELEASING)
+                .setRevision(stoppedAt)
+                .build();
+        assertThat(runs.allocated(stopped, 0)).isEmpty();
+
+        Allocation next = allocation("n1", 2, 1000).toBuilder().setEpoch(10).build();
+        assertThat(runs.allocated(next, 0).isEmpty()).isEqualTo(allowed);
     }
 
     @Test
