@@ -49,7 +49,7 @@ public class DistributedLaunchTest {
             lib.MPI_Comm_rank(world, ctypes.byref(rank))
             lib.MPI_Allreduce(ctypes.byref(rank), ctypes.byref(total), 1, number, plus, world)
             print(f"result: {total.value} {os.environ['SURESTATE_NODE']}\\n", end="", flush=True)
-            if sys.argv[1] == "libmpich.so.12":
+            if sys.argv[1] == "libmpich.so.12" and "PMI_FD" in os.environ:
                 # Debian's MPICH 4.0 sometimes deadlocks in MPI_Finalize (pmodels/mpich#6596), so only its PMI calls are made.
                 pmi = int(os.environ["PMI_FD"])
                 for command in (b"cmd=barrier_in\\n", b"cmd=finalize\\n"):
