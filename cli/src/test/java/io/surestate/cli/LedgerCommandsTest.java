@@ -33,11 +33,10 @@ import io.surestate.api.v1.RequestState;
 import io.surestate.api.v1.TaskRef;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-class LedgerCommandsTest {
-    private static final long NOW = Samples.BIRTH + 60_000;
+class LedgerCommandsTest extends CommandFixture {
+
     private static final String PLAN = """
             scheduler: mine
             seenRevision: 41
@@ -52,18 +51,6 @@ class LedgerCommandsTest {
                       memory: 4Gi
                       devices: [{ordinal: 0, milli: 1000}]
             """;
-
-    private final FakeCluster cluster = new FakeCluster();
-
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
-
-    private CommandRun run(String... args) {
-        cluster.clusterMillis = NOW;
-        return CommandRun.of(cluster, args);
-    }
 
     @Test
     void listsAllocationsWithTheirOwnersAndWhenTheyEnd() {

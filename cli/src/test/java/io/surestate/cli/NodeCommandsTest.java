@@ -26,24 +26,10 @@ import io.surestate.api.v1.ShareEnforcement;
 import io.surestate.api.v1.Telemetry;
 import io.surestate.api.v1.UncordonNodeRequest;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** The commands with which an operator inspects nodes and intervenes. */
-class NodeCommandsTest {
-    private static final long NOW = Samples.BIRTH + 60_000;
-
-    private final FakeCluster cluster = new FakeCluster();
-
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
-
-    private CommandRun run(String... args) {
-        cluster.clusterMillis = NOW;
-        return CommandRun.of(cluster, args);
-    }
+class NodeCommandsTest extends CommandFixture {
 
     private CommandRun typing(String input, String... args) {
         return CommandRun.of(Map.of("SSCTL_SERVER", cluster.address(), CommandRun.TERMINAL, "1"), input, args);

@@ -7,23 +7,9 @@ import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.WatchEvent;
 import io.surestate.api.v1.WatchRequest;
 import io.surestate.api.v1.WatchResponse;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-class WatchCommandsTest {
-    private static final long NOW = Samples.BIRTH + 60_000;
-
-    private final FakeCluster cluster = new FakeCluster();
-
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
-
-    private CommandRun run(String... args) {
-        cluster.clusterMillis = NOW;
-        return CommandRun.of(cluster, args);
-    }
+class WatchCommandsTest extends CommandFixture {
 
     private void emit(WatchEvent.Builder event) {
         cluster.changes.add(WatchResponse.newBuilder()
