@@ -1,0 +1,99 @@
+package io.surestate.statemachine.replay;
+
+import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.ConfigResource;
+import io.surestate.api.v1.GangPlacement;
+import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.Task;
+import io.surestate.api.v1.TaskState;
+import io.surestate.log.v1.Envelope;
+import io.surestate.statemachine.CommittedEntry;
+import io.surestate.statemachine.fixture.Commands;
+import io.surestate.statemachine.fixture.Placer;
+import io.surestate.statemachine.fixture.Plans;
+import io.surestate.statemachine.fixture.TestCluster;
+import java.util.List;
+
+/** Makes a log of the cases that are too rare for a {@link RandomLog}. Single use. */
+record ScriptedLog(TestCluster cluster) {
+    private static final long TIME_LIMIT_MILLIS = 60_000;
+
+    static List<CommittedEntry> of(int level) {
+        try (TestCluster cluster = TestCluster.with("n0", "n1")) {
+            cluster.run(Commands.raiseLevel(level));
+            ScriptedLog log = new ScriptedLog(cluster);
+            log.deleteBudgetThatDelaysNomination();
+            log.moveCompletingGang();
+            log.requeueAfterTimeLimit();
+            log.outgrowLearnedSizeAtTimeLimit();
+            return cluster.log();
+        }
+    }
+
+    /** The budget has a watt for each node and for one allocation, so the second job has to wait for the end of its victim. */
+    private void deleteBudgetThatDelaysNomination() {
+        ConfigResource.Builder budget = ConfigResource.newBuilder();
+        budget.getBudgetBuilder().setName("rack").setUnratedNodeWatts(1).setLimitWatts(3);
+        cluster.run(RandomResources.put(budget.build()));
+        String victim = cluster.start("victim", Commands.gang(1)).getUid();
+        String uid = cluster.submit("preemptor", Commands.gang(1)).getUid();
+        cluster.run(Commands.plan(Plans.gang(cluster, uid)
+                .setNominate(true)
+                .addEvictions(Plans.evict(allocationOf(cluster.task(victim, 0))))
+                .build()));
+        Envelope.Builder delete = Envelope.newBuilder();
+        delete.getDeleteResourcesBuilder()
+                .addResourcesBuilder()
+                .setKind("budget")
+                .setName("rack");
+        cluster.run(delete.build());
+    }
+
+    /** Only a task that joins a completing gang has an allocation that a plan can still evict. */
+    private void moveCompletingGang() {
+        String uid = cluster.submit("completing", Commands.elastic(1, 2)).getUid();
+        GangPlacement first = Plans.gang(cluster, uid).removePlacements(1).build();
+        cluster.run(Commands.plan(first));
+        cluster.report(cluster.task(uid, 0), TaskState.TASK_STATE_RUNNING);
+        cluster.report(
+                cluster.task(uid, 0),
+                TaskState.TASK_STATE_RUNNING,
+                report -> report.setExitState(TaskState.TASK_STATE_SUCCEEDED));
+        cluster.place(uid);
+        cluster.run(Commands.plan(Placer.move(cluster.state(), uid, List.of(allocationOf(cluster.task(uid, 1))))));
+        cluster.reportAll(uid, TaskState.TASK_STATE_CANCELLED);
+    }
+
+    private void requeueAfterTimeLimit() {
+        String uid = runToTimeLimit("requeued", Commands.gang(1, 500, 100));
+        Envelope.Builder requeue = Envelope.newBuilder();
+        requeue.getRequeueJobBuilder().setTenant(Commands.TENANT).setJob(uid);
+        cluster.run(requeue.build());
+        cluster.reportAll(uid, TaskState.TASK_STATE_CANCELLED);
+    }
+
+    private void outgrowLearnedSizeAtTimeLimit() {
+        JobSpec.Builder spec = Commands.gang(1, 500, 100);
+        spec.getGroupsBuilder(0).getSizingBuilder().getGrantedBuilder().setMemoryBytes(100);
+        spec.getGroupsBuilder(0).getSizingBuilder().getRequestedBuilder().setMemoryBytes(300);
+        cluster.reportAll(runToTimeLimit("sized", spec), TaskState.TASK_STATE_CANCELLED);
+    }
+
+    private String runToTimeLimit(String name, JobSpec.Builder spec) {
+        String uid = cluster.start(
+                        name, spec.setTimeLimitMillis(TIME_LIMIT_MILLIS).build())
+                .getUid();
+        cluster.reportAll(uid, TaskState.TASK_STATE_RUNNING);
+        cluster.advance(TIME_LIMIT_MILLIS);
+        Envelope.Builder reconcile = Envelope.newBuilder();
+        reconcile.getReconcileJobsBuilder().addJobsBuilder().setJobUid(uid);
+        cluster.run(reconcile.build());
+        return uid;
+    }
+
+    private Allocation allocationOf(Task task) {
+        return cluster.state()
+                .allocation(task.getNode(), task.getAllocationId())
+                .orElseThrow();
+    }
+}
