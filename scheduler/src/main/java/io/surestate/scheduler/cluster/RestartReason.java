@@ -3,11 +3,11 @@ package io.surestate.scheduler.cluster;
 import io.surestate.api.Words;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.Job;
-import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.RestartStatus;
 import io.surestate.api.v1.WaitCode;
 import io.surestate.statemachine.job.InPlaceRestart;
+import io.surestate.statemachine.state.JobState;
 import java.util.Optional;
 
 /** Says what a nominated gang that restarts in place waits for. Pure. */
@@ -25,7 +25,7 @@ public final class RestartReason {
 
     /** Empty if it waits for neither replacements nor its backoff. */
     public static Optional<String> of(Job job) {
-        if (job.getStatus().getPhase() != JobPhase.JOB_PHASE_NOMINATED || InPlaceRestart.mayStart(job)) {
+        if (JobState.of(job) != JobState.NOMINATED_IN_PLACE || InPlaceRestart.mayStart(job)) {
             return Optional.empty();
         }
         RestartStatus restart = job.getStatus().getRestart();

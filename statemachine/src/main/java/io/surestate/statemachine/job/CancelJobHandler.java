@@ -6,13 +6,13 @@ import io.surestate.api.v1.EndCause;
 import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEventKind;
-import io.surestate.api.v1.JobPhase;
 import io.surestate.log.v1.CancelJob;
 import io.surestate.log.v1.Outcome;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.JobEntry;
+import io.surestate.statemachine.state.JobState;
 
 /** Cancels a live job; with force, also one that is already cancelling. Idempotent. */
 public final class CancelJobHandler {
@@ -28,7 +28,7 @@ public final class CancelJobHandler {
     }
 
     private Outcome cancel(StateTransaction txn, Job job, CancelJob command) {
-        if (job.getStatus().getPhase() == JobPhase.JOB_PHASE_CANCELLING && !command.getForce()) {
+        if (JobState.of(job) == JobState.CANCELLING && !command.getForce()) {
             return Outcomes.job(job);
         }
         return LiveJobs.generationProblem(job, command.getExpectedGeneration())
@@ -44,10 +44,7 @@ public final class CancelJobHandler {
         JobEdit edit = new JobEdit(txn, job);
         String reason = Tasks.cut(command.getReason());
         edit.job().setGeneration(job.getGeneration() + 1);
-        edit.status()
-                .setPhase(JobPhase.JOB_PHASE_CANCELLING)
-                .setPlannedStop(false)
-                .setReason(reason.isEmpty() ? "cancelled" : reason);
+        edit.transition(JobTransition.CANCEL).setPlannedStop(false).setReason(reason.isEmpty() ? "cancelled" : reason);
         edit.terminate(
                 job.getStatus().getEndCause() == EndCause.END_CAUSE_DEPENDENCY
                         ? EndCode.END_CODE_DEPENDENCY
@@ -57,8 +54,7 @@ public final class CancelJobHandler {
         if (job.getStatus().hasArray()) {
             txn.state().elements(job).stream()
                     .map(JobEntry::job)
-                    .filter(element ->
-                            command.getForce() || element.getStatus().getPhase() != JobPhase.JOB_PHASE_CANCELLING)
+                    .filter(element -> command.getForce() || JobState.of(element) != JobState.CANCELLING)
                     .forEach(element -> stop(txn, element, command));
             JobArrays.cancelQueued(txn, done);
         } else if (command.getForce()) {

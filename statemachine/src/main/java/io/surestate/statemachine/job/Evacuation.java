@@ -1,6 +1,5 @@
 package io.surestate.statemachine.job;
 
-import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.Task;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.JobEntry;
@@ -30,8 +29,7 @@ public final class Evacuation {
     /** Evacuates the tasks now, stopping the gang if necessary. Ignores a gang that is already stopping. */
     public static void now(StateTransaction txn, List<Task> tasks, String reason) {
         String uid = tasks.get(0).getJobUid();
-        boolean runs = entry(txn, uid).job().getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING;
-        if (runs && !shrinkOrUseSpares(txn, tasks, reason)) {
+        if (JobTransition.EVICT.isAllowedFor(entry(txn, uid).job()) && !shrinkOrUseSpares(txn, tasks, reason)) {
             whole(txn, uid, reason);
         }
     }

@@ -1,28 +1,23 @@
 package io.surestate.statemachine.job;
 
-import io.surestate.api.Terminations;
-import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.Checkpoint;
 import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEventKind;
 import io.surestate.api.v1.JobPhase;
-import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.PrologResult;
-import io.surestate.api.v1.RetryPolicy;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskRef;
 import io.surestate.api.v1.TaskState;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.JobEntry;
-import java.util.Collection;
-import java.util.List;
-import java.util.Optional;
+import io.surestate.statemachine.state.JobState;
 
 /**
- * The gang lifecycle. The first task failure ends the attempt and stops the other tasks; once all have ended, the job
- * is retried or finishes. An elastic gang above its minimum only loses the failed task.
+ * Takes the {@link JobTransition}s that follow from what happens to a gang's tasks. The first task failure ends the attempt
+ * and stops the other tasks; once all have ended, the job is retried or finishes.
+ * An elastic gang above its minimum only loses the failed task.
  */
 public final class Gang {
     private final GangEnd end = new GangEnd();
@@ -35,27 +30,27 @@ public final class Gang {
     /** @param denied whether the node's configuration does not permit the task */
     void ended(StateTransaction txn, Task task, boolean denied) {
         JobEntry entry = entry(txn, task.getJobUid());
-        if (phase(entry) == JobPhase.JOB_PHASE_RESTARTING && task.getState() == TaskState.TASK_STATE_LOST) {
-            if (entry.job().getStatus().hasRestart()) {
-                InPlaceRestart.alsoLost(txn, task);
-            } else {
-                SpareFailover.alsoLost(txn, task);
-            }
+        boolean lost = task.getState() == TaskState.TASK_STATE_LOST;
+        if (entry.state() == JobState.RUNNING) {
+            endedWhileRunning(txn, entry, task, denied);
+        } else if (lost && entry.state() == JobState.RESTARTING_IN_PLACE) {
+            InPlaceRestart.alsoLost(txn, task);
+        } else if (lost && entry.state() == JobState.RESTARTING) {
+            SpareFailover.alsoLost(txn, task);
         }
-        if (phase(entry) != JobPhase.JOB_PHASE_RUNNING
-                || entry.job().getStatus().getCompleting()) {
-            return;
-        }
+    }
+
+    private static void endedWhileRunning(StateTransaction txn, JobEntry entry, Task task, boolean denied) {
         if (task.getLeaving()) {
             var unused = ElasticMembership.left(txn, task, task.getReason());
         } else if (task.getState() == TaskState.TASK_STATE_FAILED) {
-            failed(txn, entry.job(), task, denied);
+            FailedAttempts.taskFailed(txn, entry.job(), task, denied);
         } else if (task.getState() != TaskState.TASK_STATE_SUCCEEDED && ElasticMembership.canDoWithout(entry, task)) {
             SpareFailover.rejoin(txn, ElasticMembership.left(txn, task, Tasks.cut("lost: " + task.getReason())));
         } else if (txn.hasLevel(FeatureLevels.NODE_HEALTH) && task.getProlog() == PrologResult.PROLOG_RESULT_FAILED) {
-            prologFailed(txn, entry.job(), task);
+            FailedAttempts.prologFailed(txn, entry.job(), task);
         } else if (task.getState() != TaskState.TASK_STATE_SUCCEEDED) {
-            lost(txn, entry.job(), task);
+            FailedAttempts.taskLost(txn, entry.job(), task);
         } else if (txn.hasLevel(FeatureLevels.BATCH_JOBS) && !entry.allFinal() && isLeader(entry, task)) {
             complete(txn, entry.job(), "the leader task succeeded");
         }
@@ -68,7 +63,7 @@ public final class Gang {
 
     private static void complete(StateTransaction txn, Job job, String reason) {
         JobEdit edit = new JobEdit(txn, job);
-        edit.status().setCompleting(true);
+        edit.transition(JobTransition.COMPLETE);
         edit.commit();
         stop(txn, job.getUid(), reason);
     }
@@ -90,8 +85,7 @@ public final class Gang {
 
     /** Whether only the release of tasks that have exited keeps a running job from succeeding. */
     private static boolean hasSucceeded(JobEntry entry) {
-        return phase(entry) == JobPhase.JOB_PHASE_RUNNING
-                && !entry.job().getStatus().getCompleting()
+        return JobTransition.COMPLETE.isAllowedFor(entry.job())
                 && entry.allStarted()
                 && entry.tasks().stream()
                         .allMatch(task -> task.getExitState() == TaskState.TASK_STATE_SUCCEEDED
@@ -130,17 +124,19 @@ public final class Gang {
     public void preempt(StateTransaction txn, TaskRef allocation, String reason) {
         JobEntry entry = entry(txn, allocation.getJobUid());
         Task task = entry.task(allocation.getGroup(), allocation.getIndex()).orElseThrow();
-        if (phase(entry) == JobPhase.JOB_PHASE_RUNNING && ElasticMembership.canDoWithout(entry, task)) {
+        if (!JobTransition.EVICT.isAllowedFor(entry.job())) {
+            return;
+        }
+        if (ElasticMembership.canDoWithout(entry, task)) {
             ElasticMembership.leave(txn, task, Tasks.cut("preempted: " + reason));
-        } else if (phase(entry) == JobPhase.JOB_PHASE_RUNNING) {
+        } else {
             preempt(txn, entry.job(), reason);
         }
     }
 
     private static void preempt(StateTransaction txn, Job job, String reason) {
         JobEdit edit = new JobEdit(txn, job);
-        edit.status()
-                .setPhase(JobPhase.JOB_PHASE_RESTARTING)
+        edit.transition(JobTransition.EVICT)
                 .setPreemptions(job.getStatus().getPreemptions() + 1)
                 .setPlannedStop(true)
                 .setNotBeforeMillis(0)
@@ -154,8 +150,7 @@ public final class Gang {
     /** Stops a running gang for a planned migration. */
     static void move(StateTransaction txn, Job job, String reason) {
         JobEdit edit = new JobEdit(txn, job);
-        edit.status()
-                .setPhase(JobPhase.JOB_PHASE_RESTARTING)
+        edit.transition(JobTransition.EVICT)
                 .setMoves(job.getStatus().getMoves() + 1)
                 .setPlannedStop(true)
                 .setNotBeforeMillis(0)
@@ -164,123 +159,6 @@ public final class Gang {
         edit.event(JobEventKind.JOB_EVENT_KIND_MOVED, Tasks.cut(reason));
         edit.commit();
         stop(txn, job.getUid(), "moves: " + reason);
-    }
-
-    private void failed(StateTransaction txn, Job job, Task task, boolean denied) {
-        String how = "task " + Tasks.label(task) + " failed: " + ending(task);
-        RetryPolicy retry = job.getSpec().getRetry();
-        FailureClass failure = denied ? FailureClass.DENIED : FailureClass.of(retry, task);
-        JobEdit edit = new JobEdit(txn, job);
-        edit.terminate(Terminations.of(task));
-        Optional<String> larger = SizingRetries.afterFailure(txn, edit, task, failure);
-        if (larger.isPresent()) {
-            edit.event(JobEventKind.JOB_EVENT_KIND_TASK_FAILED, task, Tasks.cut(ending(task) + "; " + larger.get()));
-            retryLarger(txn, edit, how + "; " + larger.get());
-            return;
-        }
-        if (failure == FailureClass.IGNORED) {
-            edit.status().setIgnoredFailures(job.getStatus().getIgnoredFailures() + 1);
-        } else {
-            edit.status().setFailures(job.getStatus().getFailures() + 1);
-        }
-        edit.event(JobEventKind.JOB_EVENT_KIND_TASK_FAILED, task, ending(task));
-        if (txn.hasLevel(FeatureLevels.FAILED_NODES)) {
-            FailedNodes.add(edit.status(), task);
-        }
-        retryOrFail(txn, job, edit, failure, how, FailedNodes.suspects(edit.status(), task));
-    }
-
-    /**
-     * Ends an attempt whose failure the edit has counted.
-     *
-     * @param suspects the nodes that a restart in place replaces
-     */
-    static void retryOrFail(
-            StateTransaction txn,
-            Job job,
-            JobEdit edit,
-            FailureClass failure,
-            String how,
-            Collection<String> suspects) {
-        Backoff.count(txn, job, edit.status());
-        RetryPolicy retry = job.getSpec().getRetry();
-        String end = JobArrays.isSuperfluous(txn, job)
-                ? "another element has succeeded"
-                : end(failure, retry, edit.status().build());
-        if (end.isEmpty()) {
-            edit.status()
-                    .setPhase(JobPhase.JOB_PHASE_RESTARTING)
-                    .setNotBeforeMillis(txn.timeMillis()
-                            + Backoff.millis(
-                                    txn, job.getUid(), retry, edit.status().build()))
-                    .setReason(how);
-        } else {
-            edit.status().setPhase(JobPhase.JOB_PHASE_FAILING).setReason(Tasks.cut(how + "; " + end));
-        }
-        edit.commit();
-        stop(txn, job.getUid(), how);
-        if (end.isEmpty()) {
-            var unused = InPlaceRestart.begin(txn, job.getUid(), suspects);
-        }
-    }
-
-    /** Ends an attempt for which a learned size may be to blame. */
-    static void retryLarger(StateTransaction txn, JobEdit edit, String reason) {
-        edit.status().setReason(Tasks.cut(reason));
-        stop(txn, edit.commit().getUid(), Tasks.cut(reason));
-    }
-
-    /** Why the job is not tried again; empty = it is. */
-    private static String end(FailureClass failure, RetryPolicy retry, JobStatus counted) {
-        return switch (failure) {
-            case DENIED -> "not retried";
-            case FAILS_JOB -> "its exit code ends the job";
-            case IGNORED ->
-                counted.getIgnoredFailures() <= JobLimits.IGNORED_FAILURES_MAX
-                        ? ""
-                        : "too many failures that were ignored";
-            case COUNTS -> counted.getFailures() < Math.max(1, retry.getMaxAttempts()) ? "" : "no attempt is left";
-        };
-    }
-
-    private void lost(StateTransaction txn, Job job, Task task) {
-        int losses = job.getStatus().getNodeLosses() + 1;
-        JobEdit edit = new JobEdit(txn, job);
-        edit.status().setNodeLosses(losses);
-        edit.terminate(EndCode.END_CODE_NODE_FAILED);
-        edit.event(JobEventKind.JOB_EVENT_KIND_NODE_LOST, task, task.getReason());
-        placeAgain(txn, edit, task, "lost", losses <= JobLimits.NODE_LOSSES_MAX ? "" : "; too many losses");
-    }
-
-    private void prologFailed(StateTransaction txn, Job job, Task task) {
-        int ignored = job.getStatus().getIgnoredFailures() + 1;
-        JobEdit edit = new JobEdit(txn, job);
-        edit.status().setIgnoredFailures(ignored);
-        edit.terminate(EndCode.END_CODE_PROLOG_FAILED);
-        edit.event(JobEventKind.JOB_EVENT_KIND_TASK_FAILED, task, task.getReason());
-        String end = ignored <= JobLimits.IGNORED_FAILURES_MAX ? "" : "; too many failures that were ignored";
-        placeAgain(txn, edit, task, "did not start", end);
-    }
-
-    /**
-     * Ends an attempt for which the node is to blame, so there is no backoff.
-     *
-     * @param end why the job fails instead; empty = it does not
-     */
-    private static void placeAgain(StateTransaction txn, JobEdit edit, Task task, String what, String end) {
-        String how = "task " + Tasks.label(task) + " " + what;
-        edit.status()
-                .setNotBeforeMillis(0)
-                .setPhase(end.isEmpty() ? JobPhase.JOB_PHASE_RESTARTING : JobPhase.JOB_PHASE_FAILING)
-                .setReason(Tasks.cut(how + ": " + task.getReason() + end));
-        edit.commit();
-        stop(txn, task.getJobUid(), how);
-        // The node of a lost task gets no nomination anyway, and is as good as any other once it is back.
-        List<String> suspects =
-                task.getProlog() == PrologResult.PROLOG_RESULT_FAILED ? List.of(task.getNode()) : List.of();
-        if (end.isEmpty() && !InPlaceRestart.begin(txn, task.getJobUid(), suspects)) {
-            var unused = SpareFailover.nominate(txn, task.getJobUid(), running -> false);
-        }
     }
 
     static void stop(StateTransaction txn, String uid, String reason) {
@@ -328,18 +206,18 @@ public final class Gang {
     }
 
     private void conclude(StateTransaction txn, JobEntry entry) {
-        switch (phase(entry)) {
-            case JOB_PHASE_RUNNING -> end.finish(txn, entry, JobPhase.JOB_PHASE_SUCCEEDED);
-            case JOB_PHASE_FAILING -> end.finish(txn, entry, JobPhase.JOB_PHASE_FAILED);
-            case JOB_PHASE_CANCELLING -> end.finish(txn, entry, JobPhase.JOB_PHASE_CANCELLED);
-            case JOB_PHASE_RESTARTING -> end.nextAttempt(txn, entry, notBefore(txn, entry.job()));
-            default -> throw new IllegalStateException("all tasks are over in phase " + phase(entry));
+        switch (entry.state()) {
+            case RUNNING, COMPLETING -> end.finish(txn, entry, JobTransition.END_SUCCEEDED);
+            case FAILING -> end.finish(txn, entry, JobTransition.END_FAILED);
+            case CANCELLING -> end.finish(txn, entry, JobTransition.END_CANCELLED);
+            case RESTARTING, RESTARTING_IN_PLACE -> end.nextAttempt(txn, entry, notBefore(txn, entry.job()));
+            default -> throw new IllegalStateException("all tasks are over in state " + entry.state());
         }
     }
 
     /** Backoff applies only if a failure ended the attempt, and counts from the end of the last task, or in place from the failure. */
     private static long notBefore(StateTransaction txn, Job job) {
-        if (job.getStatus().hasRestart()) {
+        if (JobState.of(job).restartsInPlace()) {
             long since = job.getStatus().getNotBeforeMillis();
             return since > txn.timeMillis() ? since : 0;
         }
@@ -347,11 +225,6 @@ public final class Gang {
                 ? 0
                 : txn.timeMillis()
                         + Backoff.millis(txn, job.getUid(), job.getSpec().getRetry(), job.getStatus());
-    }
-
-    private static String ending(Task task) {
-        String how = task.getSignal() != 0 ? "signal " + task.getSignal() : "exit code " + task.getExitCode();
-        return Tasks.cut(task.getReason().isEmpty() ? how : task.getReason());
     }
 
     private static JobPhase phase(JobEntry entry) {

@@ -15,8 +15,9 @@ import java.util.List;
 
 /** Finishes or retries a job once all tasks of its attempt have ended. */
 public final class GangEnd {
-    /** Moves the job to history. */
-    public void finish(StateTransaction txn, JobEntry entry, JobPhase phase) {
+    /** Takes a transition to a final state, and moves the job to history. */
+    public void finish(StateTransaction txn, JobEntry entry, JobTransition end) {
+        JobPhase phase = end.to().phase();
         JobAllocations.releaseSpares(txn, entry.job().getUid(), "job is over");
         JobAllocations.release(txn, entry.job().getUid(), "job is over");
         for (Task task : entry.tasks()) {
@@ -26,13 +27,8 @@ public final class GangEnd {
             }
         }
         JobEdit edit = new JobEdit(txn, entry.job());
+        edit.transition(end).setPlannedStop(false).setNotBeforeMillis(0).setFinishedMillis(txn.timestampMillis());
         endRun(edit, phase == JobPhase.JOB_PHASE_SUCCEEDED, txn.timestampMillis());
-        edit.status()
-                .setPhase(phase)
-                .setPlannedStop(false)
-                .setNotBeforeMillis(0)
-                .clearRestart()
-                .setFinishedMillis(txn.timestampMillis());
         if (phase == JobPhase.JOB_PHASE_SUCCEEDED) {
             edit.status().setReason("");
             edit.terminate(EndCode.END_CODE_COMPLETED);
@@ -66,12 +62,11 @@ public final class GangEnd {
             JobAllocations.releaseSpares(txn, job.getUid(), "the gang starts again elsewhere");
         }
         JobEdit edit = new JobEdit(txn, job);
-        endRun(edit, false, txn.timestampMillis());
-        edit.status()
-                .setPhase(nominatedSlots ? JobPhase.JOB_PHASE_NOMINATED : JobPhase.JOB_PHASE_PENDING)
+        edit.transition(toNextAttempt(entry, nominatedSlots))
                 .setAttempt(attempt)
                 .setPlannedStop(false)
                 .setNotBeforeMillis(notBeforeMillis);
+        endRun(edit, false, txn.timestampMillis());
         edit.event(
                 JobEventKind.JOB_EVENT_KIND_RESTARTING,
                 job.getStatus().hasCheckpoint()
@@ -79,6 +74,13 @@ public final class GangEnd {
                                 + job.getStatus().getCheckpoint().getStep()
                         : "starts afresh, no checkpoint was committed");
         edit.commit();
+    }
+
+    private static JobTransition toNextAttempt(JobEntry entry, boolean nominated) {
+        if (entry.state().restartsInPlace()) {
+            return JobTransition.AWAIT_RESTART;
+        }
+        return nominated ? JobTransition.AWAIT_NOMINATIONS : JobTransition.RETURN_TO_QUEUE;
     }
 
     /** Adds the finished run, if any, to the job's effective time. */

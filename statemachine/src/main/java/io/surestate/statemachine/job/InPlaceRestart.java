@@ -6,7 +6,6 @@ import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEventKind;
-import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.RestartStatus;
@@ -17,6 +16,7 @@ import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.JobEntry;
+import io.surestate.statemachine.state.JobState;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -46,11 +46,11 @@ public final class InPlaceRestart {
         }
         StateTransaction branch = txn.branch();
         JobEdit edit = new JobEdit(branch, entry.job());
-        edit.status().setRestart(RestartStatus.newBuilder().addAllSuspectNodes(new TreeSet<>(suspects)));
+        edit.transition(JobTransition.KEEP_ALLOCATIONS).getRestartBuilder().addAllSuspectNodes(new TreeSet<>(suspects));
         edit.commit();
         keep(branch, entry, released(txn));
         review(branch, uid, nomination -> false);
-        boolean inPlace = entry(branch, uid).job().getStatus().hasRestart();
+        boolean inPlace = entry(branch, uid).state().restartsInPlace();
         if (inPlace) {
             txn.take(branch);
             announce(txn, entry, suspects);
@@ -126,7 +126,8 @@ public final class InPlaceRestart {
     /** Whether the job is complete and past its backoff, or does not restart in place. */
     public static boolean mayStart(Job job) {
         JobStatus status = job.getStatus();
-        return !status.hasRestart() || (status.getRestart().getMissingTasks() == 0 && status.getNotBeforeMillis() == 0);
+        return !JobState.of(job).restartsInPlace()
+                || (status.getRestart().getMissingTasks() == 0 && status.getNotBeforeMillis() == 0);
     }
 
     /** Drops the nominations that have become useless, uses spares, and counts the tasks that are still missing. */
@@ -219,9 +220,7 @@ public final class InPlaceRestart {
     /** The wait begins when the old tasks are gone, and a further loss does not prolong it. */
     private static void record(StateTransaction txn, Job job, int missing) {
         RestartStatus.Builder restart = job.getStatus().getRestart().toBuilder().setMissingTasks(missing);
-        if (missing > 0
-                && restart.getWaitUntilMillis() == 0
-                && job.getStatus().getPhase() == JobPhase.JOB_PHASE_NOMINATED) {
+        if (missing > 0 && restart.getWaitUntilMillis() == 0 && JobState.of(job) == JobState.NOMINATED_IN_PLACE) {
             long suspect = txn.state().nominatedFor(job.getUid()).stream()
                     .filter(one -> isSuspect(job, one))
                     .count();
@@ -248,7 +247,7 @@ public final class InPlaceRestart {
     /** When the backoff or the wait for replacements ends, whichever is first. */
     static long dueMillis(Job job) {
         JobStatus status = job.getStatus();
-        if (!status.hasRestart() || status.getPhase() != JobPhase.JOB_PHASE_NOMINATED) {
+        if (JobState.of(job) != JobState.NOMINATED_IN_PLACE) {
             return JobTimers.NEVER;
         }
         // A backoff that keeps the allocations is shorter than the wait.

@@ -38,7 +38,7 @@ public final class JobAllocations {
     /** Makes the job wait for its nominated allocations. */
     public static void nominate(StateTransaction txn, Job job, List<Allocation> allocations) {
         JobEdit edit = new JobEdit(txn, job);
-        edit.status().setPhase(JobPhase.JOB_PHASE_NOMINATED).setReason(StoredText.WAITS_FOR_RELEASE.in(txn));
+        edit.transition(JobTransition.NOMINATE).setReason(StoredText.WAITS_FOR_RELEASE.in(txn));
         edit.event(
                 JobEventKind.JOB_EVENT_KIND_NOMINATED,
                 Words.counted(allocations.size(), StoredText.ALLOCATION.in(txn)) + onNodes(allocations));
@@ -86,12 +86,10 @@ public final class JobAllocations {
             NamedPorts.atStart(txn, entry.job(), allocations);
         }
         JobEdit edit = new JobEdit(txn, entry.job());
-        edit.status()
-                .setPhase(JobPhase.JOB_PHASE_RUNNING)
-                .setNotBeforeMillis(0)
-                .setReason("")
-                .clearRestart()
-                .clearTermination();
+        if (!grows) {
+            edit.transition(JobTransition.START);
+        }
+        edit.status().setNotBeforeMillis(0).setReason("").clearTermination();
         String uid = entry.job().getUid();
         edit.status().setMasterPort(grows ? MasterPorts.atJoin(txn, uid) : MasterPorts.atStart(txn, uid));
         if (grows) {
@@ -157,10 +155,11 @@ public final class JobAllocations {
         release(txn, uid, reason);
         JobEntry entry = txn.state().job(uid).orElseThrow();
         JobEdit edit = new JobEdit(txn, entry.job());
-        edit.status().clearRestart();
-        if (entry.job().getStatus().getPhase() == JobPhase.JOB_PHASE_NOMINATED) {
+        if (JobTransition.WITHDRAW.isAllowedFor(entry.job())) {
             releaseSpares(txn, uid, reason);
-            edit.status().setPhase(JobPhase.JOB_PHASE_PENDING).setReason("");
+            edit.transition(JobTransition.WITHDRAW).setReason("");
+        } else if (JobTransition.DROP_ALLOCATIONS.isAllowedFor(entry.job())) {
+            edit.transition(JobTransition.DROP_ALLOCATIONS);
         }
         edit.event(JobEventKind.JOB_EVENT_KIND_WITHDRAWN, Tasks.cut(reason));
         edit.commit();

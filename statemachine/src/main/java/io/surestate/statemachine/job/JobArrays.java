@@ -92,23 +92,24 @@ public final class JobArrays {
                         .setMaxIndex(all.max()));
     }
 
-    /** Describes an element that has no job. */
-    public static Job placeholder(Job array, int index, JobPhase phase, String reason) {
+    /** Describes an element that is queued, and so has no job yet. */
+    public static Job placeholder(Job array, int index, String reason) {
         return element(array, IndexSet.parse(array.getSpec().getArray().getIndices()), index)
                 .setUid(new ElementName(array.getUid(), index).toString())
                 .setCreatedMillis(array.getCreatedMillis())
                 .setRevision(array.getRevision())
-                .setStatus(JobStatus.newBuilder()
-                        .setPhase(phase)
+                .setStatus(JobTransition.SUBMIT
+                        .applyTo(JobStatus.newBuilder())
                         .setAttempt(1)
-                        .setReason(reason)
-                        .setFinishedMillis(phase == JobPhase.JOB_PHASE_PENDING ? 0 : array.getCreatedMillis()))
+                        .setReason(reason))
                 .build();
     }
 
     /** Describes an element that was cancelled before it had a job. */
     public static Job cancelledPlaceholder(ClusterMeta meta, Job array, int index, String reason) {
-        Job.Builder element = placeholder(array, index, JobPhase.JOB_PHASE_CANCELLED, reason).toBuilder();
+        Job.Builder element = placeholder(array, index, reason).toBuilder();
+        JobTransition.CANCEL.applyTo(element.getStatusBuilder());
+        JobTransition.END_CANCELLED.applyTo(element.getStatusBuilder()).setFinishedMillis(array.getCreatedMillis());
         if (meta.getFeatureLevel() >= FeatureLevels.END_CODES) {
             element.getStatusBuilder().setTermination(Terminations.of(EndCode.END_CODE_CANCELLED));
         }
@@ -142,8 +143,7 @@ public final class JobArrays {
                 count(edit(txn, edits, finished.job()).status().getArrayBuilder(), finished.job());
             } else if (change instanceof Change.JobPut put && isFirstToStart(txn, put.job())) {
                 edit(txn, edits, put.job())
-                        .status()
-                        .setPhase(JobPhase.JOB_PHASE_RUNNING)
+                        .transition(JobTransition.MIRROR_RUNNING)
                         .setStartedMillis(txn.timestampMillis());
             }
         }
@@ -210,17 +210,17 @@ public final class JobArrays {
                 && array.getStatus().getArray().getSucceeded() > 0;
     }
 
-    private static JobPhase result(StateTransaction txn, Job array) {
+    private static JobTransition result(StateTransaction txn, Job array) {
         JobStatus status = array.getStatus();
         if (status.getPhase() == JobPhase.JOB_PHASE_CANCELLING) {
-            return JobPhase.JOB_PHASE_CANCELLED;
+            return JobTransition.MIRROR_CANCELLED;
         }
         if (status.getPhase() != JobPhase.JOB_PHASE_FAILING && hasDecisiveSuccess(txn, array)) {
-            return JobPhase.JOB_PHASE_SUCCEEDED;
+            return JobTransition.MIRROR_SUCCEEDED;
         }
         if (status.getPhase() == JobPhase.JOB_PHASE_FAILING || status.getArray().getFailed() > 0) {
-            return JobPhase.JOB_PHASE_FAILED;
+            return JobTransition.MIRROR_FAILED;
         }
-        return status.getArray().getCancelled() > 0 ? JobPhase.JOB_PHASE_CANCELLED : JobPhase.JOB_PHASE_SUCCEEDED;
+        return status.getArray().getCancelled() > 0 ? JobTransition.MIRROR_CANCELLED : JobTransition.MIRROR_SUCCEEDED;
     }
 }

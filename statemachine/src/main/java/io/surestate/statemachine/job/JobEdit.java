@@ -36,6 +36,11 @@ public final class JobEdit {
         return job;
     }
 
+    /** Changes the job's state, and returns its status for further changes. */
+    public JobStatus.Builder transition(JobTransition transition) {
+        return transition.applyTo(status());
+    }
+
     /** Sets the dependencies that are not yet satisfied. */
     void waitFor(List<Dependency> open) {
         if (open.isEmpty()) {

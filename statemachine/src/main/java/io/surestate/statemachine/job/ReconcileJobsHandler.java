@@ -6,7 +6,6 @@ import io.surestate.api.v1.EndCause;
 import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEventKind;
-import io.surestate.api.v1.JobPhase;
 import io.surestate.log.v1.CancelJob;
 import io.surestate.log.v1.JobReconciliation;
 import io.surestate.log.v1.Outcome;
@@ -93,13 +92,12 @@ public final class ReconcileJobsHandler {
         edit.status().setPlannedStop(true);
         edit.terminate(EndCode.END_CODE_TIME_LIMIT);
         edit.event(JobEventKind.JOB_EVENT_KIND_EXPIRED, larger.get());
-        Gang.retryLarger(txn, edit, larger.get());
+        FailedAttempts.retryLarger(txn, edit, larger.get());
     }
 
     private void expire(StateTransaction txn, Job job, EndCause cause, String reason) {
         JobEdit edit = new JobEdit(txn, job);
-        edit.status()
-                .setPhase(JobPhase.JOB_PHASE_FAILING)
+        edit.transition(JobTransition.EXPIRE)
                 .setPlannedStop(false)
                 .setEndCause(cause)
                 .setReason(reason);

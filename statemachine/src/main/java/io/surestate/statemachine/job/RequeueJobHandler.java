@@ -7,12 +7,12 @@ import io.surestate.api.v1.EndCause;
 import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEventKind;
-import io.surestate.api.v1.JobPhase;
 import io.surestate.log.v1.Outcome;
 import io.surestate.log.v1.RequeueJob;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
+import io.surestate.statemachine.state.JobState;
 import java.util.Optional;
 
 /** Ends the attempt of a running job, or of an array's running elements, without a failure. A job that waits stays as it is. */
@@ -44,8 +44,7 @@ public final class RequeueJobHandler {
 
     /** Scripts requeue their own job in the grace period that follows its time limit. */
     private static boolean isTimingOut(Job job) {
-        return job.getStatus().getPhase() == JobPhase.JOB_PHASE_FAILING
-                && job.getStatus().getEndCause() == EndCause.END_CAUSE_TIME_LIMIT;
+        return JobState.of(job) == JobState.FAILING && job.getStatus().getEndCause() == EndCause.END_CAUSE_TIME_LIMIT;
     }
 
     private static Outcome requeueAll(StateTransaction txn, Job job, boolean hold) {
@@ -59,15 +58,14 @@ public final class RequeueJobHandler {
     }
 
     private static void requeue(StateTransaction txn, Job job) {
-        boolean running = job.getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING;
+        boolean running = JobState.of(job) == JobState.RUNNING;
         if (JobGates.isRemote(job) || (!running && !isTimingOut(job))) {
             return;
         }
         JobAllocations.release(txn, job.getUid(), REASON);
         JobEdit edit = new JobEdit(txn, job);
         edit.job().setGeneration(job.getGeneration() + 1);
-        edit.status()
-                .setPhase(JobPhase.JOB_PHASE_RESTARTING)
+        edit.transition(JobTransition.REQUEUE)
                 .setRequeues(job.getStatus().getRequeues() + 1)
                 .setPlannedStop(running)
                 .setNotBeforeMillis(0)

@@ -113,7 +113,7 @@ public final class RetainedAttachments {
                         .equals(task)
                 && next.getPooledList().equals(previous.getPooledList())
                 && state.job(task.getJobUid())
-                        .filter(entry -> entry.job().getStatus().hasRestart())
+                        .filter(entry -> entry.state().restartsInPlace())
                         .isPresent();
     }
 }

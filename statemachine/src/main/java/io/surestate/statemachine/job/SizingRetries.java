@@ -2,7 +2,6 @@ package io.surestate.statemachine.job;
 
 import io.surestate.api.TaskSizes;
 import io.surestate.api.v1.GroupSizing;
-import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.TaskSize;
@@ -87,10 +86,7 @@ final class SizingRetries {
 
     private static Optional<String> retry(JobEdit edit, String how) {
         edit.job().setGeneration(edit.job().getGeneration() + 1);
-        edit.status()
-                .setSizingRetries(edit.status().getSizingRetries() + 1)
-                .setPhase(JobPhase.JOB_PHASE_RESTARTING)
-                .setNotBeforeMillis(0);
+        edit.status().setSizingRetries(edit.status().getSizingRetries() + 1);
         return Optional.of(how);
     }
 }

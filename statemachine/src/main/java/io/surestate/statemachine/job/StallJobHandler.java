@@ -5,7 +5,6 @@ import io.surestate.api.limits.StallLimits;
 import io.surestate.api.v1.EndCode;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Job;
-import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.StallStatus;
 import io.surestate.api.v1.SuspectRank;
@@ -17,6 +16,7 @@ import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.JobEntry;
+import io.surestate.statemachine.state.JobState;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,9 +45,8 @@ public final class StallJobHandler {
     private static boolean runs(JobEntry entry, int attempt) {
         JobStatus status = entry.job().getStatus();
         return entry.job().getSpec().hasStall()
-                && status.getPhase() == JobPhase.JOB_PHASE_RUNNING
+                && entry.state() == JobState.RUNNING
                 && status.getAttempt() == attempt
-                && !status.getCompleting()
                 && entry.count(TaskState.TASK_STATE_RUNNING) > 0;
     }
 
@@ -76,6 +75,7 @@ public final class StallJobHandler {
                 diagnosis,
                 command.getStalledMillis());
         blamed.values().forEach(task -> FailedNodes.add(edit.status(), task));
-        Gang.retryOrFail(txn, job, edit, FailureClass.COUNTS, Tasks.cut("stalled: " + diagnosis), blamed.keySet());
+        FailedAttempts.retryOrFail(
+                txn, job, edit, FailureClass.COUNTS, Tasks.cut("stalled: " + diagnosis), blamed.keySet());
     }
 }

@@ -7,7 +7,6 @@ import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEventKind;
-import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.log.v1.Outcome;
@@ -95,9 +94,7 @@ public final class SubmitJobHandler {
                 .setUid(txn.nextId())
                 .setGeneration(1)
                 .setCreatedMillis(txn.timestampMillis())
-                .setStatus(JobStatus.newBuilder()
-                        .setPhase(JobPhase.JOB_PHASE_PENDING)
-                        .setAttempt(1))
+                .setStatus(JobTransition.SUBMIT.applyTo(JobStatus.newBuilder()).setAttempt(1))
                 .build();
         JobEdit edit = new JobEdit(txn, job);
         if (txn.hasLevel(FeatureLevels.BATCH_JOBS)) {

@@ -10,6 +10,7 @@ import io.surestate.api.v1.JobPhase;
 import io.surestate.statemachine.decision.Caller;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
+import io.surestate.statemachine.job.JobTransition;
 
 /** Checks a plan's preconditions on its job: phase, attempt, generation, scheduler and backoff. */
 final class GangCheck {
@@ -51,8 +52,7 @@ final class GangCheck {
 
     /** As {@link #check}, for a plan that moves a running job. */
     void checkMove(Job job, HeldGang gang, String scheduler, Caller caller) {
-        boolean runs = job.getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING;
-        var unused = check(job, gang, scheduler, caller, runs ? "" : "RUNNING");
+        var unused = check(job, gang, scheduler, caller, JobTransition.EVICT.isAllowedFor(job) ? "" : "RUNNING");
     }
 
     /**

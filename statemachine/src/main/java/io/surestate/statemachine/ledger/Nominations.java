@@ -113,7 +113,7 @@ final class Nominations {
         String uid = member.getTask().getJobUid();
         if (txn.state()
                 .job(uid)
-                .filter(entry -> entry.job().getStatus().hasRestart())
+                .filter(entry -> entry.state().restartsInPlace())
                 .isPresent()) {
             InPlaceRestart.review(txn, uid, nomination -> isUseless(txn, nomination));
             if (!waits(txn.state(), member)

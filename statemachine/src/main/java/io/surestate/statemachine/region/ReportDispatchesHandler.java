@@ -16,6 +16,7 @@ import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.job.GangEnd;
 import io.surestate.statemachine.job.JobEdit;
+import io.surestate.statemachine.job.JobTransition;
 import io.surestate.statemachine.job.Tasks;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.Optional;
@@ -66,12 +67,12 @@ public final class ReportDispatchesHandler {
                     .setRouting(JobRouting.newBuilder()
                             .addAllOffers(job.getStatus().getRouting().getOffersList()));
             if (!cancelling) {
-                edit.status().setPhase(JobPhase.JOB_PHASE_PENDING).setReason(reason);
+                edit.transition(JobTransition.MIRROR_PENDING).setReason(reason);
             }
             edit.event(JobEventKind.JOB_EVENT_KIND_ROUTED, reason);
             edit.commit();
             if (cancelling) {
-                finish(txn, job, JobPhase.JOB_PHASE_CANCELLED);
+                finish(txn, job, JobTransition.MIRROR_CANCELLED);
             }
             return;
         }
@@ -95,13 +96,14 @@ public final class ReportDispatchesHandler {
                 txn,
                 job,
                 switch (report.getPhase()) {
-                    case JOB_PHASE_SUCCEEDED, JOB_PHASE_CANCELLED -> report.getPhase();
-                    default -> JobPhase.JOB_PHASE_FAILED;
+                    case JOB_PHASE_SUCCEEDED -> JobTransition.MIRROR_SUCCEEDED;
+                    case JOB_PHASE_CANCELLED -> JobTransition.MIRROR_CANCELLED;
+                    default -> JobTransition.MIRROR_FAILED;
                 });
     }
 
-    private void finish(StateTransaction txn, Job job, JobPhase phase) {
-        end.finish(txn, txn.state().job(job.getUid()).orElseThrow(), phase);
+    private void finish(StateTransaction txn, Job job, JobTransition transition) {
+        end.finish(txn, txn.state().job(job.getUid()).orElseThrow(), transition);
     }
 
     private static JobStatus following(JobStatus status, DispatchReport report, String historyId) {
@@ -118,11 +120,9 @@ public final class ReportDispatchesHandler {
         if (status.getPhase() != JobPhase.JOB_PHASE_CANCELLING) {
             boolean waits = report.getPhase() == JobPhase.JOB_PHASE_PENDING
                     || report.getPhase() == JobPhase.JOB_PHASE_NOMINATED;
-            next.setPhase(
-                            waits || next.getStartedMillis() == 0
-                                    ? JobPhase.JOB_PHASE_PENDING
-                                    : JobPhase.JOB_PHASE_RUNNING)
-                    .setReason(Tasks.cut(report.getReason()));
+            JobTransition mirror =
+                    waits || next.getStartedMillis() == 0 ? JobTransition.MIRROR_PENDING : JobTransition.MIRROR_RUNNING;
+            mirror.applyTo(next).setReason(Tasks.cut(report.getReason()));
         }
         return next.build();
     }

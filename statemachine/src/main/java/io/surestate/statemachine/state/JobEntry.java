@@ -125,9 +125,13 @@ public final class JobEntry {
         return tally.started() > 0 && tally.started() + openTasks() == tasks.size();
     }
 
+    public JobState state() {
+        return JobState.of(job);
+    }
+
     /** Whether the gang restarts in place, and waits for the scheduler to place its missing tasks. */
     public boolean wantsReplacements() {
-        return job.getStatus().getPhase() == JobPhase.JOB_PHASE_NOMINATED
+        return state() == JobState.NOMINATED_IN_PLACE
                 && job.getStatus().getRestart().getMissingTasks() > 0;
     }
 

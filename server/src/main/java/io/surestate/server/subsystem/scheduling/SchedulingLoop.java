@@ -27,6 +27,7 @@ import io.surestate.server.replication.commit.CommandOutcome;
 import io.surestate.server.subsystem.node.telemetry.TelemetryCache;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.state.JobEntry;
+import io.surestate.statemachine.state.JobState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -86,7 +87,7 @@ public final class SchedulingLoop implements Controller {
 
     /** Why a job is pending or does not grow, as of the last pass; empty if it was not examined yet. Any thread. */
     public Optional<String> reason(StateView view, Job job) {
-        if (job.getStatus().hasRestart()) {
+        if (JobState.wasStoppedForRestartInPlace(job)) {
             return RestartReason.of(job);
         }
         Optional<JobEntry> growing = view.state().job(job.getUid()).filter(JobEntry::wantsMore);

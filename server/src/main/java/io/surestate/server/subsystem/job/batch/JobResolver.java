@@ -3,7 +3,6 @@ package io.surestate.server.subsystem.job.batch;
 import io.surestate.api.ElementName;
 import io.surestate.api.IndexSet;
 import io.surestate.api.v1.Job;
-import io.surestate.api.v1.JobPhase;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.job.JobArrays;
 import io.surestate.statemachine.state.Ids;
@@ -60,7 +59,7 @@ public record JobResolver(StateView view, String tenant) {
     /** Empty also for an element that was deleted from history. */
     private Optional<Job> placeholder(Job array, int index) {
         if (JobArrays.queued(array).contains(index)) {
-            return Optional.of(JobArrays.placeholder(array, index, JobPhase.JOB_PHASE_PENDING, "queued in its array"));
+            return Optional.of(JobArrays.placeholder(array, index, "queued in its array"));
         }
         return array.getStatus().getArray().getCancelled() > 0
                         && IndexSet.parse(array.getSpec().getArray().getIndices())

@@ -31,6 +31,7 @@ import io.surestate.statemachine.job.RetainedAttachments;
 import io.surestate.statemachine.job.TaskReports;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
+import io.surestate.statemachine.state.JobState;
 import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.Verdicts;
 import java.util.Collection;
@@ -229,7 +230,7 @@ final class DesiredTasks {
                 && isStopping(job)) {
             desired.setGraceMillis(StallLimits.STOP_GRACE_MILLIS).setGraceExplicit(true);
         }
-        if (desired.getStop() && !desired.getGraceExplicit() && job.getStatus().hasRestart()) {
+        if (desired.getStop() && !desired.getGraceExplicit() && JobState.wasStoppedForRestartInPlace(job)) {
             // A broken gang can commit no further checkpoint, and all its devices wait for the last task.
             desired.setGraceMillis(StallLimits.STOP_GRACE_MILLIS).setGraceExplicit(true);
         }

@@ -1,0 +1,122 @@
+package io.surestate.statemachine.job;
+
+import io.surestate.api.Terminations;
+import io.surestate.api.v1.EndCode;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobEventKind;
+import io.surestate.api.v1.PrologResult;
+import io.surestate.api.v1.RetryPolicy;
+import io.surestate.api.v1.Task;
+import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.decision.StateTransaction;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+
+/** Counts the failure of a running attempt, takes the {@link RetryDecision} and stops the gang. */
+final class FailedAttempts {
+    private FailedAttempts() {}
+
+    /** @param denied whether the node's configuration does not permit the task */
+    static void taskFailed(StateTransaction txn, Job job, Task task, boolean denied) {
+        String cause = "task " + Tasks.label(task) + " failed: " + ending(task);
+        RetryPolicy retry = job.getSpec().getRetry();
+        FailureClass failure = denied ? FailureClass.DENIED : FailureClass.of(retry, task);
+        JobEdit edit = new JobEdit(txn, job);
+        edit.terminate(Terminations.of(task));
+        Optional<String> larger = SizingRetries.afterFailure(txn, edit, task, failure);
+        if (larger.isPresent()) {
+            edit.event(JobEventKind.JOB_EVENT_KIND_TASK_FAILED, task, Tasks.cut(ending(task) + "; " + larger.get()));
+            retryLarger(txn, edit, cause + "; " + larger.get());
+            return;
+        }
+        if (failure == FailureClass.IGNORED) {
+            edit.status().setIgnoredFailures(job.getStatus().getIgnoredFailures() + 1);
+        } else {
+            edit.status().setFailures(job.getStatus().getFailures() + 1);
+        }
+        edit.event(JobEventKind.JOB_EVENT_KIND_TASK_FAILED, task, ending(task));
+        if (txn.hasLevel(FeatureLevels.FAILED_NODES)) {
+            FailedNodes.add(edit.status(), task);
+        }
+        retryOrFail(txn, job, edit, failure, cause, FailedNodes.suspects(edit.status(), task));
+    }
+
+    /**
+     * Ends an attempt whose failure the edit has counted.
+     *
+     * @param suspects the nodes that a restart in place replaces
+     */
+    static void retryOrFail(
+            StateTransaction txn,
+            Job job,
+            JobEdit edit,
+            FailureClass failure,
+            String cause,
+            Collection<String> suspects) {
+        Backoff.count(txn, job, edit.status());
+        RetryPolicy retry = job.getSpec().getRetry();
+        RetryDecision decision = JobArrays.isSuperfluous(txn, job)
+                ? RetryDecision.ARRAY_HAS_SUCCEEDED
+                : RetryDecision.afterFailure(failure, retry, edit.status());
+        edit.transition(decision.transition());
+        if (decision.retries()) {
+            long backoff =
+                    Backoff.millis(txn, job.getUid(), retry, edit.status().build());
+            edit.status().setNotBeforeMillis(txn.timeMillis() + backoff).setReason(cause);
+        } else {
+            edit.status().setReason(Tasks.cut(decision.reason(cause)));
+        }
+        edit.commit();
+        Gang.stop(txn, job.getUid(), cause);
+        if (decision.retries()) {
+            var unused = InPlaceRestart.begin(txn, job.getUid(), suspects);
+        }
+    }
+
+    /** Ends an attempt whose job the edit has given a larger size, because a learned size may be to blame. */
+    static void retryLarger(StateTransaction txn, JobEdit edit, String reason) {
+        edit.transition(JobTransition.RETRY).setNotBeforeMillis(0).setReason(Tasks.cut(reason));
+        Gang.stop(txn, edit.commit().getUid(), Tasks.cut(reason));
+    }
+
+    static void taskLost(StateTransaction txn, Job job, Task task) {
+        int losses = job.getStatus().getNodeLosses() + 1;
+        JobEdit edit = new JobEdit(txn, job);
+        edit.status().setNodeLosses(losses);
+        edit.terminate(EndCode.END_CODE_NODE_FAILED);
+        edit.event(JobEventKind.JOB_EVENT_KIND_NODE_LOST, task, task.getReason());
+        endWithoutBackoff(txn, edit, task, "lost", RetryDecision.afterNodeLosses(losses));
+    }
+
+    static void prologFailed(StateTransaction txn, Job job, Task task) {
+        int ignored = job.getStatus().getIgnoredFailures() + 1;
+        JobEdit edit = new JobEdit(txn, job);
+        edit.status().setIgnoredFailures(ignored);
+        edit.terminate(EndCode.END_CODE_PROLOG_FAILED);
+        edit.event(JobEventKind.JOB_EVENT_KIND_TASK_FAILED, task, task.getReason());
+        endWithoutBackoff(txn, edit, task, "did not start", RetryDecision.afterIgnoredFailures(ignored));
+    }
+
+    /** Ends an attempt for which the node is to blame. */
+    private static void endWithoutBackoff(
+            StateTransaction txn, JobEdit edit, Task task, String what, RetryDecision decision) {
+        String cause = "task " + Tasks.label(task) + " " + what;
+        edit.transition(decision.transition())
+                .setNotBeforeMillis(0)
+                .setReason(Tasks.cut(decision.reason(cause + ": " + task.getReason())));
+        edit.commit();
+        Gang.stop(txn, task.getJobUid(), cause);
+        // The node of a lost task gets no nomination anyway, and is as good as any other once it is back.
+        List<String> suspects =
+                task.getProlog() == PrologResult.PROLOG_RESULT_FAILED ? List.of(task.getNode()) : List.of();
+        if (decision.retries() && !InPlaceRestart.begin(txn, task.getJobUid(), suspects)) {
+            var unused = SpareFailover.nominate(txn, task.getJobUid(), running -> false);
+        }
+    }
+
+    private static String ending(Task task) {
+        String how = task.getSignal() != 0 ? "signal " + task.getSignal() : "exit code " + task.getExitCode();
+        return Tasks.cut(task.getReason().isEmpty() ? how : task.getReason());
+    }
+}

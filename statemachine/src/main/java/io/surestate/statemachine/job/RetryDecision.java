@@ -1,0 +1,53 @@
+package io.surestate.statemachine.job;
+
+import io.surestate.api.limits.JobLimits;
+import io.surestate.api.v1.JobStatusOrBuilder;
+import io.surestate.api.v1.RetryPolicy;
+
+/** Whether a job gets another attempt after a failed one, or why it does not. The texts are stored, so they must not change. */
+enum RetryDecision {
+    RETRY(""),
+    DENIED_BY_NODE("not retried"),
+    FATAL_EXIT_CODE("its exit code ends the job"),
+    NO_ATTEMPT_LEFT("no attempt is left"),
+    TOO_MANY_IGNORED_FAILURES("too many failures that were ignored"),
+    TOO_MANY_NODE_LOSSES("too many losses"),
+    ARRAY_HAS_SUCCEEDED("another element has succeeded");
+
+    private final String text;
+
+    RetryDecision(String text) {
+        this.text = text;
+    }
+
+    /** @param counted the job's status, which already counts the failure */
+    static RetryDecision afterFailure(FailureClass failure, RetryPolicy retry, JobStatusOrBuilder counted) {
+        return switch (failure) {
+            case DENIED -> DENIED_BY_NODE;
+            case FAILS_JOB -> FATAL_EXIT_CODE;
+            case IGNORED -> afterIgnoredFailures(counted.getIgnoredFailures());
+            case COUNTS -> counted.getFailures() < Math.max(1, retry.getMaxAttempts()) ? RETRY : NO_ATTEMPT_LEFT;
+        };
+    }
+
+    static RetryDecision afterIgnoredFailures(int count) {
+        return count <= JobLimits.IGNORED_FAILURES_MAX ? RETRY : TOO_MANY_IGNORED_FAILURES;
+    }
+
+    static RetryDecision afterNodeLosses(int count) {
+        return count <= JobLimits.NODE_LOSSES_MAX ? RETRY : TOO_MANY_NODE_LOSSES;
+    }
+
+    boolean retries() {
+        return this == RETRY;
+    }
+
+    JobTransition transition() {
+        return retries() ? JobTransition.RETRY : JobTransition.GIVE_UP;
+    }
+
+    /** Returns the job's reason: the cause of the failure, followed by why there is no retry. */
+    String reason(String cause) {
+        return retries() ? cause : cause + "; " + text;
+    }
+}
