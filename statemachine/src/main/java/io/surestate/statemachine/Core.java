@@ -13,6 +13,7 @@ import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.ledger.CapacityChanges;
 import io.surestate.statemachine.ledger.DerivedChanges;
 import io.surestate.statemachine.request.RequestDeduplicator;
+import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.HistoryBytes;
@@ -98,6 +99,7 @@ public final class Core {
         Outcome outcome;
         try {
             outcome = handlers.decide(txn, envelope);
+            ResourceKinds.runDeletionCallbacks(txn);
             DerivedChanges.settle(txn);
             CapacityChanges.record(state, txn);
         } catch (RuntimeException defect) {

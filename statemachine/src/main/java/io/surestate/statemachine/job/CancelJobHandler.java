@@ -39,6 +39,16 @@ public final class CancelJobHandler {
         return Outcomes.job(cancelled(txn, stop(txn, job, command)));
     }
 
+    /** Cancels the job if it is live and its result is still open. */
+    public void stopUnlessEnding(StateTransaction txn, String uid, String reason) {
+        txn.state()
+                .job(uid)
+                .map(JobEntry::job)
+                .filter(job -> !JobTimers.isEnding(job))
+                .ifPresent(job ->
+                        stop(txn, job, CancelJob.newBuilder().setReason(reason).build()));
+    }
+
     /** Returns the job as CANCELLING, even if it has finished at once. */
     public Job stop(StateTransaction txn, Job job, CancelJob command) {
         JobEdit edit = new JobEdit(txn, job);

@@ -1,15 +1,14 @@
 package io.surestate.statemachine.ledger;
 
 import io.surestate.api.v1.AllocationState;
-import io.surestate.api.v1.FabricPool;
 import io.surestate.api.v1.HoldState;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.NodeState;
-import io.surestate.api.v1.PowerBudget;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.job.JobArrays;
 import io.surestate.statemachine.node.NodeConditions;
+import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.AllocationStates;
 import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.ConsumableTable;
@@ -43,7 +42,7 @@ public final class DerivedChanges {
         for (DomainAmount amount : txn.state().domains().all()) {
             Nominations.chargedTo(txn.state(), amount).forEach(allocation -> freed.add(allocation.getNode()));
         }
-        if (txn.hasLevel(FeatureLevels.REDEFINED_DOMAINS) && redefinedDomain(txn)) {
+        if (txn.hasLevel(FeatureLevels.REDEFINED_DOMAINS) && changedLimitOfNominations(txn)) {
             txn.state().nodes().stream()
                     .filter(node -> node.allocations().stream().anyMatch(Nominations::isNomination))
                     .forEach(node -> freed.add(node.node().getName()));
@@ -58,15 +57,13 @@ public final class DerivedChanges {
         }
     }
 
-    /** A nomination may have waited for a budget or fabric pool that is gone, or that no longer has its node. */
-    private static boolean redefinedDomain(StateTransaction txn) {
+    /** A nomination may have waited for an object that is gone, or that no longer covers its node. */
+    private static boolean changedLimitOfNominations(StateTransaction txn) {
         return txn.changes().stream()
-                .anyMatch(change -> (change instanceof Change.ResourcePut put && isDomain(put.object()))
-                        || (change instanceof Change.ResourceDeleted deleted && isDomain(deleted.object())));
-    }
-
-    private static boolean isDomain(Object resource) {
-        return resource instanceof PowerBudget || resource instanceof FabricPool;
+                .anyMatch(change -> (change instanceof Change.ResourcePut put
+                                && ResourceKinds.of(put.kind()).limitsNominations())
+                        || (change instanceof Change.ResourceDeleted deleted
+                                && ResourceKinds.of(deleted.kind()).limitsNominations()));
     }
 
     private static boolean releasedSpare(StateTransaction txn, int since) {

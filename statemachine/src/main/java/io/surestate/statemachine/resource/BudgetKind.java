@@ -39,6 +39,11 @@ public final class BudgetKind extends ResourceKind<PowerBudget> {
                 .build();
     }
 
+    @Override
+    public boolean limitsNominations() {
+        return true;
+    }
+
     /** Applying a file again does not end an emergency. */
     @Override
     protected PowerBudget merge(

@@ -46,6 +46,11 @@ public final class FabricPoolKind extends ResourceKind<FabricPool> {
     }
 
     @Override
+    public boolean limitsNominations() {
+        return true;
+    }
+
+    @Override
     protected Optional<Outcome> checkPut(ClusterState before, StateTransaction txn, List<FabricPool> changed) {
         return changed.stream()
                 .filter(pool -> in(before).getOrDefault(pool.getName(), pool).getType() != pool.getType())

@@ -123,6 +123,17 @@ public abstract class ResourceKind<T extends Message> {
         txn.add(deletion(object));
     }
 
+    /**
+     * Cleans up what depended on the object. It runs in the same transaction, once the whole command has been accepted. It does
+     * not run for a {@link MetadataKind}.
+     */
+    protected void onDelete(StateTransaction txn, T deleted) {}
+
+    /** Whether a nomination can wait for an object, so that every put and deletion has all nominations evaluated again. Apply calls this. */
+    public boolean limitsNominations() {
+        return false;
+    }
+
     /** Such as {@code tenant}. */
     public final String name() {
         return id.name().toLowerCase(Locale.ROOT);

@@ -4,6 +4,8 @@ import com.google.protobuf.Message;
 import io.surestate.api.ConfigResources;
 import io.surestate.api.v1.ConfigResource;
 import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.decision.StateTransaction;
+import io.surestate.statemachine.state.Change;
 import java.util.List;
 import java.util.Optional;
 
@@ -60,8 +62,27 @@ public final class ResourceKinds {
         return ALL.stream().filter(kind -> kind.id().getNumber() == table).findFirst();
     }
 
+    public static ResourceKind<?> of(ConfigResource.KindCase id) {
+        return ofTable(id.getNumber()).orElseThrow();
+    }
+
     public static Optional<ResourceKind<?>> of(ConfigResource resource) {
         return ofTable(resource.getKindCase().getNumber());
+    }
+
+    /** Calls {@link ResourceKind#onDelete} for each object that the command has deleted, in the order of deletion. */
+    public static void runDeletionCallbacks(StateTransaction txn) {
+        // The callbacks append changes of their own.
+        int changesOfCommand = txn.changes().size();
+        for (int i = 0; i < changesOfCommand; i++) {
+            if (txn.changes().get(i) instanceof Change.ResourceDeleted deleted) {
+                onDelete(txn, of(deleted.kind()), deleted.object());
+            }
+        }
+    }
+
+    private static <T extends Message> void onDelete(StateTransaction txn, ResourceKind<T> kind, Message deleted) {
+        kind.onDelete(txn, kind.cast(deleted));
     }
 
     /** The lowest feature level at which these objects can be applied. */

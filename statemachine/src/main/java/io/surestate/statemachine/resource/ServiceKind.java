@@ -4,6 +4,7 @@ import io.surestate.api.Services;
 import io.surestate.api.limits.ServiceLimits;
 import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.Replica;
 import io.surestate.api.v1.RolloutState;
 import io.surestate.api.v1.ScalingPolicy;
 import io.surestate.api.v1.Service;
@@ -12,11 +13,12 @@ import io.surestate.log.v1.Outcome;
 import io.surestate.statemachine.decision.Caller;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
+import io.surestate.statemachine.job.CancelJobHandler;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.List;
 import java.util.Optional;
 
-/** The services of tenants. A put numbers the version; the service controller does everything else. */
+/** The services of tenants. A put numbers the version, and a deletion cancels the replicas. The service controller does everything else. */
 public final class ServiceKind extends ResourceKind<Service> {
     ServiceKind() {
         super(
@@ -75,6 +77,14 @@ public final class ServiceKind extends ResourceKind<Service> {
         Service.Builder changed = service.toBuilder();
         changed.getStatusBuilder().setRevision(txn.index());
         return super.put(txn, changed.build());
+    }
+
+    @Override
+    protected void onDelete(StateTransaction txn, Service deleted) {
+        CancelJobHandler cancel = new CancelJobHandler();
+        for (Replica replica : deleted.getStatus().getReplicasList()) {
+            cancel.stopUnlessEnding(txn, replica.getJobUid(), "its service was deleted");
+        }
     }
 
     @Override

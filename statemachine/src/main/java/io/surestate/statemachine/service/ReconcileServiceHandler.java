@@ -9,7 +9,6 @@ import io.surestate.api.v1.ReplicaState;
 import io.surestate.api.v1.RolloutState;
 import io.surestate.api.v1.Service;
 import io.surestate.api.v1.ServiceStatus;
-import io.surestate.log.v1.CancelJob;
 import io.surestate.log.v1.Outcome;
 import io.surestate.log.v1.ReconcileService;
 import io.surestate.log.v1.ReplicaStop;
@@ -18,13 +17,10 @@ import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.job.CancelJobHandler;
-import io.surestate.statemachine.job.JobTimers;
 import io.surestate.statemachine.job.SubmitJobHandler;
 import io.surestate.statemachine.job.Tasks;
 import io.surestate.statemachine.resource.ResourceKinds;
-import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.ClusterState;
-import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.ReadyReplicas;
 import java.util.List;
 import java.util.Optional;
@@ -105,18 +101,9 @@ public final class ReconcileServiceHandler {
                 replica.setState(ReplicaState.REPLICA_STATE_STOPPING)
                         .setSinceMillis(txn.timeMillis())
                         .setMessage(Tasks.cut(stop.getReason()));
-                cancel(txn, replica.getJobUid(), stop.getReason());
+                cancel.stopUnlessEnding(txn, replica.getJobUid(), stop.getReason());
             }
         }
-    }
-
-    private void cancel(StateTransaction txn, String uid, String reason) {
-        txn.state()
-                .job(uid)
-                .map(JobEntry::job)
-                .filter(job -> !JobTimers.isEnding(job))
-                .ifPresent(job -> cancel.stop(
-                        txn, job, CancelJob.newBuilder().setReason(reason).build()));
     }
 
     /** A refusal, as by a limit of the tenant, is recorded as a failure. */
@@ -144,16 +131,5 @@ public final class ReconcileServiceHandler {
                 .setAttempt(1)
                 .setSinceMillis(txn.timeMillis());
         return true;
-    }
-
-    /** Cancels the replicas of the services that this command has deleted. */
-    public void stopOrphans(StateTransaction txn) {
-        for (Change change : List.copyOf(txn.changes())) {
-            if (change instanceof Change.ResourceDeleted deleted && deleted.object() instanceof Service service) {
-                service.getStatus()
-                        .getReplicasList()
-                        .forEach(replica -> cancel(txn, replica.getJobUid(), "its service was deleted"));
-            }
-        }
     }
 }
