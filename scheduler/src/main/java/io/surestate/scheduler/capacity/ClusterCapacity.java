@@ -19,17 +19,17 @@ public final class ClusterCapacity {
     private static final int CHANGES_KEPT = 1 << 14;
 
     private final List<NodeRow> nodes = new ArrayList<>();
-    private final int[] changes = new int[CHANGES_KEPT];
+    private final int[] changeLog = new int[CHANGES_KEPT];
     private final DomainAccount domains = new DomainAccount();
-    private long[] versions;
-    private long changed;
-    private long structure;
+    private long[] lastChanges;
+    private long changeCount;
+    private long reindexCount;
 
     /** Of these rows, in any order; names are distinct. */
     public ClusterCapacity(Collection<NodeRow> rows) {
         nodes.addAll(rows);
         sort();
-        versions = new long[nodes.size()];
+        lastChanges = new long[nodes.size()];
     }
 
     private void sort() {
@@ -85,7 +85,7 @@ public final class ClusterCapacity {
             throw new IllegalArgumentException(Names.message("node", row.name(), "a name that is not in use"));
         }
         nodes.add(-at - 1, row);
-        restructured();
+        reindexed();
     }
 
     /** Adds many nodes at once, with names that are not in use; indices move. */
@@ -93,7 +93,7 @@ public final class ClusterCapacity {
         if (!rows.isEmpty()) {
             nodes.addAll(rows);
             sort();
-            restructured();
+            reindexed();
         }
     }
 
@@ -107,7 +107,7 @@ public final class ClusterCapacity {
     /** Removes a node; the indices of those with greater names move. */
     public void remove(String name) {
         nodes.remove(existing(name));
-        restructured();
+        reindexed();
     }
 
     private int existing(String name) {
@@ -115,11 +115,11 @@ public final class ClusterCapacity {
                 .orElseThrow(() -> new IllegalArgumentException(Names.message("node", name, "a known node")));
     }
 
-    private void restructured() {
-        structure++;
-        changed++;
-        versions = new long[nodes.size()];
-        Arrays.fill(versions, changed);
+    private void reindexed() {
+        reindexCount++;
+        changeCount++;
+        lastChanges = new long[nodes.size()];
+        Arrays.fill(lastChanges, changeCount);
     }
 
     /** Takes what the fit names; refuses, changing nothing, what is not free. */
@@ -137,33 +137,33 @@ public final class ClusterCapacity {
     }
 
     private void touch(int node) {
-        changes[(int) (changed % CHANGES_KEPT)] = node;
-        versions[node] = ++changed;
+        changeLog[(int) (changeCount % CHANGES_KEPT)] = node;
+        lastChanges[node] = ++changeCount;
     }
 
     /** Grows with each change of the node; of two nodes the one changed later has the greater version. */
-    public long version(int node) {
-        return versions[node];
+    public long lastChange(int node) {
+        return lastChanges[node];
     }
 
     /** Grows when indices move. */
-    public long structure() {
-        return structure;
+    public long reindexCount() {
+        return reindexCount;
     }
 
     /** Changes so far. */
-    public long changed() {
-        return changed;
+    public long changeCount() {
+        return changeCount;
     }
 
     /** Whether all changes after that many are still remembered. */
     public boolean remembers(long since) {
-        return changed - since <= CHANGES_KEPT;
+        return changeCount - since <= CHANGES_KEPT;
     }
 
     /** The node of a remembered change, or -1 if the node changed again later: only its last change counts. */
     public int changedNode(long change) {
-        int node = changes[(int) (change % CHANGES_KEPT)];
-        return versions[node] == change + 1 ? node : -1;
+        int node = changeLog[(int) (change % CHANGES_KEPT)];
+        return lastChanges[node] == change + 1 ? node : -1;
     }
 }

@@ -24,5 +24,5 @@ sealed interface Cores permits FlatCores, ExactCores {
     void release(Fit fit);
 
     /** Two sides of equal state and equal kind answer {@link #fits} alike. */
-    long state();
+    long fitKey();
 }

@@ -178,7 +178,7 @@ final class ExactCores implements Cores {
     }
 
     @Override
-    public long state() {
+    public long fitKey() {
         return (freeMilli * (free.length + 1) + wholeFree) * (WHOLE_MILLI + 1) + partialMax;
     }
 }

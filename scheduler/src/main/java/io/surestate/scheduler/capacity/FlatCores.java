@@ -61,7 +61,7 @@ final class FlatCores implements Cores {
     }
 
     @Override
-    public long state() {
+    public long fitKey() {
         return freeMilli;
     }
 }

@@ -238,7 +238,7 @@ public final class NodeRow {
                 && memoryCapacityBytes == that.memoryCapacityBytes
                 && cores.getClass() == that.cores.getClass()
                 && cores.capacityMilli() == that.cores.capacityMilli()
-                && cores.state() == that.cores.state()
+                && cores.fitKey() == that.cores.fitKey()
                 && Arrays.equals(numaNodes, that.numaNodes)
                 && devicesUsableMilli == that.devicesUsableMilli
                 && named.sameState(that.named)
@@ -247,7 +247,7 @@ public final class NodeRow {
 
     /** Equal for rows of {@link #sameState}. */
     public long stateHash() {
-        long hash = devices.stateHash(memoryFreeBytes) * 31 + cores.state();
+        long hash = devices.stateHash(memoryFreeBytes) * 31 + cores.fitKey();
         hash = (hash ^ (hash >>> 32)) * 0xD6E8FEB86659FD93L;
         return hash ^ (hash >>> 32);
     }

@@ -41,7 +41,7 @@ final class BackfillPlanner {
     private final EmptyCluster empty;
     private final DefaultScheduler usable = DefaultScheduler.probing();
     private final DefaultScheduler reservedOnly = DefaultScheduler.probing();
-    private long usableShownAt = -1;
+    private long usableShownAtInventory = -1;
 
     /** Allocations that end by a timestamp. */
     record End(long time, Supplier<List<Allocation>> allocations) {}
@@ -68,12 +68,12 @@ final class BackfillPlanner {
     /** Whether the job would fit if the schedulable nodes were empty, without their quarantined devices. */
     boolean fitsUsableHardware(PendingJobs.Entry job) {
         RequestClass requests = job.requests();
-        if (usableShownAt != tracker.inventory()) {
-            usableShownAt = tracker.inventory();
+        if (usableShownAtInventory != tracker.inventoryChangeCount()) {
+            usableShownAtInventory = tracker.inventoryChangeCount();
             usable.show(PlacementViews.usable(tracker.state()));
         }
-        if (requests.usableCheckedAt != tracker.inventory()) {
-            requests.usableCheckedAt = tracker.inventory();
+        if (requests.usableCheckedAtInventory != tracker.inventoryChangeCount()) {
+            requests.usableCheckedAtInventory = tracker.inventoryChangeCount();
             requests.fitsUsable =
                     !usable.probe(job.gang(tracker).smallest(), NodeScope.ALL).isEmpty();
         }
@@ -84,7 +84,7 @@ final class BackfillPlanner {
     void excludeSuspects(PendingJobs.Entry job, long now) {
         RequestClass requests = job.requests();
         Set<String> suspects = requests.key.suspects();
-        if (suspects.isEmpty() || requests.excludedAt == tracker.inventory()) {
+        if (suspects.isEmpty() || requests.excludedAtInventory == tracker.inventoryChangeCount()) {
             return;
         }
         ClusterState state = tracker.state();
@@ -93,7 +93,7 @@ final class BackfillPlanner {
                 PlacementViews.emptied(state, state.consumables().capacity()),
                 job.gang(tracker).smallest().avoiding(new AvoidedNodes(suspects, List.of())),
                 NodeScope.outside(closedTo(job, now)));
-        requests.excludedAt = tracker.inventory();
+        requests.excludedAtInventory = tracker.inventoryChangeCount();
         requests.excluded = others.isEmpty() ? Set.of() : suspects;
     }
 

@@ -78,7 +78,7 @@ public final class ClusterQueue {
 
     private long now;
     private boolean changed;
-    private long passedAt = -1;
+    private long passedAtRelease = -1;
     private long wakeAt = Long.MAX_VALUE;
     private long calendarChangeAt = Long.MAX_VALUE;
     private long refreshAt = Long.MAX_VALUE;
@@ -237,7 +237,7 @@ public final class ClusterQueue {
 
     /** When {@link #plan} has work without a further change; {@link Long#MAX_VALUE} = never. */
     public long nextPlanMillis() {
-        if (changed || passedAt != tracker.releases()) {
+        if (changed || passedAtRelease != tracker.releaseCount()) {
             return now;
         }
         long timed = Math.min(Math.min(wakeAt, preallocator.dueAt()), Math.min(calendarChangeAt, refreshAt));
@@ -261,7 +261,7 @@ public final class ClusterQueue {
         }
         ReservationCalendar calendar = tracker.calendar(timestamp());
         calendarChangeAt = calendar.nextChange();
-        preemptionDue |= (changed || passedAt != tracker.releases()) && canPreempt();
+        preemptionDue |= (changed || passedAtRelease != tracker.releaseCount()) && canPreempt();
         boolean preemptionLate =
                 preemptionDue && now >= nextPreemptionAt + PREEMPTION_INTERVAL_MILLIS && lastPlanStarted;
         List<GangPlacement> gangs = replacements.place(calendar, head, signals);
@@ -302,7 +302,7 @@ public final class ClusterQueue {
             parts.heads().adopt(head);
         }
         changed = parts.budget().exceeded();
-        passedAt = tracker.releases();
+        passedAtRelease = tracker.releaseCount();
         wakeAt = parts.heads().wakeAt();
         if (learns && pass.hasReserved() && size() > 1) {
             wakeAt = Math.min(wakeAt, timestamp() + REORDER_MILLIS);

@@ -28,7 +28,7 @@ final class EmptyCluster {
     /** All that the answers depend on. */
     private List<Object> hardware = List.of();
 
-    private long shownAt = -1;
+    private long shownAtInventory = -1;
 
     EmptyCluster(UsageTracker tracker) {
         this.tracker = tracker;
@@ -49,10 +49,10 @@ final class EmptyCluster {
     }
 
     private void follow() {
-        if (shownAt == tracker.inventory()) {
+        if (shownAtInventory == tracker.inventoryChangeCount()) {
             return;
         }
-        shownAt = tracker.inventory();
+        shownAtInventory = tracker.inventoryChangeCount();
         ClusterState state = tracker.state();
         PlacementView view = PlacementViews.empty(state);
         List<Object> next = new ArrayList<>(

@@ -28,7 +28,7 @@ final class HeadReservations {
     /** The open-ended reservation that {@link #last} is or contains. */
     private Optional<BackfillReservation> draining = Optional.empty();
 
-    private long lastAt = -1;
+    private long lastAtRelease = -1;
     private boolean lastTentative;
     /** The first predicted end that it counts on. */
     private long lastValidUntil = Long.MAX_VALUE;
@@ -59,7 +59,7 @@ final class HeadReservations {
     void adopt(Optional<BackfillReservation> reservation) {
         last = reservation;
         draining = reservation.filter(adopted -> adopted.start().isEmpty());
-        lastAt = -1;
+        lastAtRelease = -1;
     }
 
     /** @param started the jobs that this pass has placed ahead of it */
@@ -68,7 +68,7 @@ final class HeadReservations {
         Optional<BackfillReservation> own =
                 last.filter(reservation -> reservation.job().equals(job.job()));
         if (own.isPresent()
-                && lastAt == tracker.releases()
+                && lastAtRelease == tracker.releaseCount()
                 && started.isEmpty()
                 && lastTentative == tentative
                 && now < lastValidUntil) {
@@ -88,7 +88,7 @@ final class HeadReservations {
         if (found.isPresent()) {
             last = found;
             draining = openEnded;
-            lastAt = tracker.releases();
+            lastAtRelease = tracker.releaseCount();
             lastTentative = tentative;
         }
         return found;
@@ -113,7 +113,9 @@ final class HeadReservations {
                 && tracker.state().policy().reservations().isEmpty()
                 && tracker.preallocated().isEmpty()
                 && started.stream().noneMatch(gang -> gang.job().hasLimit());
-        if (noEnds || job.requests().noStartTimeAt == tracker.releases() || !maySearch(hasWaitedLong(job, now), now)) {
+        if (noEnds
+                || job.requests().noStartTimeAtRelease == tracker.releaseCount()
+                || !maySearch(hasWaitedLong(job, now), now)) {
             return Optional.empty();
         }
         ClusterState state = tracker.state();
@@ -139,7 +141,7 @@ final class HeadReservations {
         lastValidUntil =
                 found.isPresent() && tentative && !ends.isEmpty() ? ends.get(0).time() : Long.MAX_VALUE;
         if (found.isEmpty()) {
-            job.requests().noStartTimeAt = tracker.releases();
+            job.requests().noStartTimeAtRelease = tracker.releaseCount();
         }
         return found;
     }
@@ -157,11 +159,14 @@ final class HeadReservations {
 
     private boolean maySearchOpenEnded(PendingJobs.Entry job, long now) {
         RequestClass requests = job.requests();
-        if (requests.unreservableWith == tracker.releases()) {
+        if (requests.unreservableAtRelease == tracker.releaseCount()) {
             return false;
         }
-        long notBefore =
-                Math.max(longAt(job), requests.unreservableAt == tracker.inventory() ? requests.unreservableUntil : 0);
+        long notBefore = Math.max(
+                longAt(job),
+                requests.unreservableAtInventory == tracker.inventoryChangeCount()
+                        ? requests.unreservableUntilMillis
+                        : 0);
         if (notBefore > now) {
             wakeAt = Math.min(wakeAt, notBefore);
         }
@@ -180,9 +185,9 @@ final class HeadReservations {
     }
 
     private void unreservable(RequestClass requests, long now) {
-        requests.unreservableAt = tracker.inventory();
-        requests.unreservableWith = tracker.releases();
-        requests.unreservableUntil = now + RETRY_MILLIS;
+        requests.unreservableAtInventory = tracker.inventoryChangeCount();
+        requests.unreservableAtRelease = tracker.releaseCount();
+        requests.unreservableUntilMillis = now + RETRY_MILLIS;
     }
 
     private boolean maySearch(boolean old, long now) {

@@ -21,7 +21,7 @@ public final class ImexShortage {
     /** By NVLink domain, the fewest channels of a node that can assign some. */
     private final Map<String, Integer> fewestChannels = new TreeMap<>();
 
-    private long revision = -1;
+    private long filterAtRevision = -1;
     private Optional<ImexFilter> filter = Optional.empty();
 
     /** Valid while the hardware of the nodes is that of this state. */
@@ -43,8 +43,8 @@ public final class ImexShortage {
         if (fewestChannels.isEmpty() || !ImexChannels.areNeededBy(job.getSpec())) {
             return Optional.empty();
         }
-        if (revision != state.revision()) {
-            revision = state.revision();
+        if (filterAtRevision != state.revision()) {
+            filterAtRevision = state.revision();
             filter = exhausted(state);
         }
         return filter;

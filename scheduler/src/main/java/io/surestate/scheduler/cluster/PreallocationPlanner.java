@@ -36,7 +36,7 @@ final class PreallocationPlanner {
     private final UsageTracker tracker;
     private final DefaultScheduler scheduler = DefaultScheduler.probing();
     private final Map<RecurringJob, Long> searchedAt = new LinkedHashMap<>();
-    private long inventory;
+    private long plannedAtInventory;
     private int searches;
 
     PreallocationPlanner(UsageTracker tracker) {
@@ -53,8 +53,9 @@ final class PreallocationPlanner {
         searches = 0;
         searchedAt
                 .entrySet()
-                .removeIf(last -> inventory != tracker.inventory() || last.getValue() + SEARCH_INTERVAL_MILLIS <= now);
-        inventory = tracker.inventory();
+                .removeIf(last -> plannedAtInventory != tracker.inventoryChangeCount()
+                        || last.getValue() + SEARCH_INTERVAL_MILLIS <= now);
+        plannedAtInventory = tracker.inventoryChangeCount();
         List<PreallocatedNodes> planned = new ArrayList<>();
         for (RecurringJob job : expected) {
             planned.add(before.stream()

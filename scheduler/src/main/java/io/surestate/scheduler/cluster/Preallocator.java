@@ -40,8 +40,8 @@ final class Preallocator {
     private Set<String> tenants = Set.of();
     private long refreshedAt;
     private long refreshAt = Long.MAX_VALUE;
-    private long version;
-    private long inventory;
+    private long refreshedAtRunUpdate;
+    private long refreshedAtInventory;
     private volatile List<PreallocatedNodes> published = List.of();
 
     Preallocator(UsageTracker tracker, PendingJobs pending) {
@@ -87,13 +87,14 @@ final class Preallocator {
     /** When {@link #refresh} has work; {@link Long#MAX_VALUE} = never. */
     long dueAt() {
         boolean news = !tenants.isEmpty()
-                && (version != recurring.version() || (!published.isEmpty() && inventory != tracker.inventory()));
+                && (refreshedAtRunUpdate != recurring.runUpdateCount()
+                        || (!published.isEmpty() && refreshedAtInventory != tracker.inventoryChangeCount()));
         return news ? Math.min(refreshAt, refreshedAt + REFRESH_MILLIS_MIN) : refreshAt;
     }
 
     void refresh(long now) {
-        version = recurring.version();
-        inventory = tracker.inventory();
+        refreshedAtRunUpdate = recurring.runUpdateCount();
+        refreshedAtInventory = tracker.inventoryChangeCount();
         refreshedAt = now;
         List<RecurringJob> expected = limited(recurring.expected(now));
         List<PreallocatedNodes> before = published;
@@ -137,7 +138,7 @@ final class Preallocator {
                 .filter(job -> job.submitted() < overdueBefore)
                 .sorted(Comparator.comparingLong(QueuedJob::submitted))
                 .map(pending::of)
-                .filter(entry -> entry.requests().infeasibleAt != tracker.inventory()
+                .filter(entry -> entry.requests().infeasibleAtInventory != tracker.inventoryChangeCount()
                         && Optional.ofNullable(entry.requests().lastFailure)
                                 .flatMap(RequestClass.Failure::violation)
                                 .isEmpty())

@@ -125,7 +125,7 @@ final class Preemptor {
                     return Optional.of(new PlannedGang(job, gang.get()));
                 }
             }
-            entry.requests().noVictims(tracker.releases(), job.priority());
+            entry.requests().noVictims(tracker.releaseCount(), job.priority());
         }
         return Optional.empty();
     }
@@ -186,8 +186,8 @@ final class Preemptor {
                     RequestClass requests = pending.of(job).requests();
                     return seen.add(requests)
                             && requests.lastFailure != null
-                            && requests.infeasibleAt != tracker.inventory()
-                            && requests.mayHaveVictims(tracker.releases(), job.priority())
+                            && requests.infeasibleAtInventory != tracker.inventoryChangeCount()
+                            && requests.mayHaveVictims(tracker.releaseCount(), job.priority())
                             && !levels(job).isEmpty();
                 })
                 .toList();
@@ -195,7 +195,7 @@ final class Preemptor {
                 ? all
                 : all.stream()
                         .sorted(Comparator.comparingLong(
-                                job -> pending.of(job).requests().noVictimsAt()))
+                                job -> pending.of(job).requests().noVictimsAtRelease()))
                         .toList();
     }
 

@@ -34,27 +34,27 @@ final class RequestClass {
     /** Classes are numbered as they are created. */
     final long serial;
 
-    /** The {@link UsageTracker#inventory} with which it did not fit the empty cluster. */
-    long infeasibleAt = NEVER;
+    /** The {@link UsageTracker#inventoryChangeCount} with which it did not fit the empty cluster. */
+    long infeasibleAtInventory = NEVER;
     /** The inventory with which that was last checked. */
-    long feasibilityCheckedAt = NEVER;
-    /** The {@link UsageTracker#releases} at which time limits gave it no start time. */
-    long noStartTimeAt = NEVER;
+    long feasibilityCheckedAtInventory = NEVER;
+    /** The {@link UsageTracker#releaseCount} at which time limits gave it no start time. */
+    long noStartTimeAtRelease = NEVER;
     /** The inventory with which it got no open-ended reservation. */
-    long unreservableAt = NEVER;
+    long unreservableAtInventory = NEVER;
     /** The releases at that moment. */
-    long unreservableWith = NEVER;
+    long unreservableAtRelease = NEVER;
     /** With the same inventory, it is not tried again before this time. */
-    long unreservableUntil;
+    long unreservableUntilMillis;
 
     /** The inventory with which {@link #fitsUsable} was found. */
-    long usableCheckedAt = NEVER;
+    long usableCheckedAtInventory = NEVER;
 
     /** Whether it fits the hardware that is in service. */
     boolean fitsUsable;
 
     /** The inventory with which {@link #excluded} was found. */
-    long excludedAt = NEVER;
+    long excludedAtInventory = NEVER;
 
     /** The suspect nodes, if the other nodes can hold it. */
     Set<String> excluded = Set.of();
@@ -63,10 +63,10 @@ final class RequestClass {
 
     private final TreeMap<Long, Integer> jobsByLimit = new TreeMap<>();
     private final Map<Object, Failure> failures = new LinkedHashMap<>();
-    private long failedAt = NEVER;
-    private long noVictimsAt = NEVER;
+    private long failedAtRelease = NEVER;
+    private long noVictimsAtRelease = NEVER;
     private int noVictimsPriority;
-    private long resolvedAt = NEVER;
+    private long resolvedAtInventory = NEVER;
     private List<JobSpec> variants = List.of();
     private Quantities request = Quantities.ZERO;
 
@@ -77,13 +77,13 @@ final class RequestClass {
 
     /** Whether it fitted the empty cluster when that was last checked, or was placed since. */
     boolean wasFeasible() {
-        return feasibilityCheckedAt != NEVER && infeasibleAt == NEVER;
+        return feasibilityCheckedAtInventory != NEVER && infeasibleAtInventory == NEVER;
     }
 
     /** A placement proves that it fits the empty cluster. */
-    void placed(long inventory) {
-        feasibilityCheckedAt = inventory;
-        infeasibleAt = NEVER;
+    void placed(long inventoryChangeCount) {
+        feasibilityCheckedAtInventory = inventoryChangeCount;
+        infeasibleAtInventory = NEVER;
     }
 
     String tenant() {
@@ -123,43 +123,43 @@ final class RequestClass {
     }
 
     private void resolve(UsageTracker tracker) {
-        if (resolvedAt != tracker.inventory()) {
-            resolvedAt = tracker.inventory();
+        if (resolvedAtInventory != tracker.inventoryChangeCount()) {
+            resolvedAtInventory = tracker.inventoryChangeCount();
             variants = tracker.state().accelerators().alternatives(key.needs());
             request = tracker.meter().atLeast(variants.isEmpty() ? key.needs() : variants.get(0));
         }
     }
 
     /** The failure under these restrictions, if nothing was released since. */
-    Optional<Failure> failure(long releases, Object restrictions) {
-        return failedAt == releases ? Optional.ofNullable(failures.get(restrictions)) : Optional.empty();
+    Optional<Failure> failure(long releaseCount, Object restrictions) {
+        return failedAtRelease == releaseCount ? Optional.ofNullable(failures.get(restrictions)) : Optional.empty();
     }
 
-    void failed(long releases, Object restrictions, Failure failure) {
-        if (failedAt != releases || failures.size() >= FAILURES_KEPT) {
+    void failed(long releaseCount, Object restrictions, Failure failure) {
+        if (failedAtRelease != releaseCount || failures.size() >= FAILURES_KEPT) {
             failures.clear();
         }
-        failedAt = releases;
+        failedAtRelease = releaseCount;
         failures.put(restrictions, failure);
         lastFailure = failure;
     }
 
     /** The releases at its last failure; negative if there was none. */
-    long failedAt() {
-        return failedAt;
+    long failedAtRelease() {
+        return failedAtRelease;
     }
 
     /** Records that a job of this priority cannot start by preemption. */
-    void noVictims(long releases, int priority) {
-        noVictimsAt = releases;
+    void noVictims(long releaseCount, int priority) {
+        noVictimsAtRelease = releaseCount;
         noVictimsPriority = priority;
     }
 
-    boolean mayHaveVictims(long releases, int priority) {
-        return noVictimsAt != releases || priority > noVictimsPriority;
+    boolean mayHaveVictims(long releaseCount, int priority) {
+        return noVictimsAtRelease != releaseCount || priority > noVictimsPriority;
     }
 
-    long noVictimsAt() {
-        return noVictimsAt;
+    long noVictimsAtRelease() {
+        return noVictimsAtRelease;
     }
 }

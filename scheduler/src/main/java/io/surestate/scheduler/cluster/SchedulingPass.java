@@ -106,7 +106,7 @@ final class SchedulingPass implements Capacity, Reservation {
     List<PlannedGang> run() {
         parts.budget()
                 .beginPass(
-                        tracker.releases(),
+                        tracker.releaseCount(),
                         tracker.state().nodes().size(),
                         parts.pending().classesCreated());
         parts.heads().beginPass();
@@ -169,8 +169,8 @@ final class SchedulingPass implements Capacity, Reservation {
     }
 
     private boolean isBlocked(RequestClass requests, Restrictions restrictions) {
-        return requests.infeasibleAt == tracker.inventory()
-                || requests.failure(tracker.releases(), restrictions).isPresent();
+        return requests.infeasibleAtInventory == tracker.inventoryChangeCount()
+                || requests.failure(tracker.releaseCount(), restrictions).isPresent();
     }
 
     private List<Window> closedTo(RequestClass requests, long limit) {
@@ -229,7 +229,7 @@ final class SchedulingPass implements Capacity, Reservation {
         if (result.placement().isEmpty()) {
             failed(entry, restrictions, permitted, result.violation());
         } else {
-            requests.placed(tracker.inventory());
+            requests.placed(tracker.inventoryChangeCount());
         }
         return result.placement();
     }
@@ -269,13 +269,13 @@ final class SchedulingPass implements Capacity, Reservation {
             Optional<TenantUsage.Violation> violation) {
         RequestClass requests = entry.requests();
         parts.budget().failed(requests);
-        if (requests.feasibilityCheckedAt != tracker.inventory()) {
-            requests.feasibilityCheckedAt = tracker.inventory();
-            requests.infeasibleAt = parts.planner().isFeasible(entry) ? -1 : tracker.inventory();
+        if (requests.feasibilityCheckedAtInventory != tracker.inventoryChangeCount()) {
+            requests.feasibilityCheckedAtInventory = tracker.inventoryChangeCount();
+            requests.infeasibleAtInventory = parts.planner().isFeasible(entry) ? -1 : tracker.inventoryChangeCount();
         }
         boolean behindHead = restrictions.backfill() != 0;
         requests.failed(
-                tracker.releases(),
+                tracker.releaseCount(),
                 restrictions,
                 parts.explains()
                         ? violation
@@ -373,8 +373,8 @@ final class SchedulingPass implements Capacity, Reservation {
     public Optional<Reservation> reserve(QueuedJob job, long time, boolean tentative) {
         PendingJobs.Entry entry = parts.pending().of(job);
         RequestClass requests = entry.requests();
-        Optional<RequestClass.Failure> failure = requests.failure(tracker.releases(), restrictions(requests, job));
-        if (full || failure.isEmpty() || requests.infeasibleAt == tracker.inventory()) {
+        Optional<RequestClass.Failure> failure = requests.failure(tracker.releaseCount(), restrictions(requests, job));
+        if (full || failure.isEmpty() || requests.infeasibleAtInventory == tracker.inventoryChangeCount()) {
             return Optional.empty();
         }
         if (failure.get().violation().isPresent()) {
@@ -423,7 +423,7 @@ final class SchedulingPass implements Capacity, Reservation {
         return Integer.MAX_VALUE;
     }
 
-    /** Admits every job to {@link #fits}, which keeps the long ones off the reserved nodes. */
+    /** Admits every job to {@link #tryPlace}, which keeps the long ones off the reserved nodes. */
     @Override
     public long at() {
         return Long.MAX_VALUE;

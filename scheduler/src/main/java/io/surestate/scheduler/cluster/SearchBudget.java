@@ -24,11 +24,11 @@ final class SearchBudget {
 
     private boolean exceeded;
     /** The releases at which the present round began. */
-    private long roundStartReleases;
+    private long roundStartedAtRelease;
 
-    void beginPass(long releases, int nodes, long classesCreated) {
+    void beginPass(long releaseCount, int nodes, long classesCreated) {
         if (roundRobinFailures < FAILURES_PER_SHARE_MAX) {
-            roundStartReleases = releases;
+            roundStartedAtRelease = releaseCount;
         }
         headFailures = 0;
         roundRobinFailures = 0;
@@ -43,7 +43,8 @@ final class SearchBudget {
     boolean allows(RequestClass requests) {
         boolean allowed = requests.wasFeasible()
                 ? headFailures < FAILURES_PER_SHARE_MAX
-                        || (requests.failedAt() < roundStartReleases && roundRobinFailures < FAILURES_PER_SHARE_MAX)
+                        || (requests.failedAtRelease() < roundStartedAtRelease
+                                && roundRobinFailures < FAILURES_PER_SHARE_MAX)
                 : unknownFeasibilityFailures < unknownFeasibilityMax || requests.serial >= newestSerialMin;
         exceeded |= !allowed;
         return allowed;

@@ -59,7 +59,7 @@ final class SnapshotBuilder {
 
     private void visit(QueuedJob queued, FairShare shares, Predicate<Job> selected, int limit) {
         PendingJobs.Entry entry = pending.of(queued);
-        boolean feasible = entry.requests().infeasibleAt != tracker.inventory();
+        boolean feasible = entry.requests().infeasibleAtInventory != tracker.inventoryChangeCount();
         visited++;
         if (feasible && first.size() < SchedulingLimits.ESTIMATED_JOBS_MAX) {
             first.add(position(entry, true));

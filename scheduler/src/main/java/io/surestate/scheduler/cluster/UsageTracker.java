@@ -41,9 +41,9 @@ final class UsageTracker {
     private Quantities capacity = Quantities.ZERO;
     private DecayedUsage past;
     private List<PreallocatedNodes> preallocated = List.of();
-    private long releases;
-    private long inventory;
-    private long imexAt = -1;
+    private long releaseCount;
+    private long inventoryChangeCount;
+    private long imexAtInventory = -1;
     private ImexShortage imex = new ImexShortage(ClusterState.empty());
 
     UsageTracker(DecayedUsage past) {
@@ -97,30 +97,30 @@ final class UsageTracker {
     }
 
     /** Grows whenever a job that did not fit might fit. */
-    long releases() {
-        return releases;
+    long releaseCount() {
+        return releaseCount;
     }
 
     /** Grows whenever a job that did not fit the empty cluster might fit it. */
-    long inventory() {
-        return inventory;
+    long inventoryChangeCount() {
+        return inventoryChangeCount;
     }
 
     ImexShortage imex() {
-        if (imexAt != inventory) {
-            imexAt = inventory;
+        if (imexAtInventory != inventoryChangeCount) {
+            imexAtInventory = inventoryChangeCount;
             imex = new ImexShortage(state());
         }
         return imex;
     }
 
     void released() {
-        releases++;
+        releaseCount++;
     }
 
     private void inventoryChanged() {
-        inventory++;
-        releases++;
+        inventoryChangeCount++;
+        releaseCount++;
     }
 
     /** A new order of the tenants, which takes charges without changing this tracker. */

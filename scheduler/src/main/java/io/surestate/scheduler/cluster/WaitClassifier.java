@@ -28,8 +28,8 @@ final class WaitClassifier {
     private final UsageTracker tracker;
     private final BackfillPlanner planner;
     private final DefaultScheduler present = DefaultScheduler.probing();
-    private long shownAt = -1;
-    private long impairedAt = -1;
+    private long shownAtRevision = -1;
+    private long impairedAtInventory = -1;
     private boolean impaired;
 
     WaitClassifier(UsageTracker tracker, BackfillPlanner planner) {
@@ -46,7 +46,7 @@ final class WaitClassifier {
      */
     WaitReason classify(
             PendingJobs.Entry job, List<Window> closed, boolean behindHead, Optional<DomainAccount.Shortage> shortage) {
-        if (job.requests().infeasibleAt == tracker.inventory()) {
+        if (job.requests().infeasibleAtInventory == tracker.inventoryChangeCount()) {
             return WaitReasons.of(WaitCode.WAIT_CODE_INFEASIBLE);
         }
         Optional<WaitReason> amount = tracker.state().domains().isEmpty()
@@ -67,8 +67,8 @@ final class WaitClassifier {
     }
 
     private boolean isHardwareImpaired() {
-        if (impairedAt != tracker.inventory()) {
-            impairedAt = tracker.inventory();
+        if (impairedAtInventory != tracker.inventoryChangeCount()) {
+            impairedAtInventory = tracker.inventoryChangeCount();
             impaired = tracker.state().nodes().stream()
                     .filter(NodeEntry::registered)
                     .anyMatch(node -> !node.schedulable()
@@ -111,8 +111,8 @@ final class WaitClassifier {
     }
 
     private boolean fitsOutside(PendingGang gang, List<Window> closed) {
-        if (shownAt != tracker.state().revision()) {
-            shownAt = tracker.state().revision();
+        if (shownAtRevision != tracker.state().revision()) {
+            shownAtRevision = tracker.state().revision();
             present.show(PlacementViews.of(tracker.state(), NodeSignals.NONE, Reserved.NOTHING));
         }
         return !present.probe(gang, NodeScope.outside(closed)).isEmpty();

@@ -13,19 +13,19 @@ final class Ranking {
     private final ClusterCapacity capacity;
     private final Scorer scorer;
     private final Shape shape;
-    private final long structure;
-    private final long generation;
+    private final long builtAtReindex;
+    private final long builtAtTraining;
     private final Tournament tournament;
-    private long seen;
+    private long scoredAtChange;
 
     /** Scores every node once; nodes of equal state share the work. */
-    Ranking(ClusterCapacity capacity, Scorer scorer, Shape shape, long generation) {
+    Ranking(ClusterCapacity capacity, Scorer scorer, Shape shape, long trainingCount) {
         this.capacity = capacity;
         this.scorer = scorer;
         this.shape = shape;
-        this.structure = capacity.structure();
-        this.generation = generation;
-        this.seen = capacity.changed();
+        this.builtAtReindex = capacity.reindexCount();
+        this.builtAtTraining = trainingCount;
+        this.scoredAtChange = capacity.changeCount();
         double[] scores = new double[capacity.size()];
         StateScores known = new StateScores(capacity);
         for (int node = 0; node < scores.length; node++) {
@@ -41,8 +41,8 @@ final class Ranking {
     }
 
     /** Whether indices and the policy's generation are those it was made for. */
-    boolean current(long policyGeneration) {
-        return structure == capacity.structure() && generation == policyGeneration;
+    boolean isCurrent(long trainingCount) {
+        return builtAtReindex == capacity.reindexCount() && builtAtTraining == trainingCount;
     }
 
     /** The best node, or -1. */
@@ -68,9 +68,9 @@ final class Ranking {
     }
 
     private void refresh() {
-        long changed = capacity.changed();
-        if (capacity.remembers(seen)) {
-            for (long change = seen; change < changed; change++) {
+        long changeCount = capacity.changeCount();
+        if (capacity.remembers(scoredAtChange)) {
+            for (long change = scoredAtChange; change < changeCount; change++) {
                 int node = capacity.changedNode(change);
                 if (node >= 0) {
                     rescore(node);
@@ -78,12 +78,12 @@ final class Ranking {
             }
         } else {
             for (int node = 0; node < capacity.size(); node++) {
-                if (capacity.version(node) > seen) {
+                if (capacity.lastChange(node) > scoredAtChange) {
                     rescore(node);
                 }
             }
         }
-        seen = changed;
+        scoredAtChange = changeCount;
     }
 
     private void rescore(int node) {

@@ -29,10 +29,10 @@ final class Rankings {
     /** The ranking of that shape, rebuilt if missing or stale. */
     Ranking of(Shape shape) {
         Ranking known = byShape.get(shape);
-        if (known != null && known.current(policy.generation())) {
+        if (known != null && known.isCurrent(policy.trainingCount())) {
             return known;
         }
-        Ranking made = new Ranking(capacity, scorer, shape, policy.generation());
+        Ranking made = new Ranking(capacity, scorer, shape, policy.trainingCount());
         byShape.put(shape, made);
         int shapesMax = Math.max(SHAPES_MIN, Math.min(SHAPES_MAX, SCORES_MAX / Math.max(1, capacity.size())));
         Iterator<Shape> eldest = byShape.keySet().iterator();

@@ -23,7 +23,7 @@ public final class FragmentationPolicy implements Policy {
     private List<Typical> typical = List.of();
     private int[] free = new int[8];
     private boolean learns = true;
-    private long generation;
+    private long trainingCount;
 
     /** Learns what is typical from arrivals. */
     public FragmentationPolicy() {}
@@ -41,15 +41,15 @@ public final class FragmentationPolicy implements Policy {
     }
 
     @Override
-    public long generation() {
-        return generation;
+    public long trainingCount() {
+        return trainingCount;
     }
 
     @Override
     public void observe(Shape shape) {
         if (learns && seen.observe(new Shape(shape.cpuMilli(), 0, shape.devices()))) {
             typical = mostFrequent();
-            generation++;
+            trainingCount++;
         }
     }
 

@@ -8,7 +8,7 @@ import io.surestate.scheduler.capacity.Shape;
  * The score of putting a task on a node with a given choice of devices: the highest wins, equal ones go to the lowest node name, then to
  * the tightest choice. Only called for what fits. Not thread-safe.
  *
- * <p>A score depends on nothing but the shape, the free amounts and held tasks of the row, the choice and the policy's {@link #generation},
+ * <p>A score depends on nothing but the shape, the free amounts and held tasks of the row, the choice and the policy's {@link #trainingCount},
  * because scores are cached per shape and node until one of these changes; a policy that cannot promise that says so by {@link #cacheable}.
  * Where rounding of sums could decide between equals, round the score.
  */
@@ -23,7 +23,7 @@ public interface Policy {
     default void observe(Shape shape) {}
 
     /** Increases whenever scores of unchanged nodes may have changed. */
-    default long generation() {
+    default long trainingCount() {
         return 0;
     }
 

@@ -51,7 +51,7 @@ public final class SurestatePolicy implements Policy {
     private final double[] sums = new double[nothing.columns()];
     private final Map<DeviceKind, DeviceValueTable> worths = new EnumMap<>(DeviceKind.class);
     private final List<StrandingCost> strandingCosts = new ArrayList<>();
-    private long generation;
+    private long trainingCount;
 
     /**
      * Has learned nothing yet.
@@ -70,8 +70,8 @@ public final class SurestatePolicy implements Policy {
     }
 
     @Override
-    public long generation() {
-        return generation;
+    public long trainingCount() {
+        return trainingCount;
     }
 
     @Override
@@ -80,7 +80,7 @@ public final class SurestatePolicy implements Policy {
             List<ShapeFrequencies.Part> parts = seen.trainingSet();
             learnDevices(parts);
             modelLoad = modelLoad(parts);
-            generation++;
+            trainingCount++;
         }
     }
 

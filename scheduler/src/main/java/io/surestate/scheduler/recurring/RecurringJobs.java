@@ -16,21 +16,21 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class RecurringJobs {
     private final Map<String, Map<Integer, RunLog>> byTenant = new ConcurrentSkipListMap<>();
-    private final AtomicLong version = new AtomicLong();
-    private final AtomicLong additions = new AtomicLong();
+    private final AtomicLong runUpdateCount = new AtomicLong();
+    private final AtomicLong tenantAdditionCount = new AtomicLong();
 
     /** Watches these tenants from now on, and forgets all others. */
     public synchronized void watch(Set<String> tenants) {
         if (!byTenant.keySet().containsAll(tenants)) {
-            additions.incrementAndGet();
+            tenantAdditionCount.incrementAndGet();
         }
         byTenant.keySet().retainAll(tenants);
         tenants.forEach(tenant -> byTenant.putIfAbsent(tenant, new LinkedHashMap<>()));
     }
 
     /** Grows whenever it begins to watch a tenant, whose past runs it then lacks. */
-    public long additions() {
-        return additions.get();
+    public long tenantAdditionCount() {
+        return tenantAdditionCount.get();
     }
 
     public boolean watches(String tenant) {
@@ -38,8 +38,8 @@ public final class RecurringJobs {
     }
 
     /** Grows with each run that was news. */
-    public long version() {
-        return version.get();
+    public long runUpdateCount() {
+        return runUpdateCount.get();
     }
 
     public synchronized void add(Arrival run) {
@@ -48,7 +48,7 @@ public final class RecurringJobs {
             return;
         }
         if (kinds.computeIfAbsent(run.kind(), any -> new RunLog(run)).add(run)) {
-            version.incrementAndGet();
+            runUpdateCount.incrementAndGet();
         }
         if (kinds.size() > DemandLimits.RECURRING_KINDS_PER_TENANT_MAX) {
             evict(kinds);

@@ -78,12 +78,12 @@ class ClusterCapacityTest {
     @Test
     void versionsGrowWithEachChange() {
         ClusterCapacity capacity = capacity("a", "b");
-        long before = capacity.version(0);
+        long before = capacity.lastChange(0);
         ScoredPlacement place = place(capacity, shape(1000, 0, 0));
-        assertThat(capacity.version(place.node())).isGreaterThan(before);
-        long taken = capacity.version(place.node());
+        assertThat(capacity.lastChange(place.node())).isGreaterThan(before);
+        long taken = capacity.lastChange(place.node());
         capacity.release(place.node(), place.fit());
-        assertThat(capacity.version(place.node())).isGreaterThan(taken);
+        assertThat(capacity.lastChange(place.node())).isGreaterThan(taken);
     }
 
     @Test

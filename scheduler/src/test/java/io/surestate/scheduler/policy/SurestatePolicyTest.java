@@ -93,16 +93,16 @@ class SurestatePolicyTest {
     @Test
     void steadyArrivalsVoidNoScoreAndOthersDo() {
         SurestatePolicy policy = policy(new ClusterCapacity(List.of()), 8_200, shape(8, 470), shape(8, 1000));
-        long generation = policy.generation();
+        long trainingCount = policy.trainingCount();
         for (int i = 0; i < 5_000; i++) {
             policy.observe(shape(8, 470));
             policy.observe(shape(8, 1000));
         }
-        assertThat(policy.generation()).isEqualTo(generation);
+        assertThat(policy.trainingCount()).isEqualTo(trainingCount);
         for (int i = 0; i < 5_000; i++) {
             policy.observe(shape(2, 230));
         }
-        assertThat(policy.generation()).isGreaterThan(generation);
+        assertThat(policy.trainingCount()).isGreaterThan(trainingCount);
     }
 
     @Test
@@ -111,6 +111,6 @@ class SurestatePolicyTest {
         for (int i = 0; i < 6_000; i++) {
             policy.observe(shape(1 + i % 100, 1 + i % 999));
         }
-        assertThat(policy.generation()).isPositive();
+        assertThat(policy.trainingCount()).isPositive();
     }
 }

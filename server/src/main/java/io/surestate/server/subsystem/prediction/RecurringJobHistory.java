@@ -21,7 +21,7 @@ final class RecurringJobHistory implements Controller {
     private final ControllerContext at;
     private final SchedulingLoop scheduling;
     private final Executor reader;
-    private long additions;
+    private long readAtTenantAddition;
     /** Identifies the replay that is wanted. */
     private volatile Object replay = new Object();
 
@@ -46,20 +46,20 @@ final class RecurringJobHistory implements Controller {
 
     @Override
     public void begin(long term) {
-        additions = 0;
+        readAtTenantAddition = 0;
     }
 
     @Override
     public void poll() {
         scheduling
                 .recurringJobs()
-                .filter(detector -> detector.additions() != additions)
+                .filter(detector -> detector.tenantAdditionCount() != readAtTenantAddition)
                 .ifPresent(this::read);
     }
 
     private void read(RecurringJobs detector) {
         Object wanted = new Object();
-        additions = detector.additions();
+        readAtTenantAddition = detector.tenantAdditionCount();
         replay = wanted;
         reader.execute(new HistoryReplay(
                 at.views().newest().history(),
