@@ -2,6 +2,7 @@ package io.surestate.scheduler.autoscale;
 
 import io.surestate.api.Ranges;
 import io.surestate.api.limits.PoolLimits;
+import io.surestate.api.v1.BootFault;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.NodeState;
@@ -23,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
@@ -95,7 +97,7 @@ public final class Autoscaler {
             expire(state, pool, command);
             stopFaulty(pool, faulty, resultNodes, command);
             if (command.getChangesCount() == 0) {
-                new PoolResize(pool, needed, power, faulty, this::idleSince, this::isDue, now).decide(floor, command);
+                new PoolResize(pool, needed, power, faulty, this::idleSince, this::wakeAt, now).decide(floor, command);
             }
             if (command.getChangesCount() + command.getRetriedCount() > 0 || command.hasBackoff()) {
                 commands.add(command.setPool(pool.name()).build());
@@ -132,7 +134,11 @@ public final class Autoscaler {
         });
         pass.head().ifPresent(head -> wanted.addAll(dueSoon(queue, head, pools)));
         for (String name : wanted) {
-            if (!needed.contains(name) && state.node(name).filter(power::keep).isPresent()) {
+            Optional<NodeEntry> node = state.node(name);
+            if (needed.contains(name) || node.isEmpty()) {
+                continue;
+            }
+            if (power.tryKeepOn(node.get())) {
                 needed.add(name);
             }
         }
@@ -144,9 +150,14 @@ public final class Autoscaler {
         for (NodeEntry entry : pool.in(PoolPhase.POOL_PHASE_ON)) {
             OptionalLong since = idleSince(entry);
             if (since.isPresent() && !resultNodes.contains(entry.node().getName())) {
-                faulty.of(entry)
-                        .filter(fault -> isDue(since.getAsLong() + faulty.graceMillis()))
-                        .ifPresent(fault -> faulty.stop(entry, fault, now, command));
+                Optional<BootFault> fault = faulty.of(entry);
+                if (fault.isPresent()) {
+                    long dueMillis = since.getAsLong() + faulty.graceMillis();
+                    wakeAt(dueMillis);
+                    if (dueMillis <= now) {
+                        faulty.stop(entry, fault.get(), now, command);
+                    }
+                }
             }
         }
     }
@@ -162,10 +173,12 @@ public final class Autoscaler {
     /** The reserved nodes of a blocked job boot while the jobs that it waits for end, or else the whole queue would wait for them. */
     private Set<String> dueSoon(QueueSnapshot queue, BackfillReservation head, List<PoolView> pools) {
         long boot = pools.stream().mapToLong(PoolView::bootMillis).max().orElse(0);
-        return head.start().isPresent()
-                        && isDue(head.start().getAsLong() - queue.state().meta().getWallOffsetMillis() - boot)
-                ? head.reserved().nodes()
-                : Set.of();
+        if (head.start().isEmpty()) {
+            return Set.of();
+        }
+        long dueMillis = head.start().getAsLong() - queue.state().meta().getWallOffsetMillis() - boot;
+        wakeAt(dueMillis);
+        return dueMillis <= now ? head.reserved().nodes() : Set.of();
     }
 
     private void followIdle(ClusterState state, List<PoolView> pools) {
@@ -187,18 +200,27 @@ public final class Autoscaler {
     /** Gives up nodes that are lost or take too long, and ends a backoff and faults. */
     private void expire(ClusterState state, PoolView pool, ScalePool.Builder command) {
         long backoffUntil = pool.pool().getStatus().getBackoffUntilMillis();
-        if (backoffUntil != 0 && isDue(backoffUntil)) {
-            command.setBackoff(false);
+        if (backoffUntil != 0) {
+            wakeAt(backoffUntil);
+            if (backoffUntil <= now) {
+                command.setBackoff(false);
+            }
         }
         long timeout = pool.pool().getBootTimeoutMillis();
         for (NodeEntry entry : pool.members()) {
             PoolMember member = PoolMembers.member(entry);
-            if (member.hasFault() && isDue(member.getFault().getRetryMillis())) {
-                command.addRetried(entry.node().getName());
+            if (member.hasFault()) {
+                wakeAt(member.getFault().getRetryMillis());
+                if (member.getFault().getRetryMillis() <= now) {
+                    command.addRetried(entry.node().getName());
+                }
             }
             boolean starts = member.getPhase() == PoolPhase.POOL_PHASE_STARTING;
             boolean stops = member.getPhase() == PoolPhase.POOL_PHASE_STOPPING && member.getFailedMillis() == 0;
-            if ((starts || stops) && isDue(member.getSinceMillis() + timeout)) {
+            if (starts || stops) {
+                wakeAt(member.getSinceMillis() + timeout);
+            }
+            if ((starts || stops) && member.getSinceMillis() + timeout <= now) {
                 command.addChanges(change(entry, PoolPhase.POOL_PHASE_STOPPING).setFailed(true))
                         .setError("node " + entry.node().getName() + (starts ? " did not register" : " was not off")
                                 + " within " + Ranges.describe(timeout));
@@ -224,10 +246,9 @@ public final class Autoscaler {
     }
 
     /** Remembers a time that is still to come. */
-    private boolean isDue(long millis) {
+    private void wakeAt(long millis) {
         if (millis > now) {
             next = Math.min(next, millis);
         }
-        return millis <= now;
     }
 }

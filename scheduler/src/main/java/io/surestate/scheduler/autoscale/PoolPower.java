@@ -74,16 +74,16 @@ final class PoolPower {
     }
 
     /** Whether a node that no waiting job has got may be on; if so, its idle power is taken. */
-    boolean keep(NodeEntry entry) {
-        return take(left, entry);
+    boolean tryKeepOn(NodeEntry entry) {
+        return tryCharge(left, entry);
     }
 
     /** Whether a node may start now, beside all that are still on; if so, its idle power is taken. */
-    boolean start(NodeEntry entry) {
-        return take(headroom, entry);
+    boolean tryStart(NodeEntry entry) {
+        return tryCharge(headroom, entry);
     }
 
-    private boolean take(Map<String, Long> from, NodeEntry entry) {
+    private boolean tryCharge(Map<String, Long> from, NodeEntry entry) {
         if (from.isEmpty()) {
             return true;
         }

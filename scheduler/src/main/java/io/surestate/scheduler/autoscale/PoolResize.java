@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.LongPredicate;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -28,7 +28,7 @@ record PoolResize(
         PoolPower power,
         FaultyNodes faulty,
         Function<NodeEntry, OptionalLong> idleSince,
-        LongPredicate isDue,
+        LongConsumer wakeAt,
         long now) {
 
     void decide(int floor, ScalePool.Builder command) {
@@ -51,7 +51,7 @@ record PoolResize(
         forJobs.forEach(entry -> start(entry, command));
         int more = Math.max(floor - size, reserve - warm);
         for (NodeEntry entry : off.getOrDefault(false, List.of())) {
-            if (more > 0 && power.keep(entry)) {
+            if (more > 0 && power.tryKeepOn(entry)) {
                 start(entry, command);
                 more--;
             }
@@ -60,12 +60,13 @@ record PoolResize(
         // time.
         for (int at = spare.size() - 1; at >= 0; at--) {
             NodeEntry entry = spare.get(at);
-            if (size > pool.pool().getMaximum()
-                    || (size > floor
-                            && at >= reserve
-                            && isDue.test(since(entry) + pool.pool().getIdleTimeMillis()))) {
+            boolean dispensable = size > floor && at >= reserve;
+            long idleUntil = since(entry) + pool.pool().getIdleTimeMillis();
+            if (size > pool.pool().getMaximum() || (dispensable && idleUntil <= now)) {
                 stop(entry, command);
                 size--;
+            } else if (dispensable) {
+                wakeAt.accept(idleUntil);
             }
         }
     }
@@ -74,7 +75,7 @@ record PoolResize(
     private List<NodeEntry> withinBudgets(Stream<NodeEntry> nodes, ScalePool.Builder command) {
         List<NodeEntry> kept = new ArrayList<>();
         for (NodeEntry entry : nodes.filter(node -> !isNeeded(node)).toList()) {
-            if (power.keep(entry)) {
+            if (power.tryKeepOn(entry)) {
                 kept.add(entry);
             } else {
                 stop(entry, command);
@@ -84,7 +85,7 @@ record PoolResize(
     }
 
     private void start(NodeEntry entry, ScalePool.Builder command) {
-        if (power.start(entry)) {
+        if (power.tryStart(entry)) {
             command.addChanges(Autoscaler.change(entry, PoolPhase.POOL_PHASE_STARTING));
         }
     }

@@ -89,19 +89,19 @@ final class JobCommands {
             addScript(text.substring(0, head), depth);
             part = tail.substring(tail.indexOf('\n') + 1);
         }
-        if (spend(part.length())) {
+        if (trySpend(part.length())) {
             ShellLexer.commands(part).forEach(command -> addCommand(command, depth));
         }
     }
 
     private void addCommand(List<String> command, int depth) {
-        if (!spend(2 * WORD_COST)) {
+        if (!trySpend(2 * WORD_COST)) {
             return;
         }
         List<String> words = new ArrayList<>();
-        for (int at = 0; at < command.size() && spend(WORD_COST); at++) {
+        for (int at = 0; at < command.size() && trySpend(WORD_COST); at++) {
             String word = command.get(at);
-            if (words.isEmpty() && (KEYWORDS.contains(word) || assign(word))) {
+            if (words.isEmpty() && (KEYWORDS.contains(word) || tryAssign(word))) {
                 continue;
             }
             if (at > 0 && SHELL_OPTIONS.contains(command.get(at - 1)) && word.indexOf(' ') > 0) {
@@ -119,7 +119,7 @@ final class JobCommands {
         }
     }
 
-    private boolean assign(String word) {
+    private boolean tryAssign(String word) {
         int end = endOfName(word, 0);
         boolean appends = word.startsWith("+=", end);
         if (end == 0 || !(appends || word.startsWith("=", end))) {
@@ -133,7 +133,7 @@ final class JobCommands {
 
     /** A variable that the script does not set becomes its default value, or else a bare {@code $}. */
     private String expand(String word) {
-        if (!spend(word.length())) {
+        if (!trySpend(word.length())) {
             return "";
         }
         if (word.indexOf('$') < 0) {
@@ -151,7 +151,7 @@ final class JobCommands {
             }
             String unset = braces && word.startsWith(":-", end) ? word.substring(end + 2, close) : "$";
             String value = variables.getOrDefault(word.substring(start, end), unset);
-            if (!spend(value.length() + WORD_COST)) {
+            if (!trySpend(value.length() + WORD_COST)) {
                 return "";
             }
             expanded.append(word, at, dollar).append(value);
@@ -164,7 +164,7 @@ final class JobCommands {
         int start = 0;
         for (int at = 0; at <= text.length(); at++) {
             if (at == text.length() || text.charAt(at) <= ' ') {
-                if (at > start && spend(start == 0 ? 0 : WORD_COST)) {
+                if (at > start && trySpend(start == 0 ? 0 : WORD_COST)) {
                     words.add(text.substring(start, at));
                 }
                 start = at + 1;
@@ -182,7 +182,7 @@ final class JobCommands {
     }
 
     /** What does not fit is left out. */
-    private boolean spend(int chars) {
+    private boolean trySpend(int chars) {
         if (chars > budget) {
             complete = false;
             return false;

@@ -52,21 +52,21 @@ final class BackfillPlanner {
     }
 
     /** Whether the job would fit if all registered nodes were empty and ready. */
-    boolean isFeasible(PendingJobs.Entry job) {
-        return empty.fits(job.gang(tracker).smallest());
+    boolean probeEmptyCluster(PendingJobs.Entry job) {
+        return empty.probe(job.gang(tracker).smallest());
     }
 
     /** Whether the job would fit if the schedulable nodes were empty, and all their devices in service. */
-    boolean fitsSchedulableNodes(PendingJobs.Entry job) {
+    boolean probeSchedulableNodes(PendingJobs.Entry job) {
         ClusterState state = tracker.state();
-        return empty.fits(
+        return empty.probe(
                 job.gang(tracker).smallest(),
                 NodeScope.ALL.filter(
                         name -> state.node(name).filter(NodeEntry::schedulable).isPresent()));
     }
 
     /** Whether the job would fit if the schedulable nodes were empty, without their quarantined devices. */
-    boolean fitsUsableHardware(PendingJobs.Entry job) {
+    boolean probeUsableHardware(PendingJobs.Entry job) {
         RequestClass requests = job.requests();
         if (usableShownAtInventory != tracker.inventoryChangeCount()) {
             usableShownAtInventory = tracker.inventoryChangeCount();
@@ -148,6 +148,7 @@ final class BackfillPlanner {
         IntFunction<Set<String>> nodesAfter = count -> nodes(byLimits, viewAfter.apply(count), gang, scope);
         int over = (int) ends.stream().takeWhile(end -> end.time() <= from).count();
         Map<Integer, Set<String>> probes = new LinkedHashMap<>();
+        IntFunction<Set<String>> cachedProbe = count -> probes.computeIfAbsent(count, nodesAfter::apply);
         OptionalInt needed = Bisection.first(
                 Math.max(
                         over,
@@ -155,7 +156,7 @@ final class BackfillPlanner {
                                 gang.variants(),
                                 ends.stream().map(End::allocations).toList())),
                 ends.size() + 1,
-                count -> !probes.computeIfAbsent(count, nodesAfter::apply).isEmpty());
+                count -> !cachedProbe.apply(count).isEmpty());
         if (needed.isEmpty()) {
             return Optional.empty();
         }
@@ -199,7 +200,7 @@ final class BackfillPlanner {
     }
 
     /** An open-ended reservation must keep its nodes, or they would never drain; but only while the job can start there. */
-    boolean stillHolds(BackfillReservation reservation, PendingJobs.Entry job, long now) {
+    boolean probeReservedNodes(BackfillReservation reservation, PendingJobs.Entry job, long now) {
         Set<String> nodes = reservation.reserved().nodes();
         return reservation.start().isEmpty()
                 && !nodes.isEmpty()

@@ -356,7 +356,7 @@ public final class ClusterQueue {
     }
 
     /** Whether a pass would start this version of a job now, without preemption. For simulations. */
-    public boolean wouldStart(Job job) {
+    public boolean probeStart(Job job) {
         Optional<BackfillReservation> before = head;
         pending.put(job, now);
         List<GangPlacement> gangs = start(tracker.calendar(timestamp()), NodeSignals.NONE);

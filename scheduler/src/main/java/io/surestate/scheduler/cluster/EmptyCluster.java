@@ -34,16 +34,16 @@ final class EmptyCluster {
         this.tracker = tracker;
     }
 
-    boolean fits(PendingGang gang) {
+    boolean probe(PendingGang gang) {
         follow();
         if (answers.size() >= ANSWERS_MAX) {
             answers.clear();
         }
         return answers.computeIfAbsent(
-                new Request(gang.variants(), gang.avoided().excluded()), unknown -> fits(gang, NodeScope.ALL));
+                new Request(gang.variants(), gang.avoided().excluded()), unknown -> probe(gang, NodeScope.ALL));
     }
 
-    boolean fits(PendingGang gang, NodeScope scope) {
+    boolean probe(PendingGang gang, NodeScope scope) {
         follow();
         return !scheduler.probe(gang, scope).isEmpty();
     }

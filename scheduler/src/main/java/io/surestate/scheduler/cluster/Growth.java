@@ -98,42 +98,44 @@ final class Growth {
             cursor = Optional.empty();
             return List.of();
         }
-        int yieldsTo = highestWaitingPriority(now);
-        List<PendingJob> part = cursor.map(last -> state.growing().tailSet(last)).orElseGet(state::growing).stream()
-                .filter(next -> cursor.filter(next::equals).isEmpty())
-                .takeWhile(next -> next.priority() > yieldsTo)
-                .filter(next -> job(next).getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING)
-                .filter(next -> JobFacts.isOwn(job(next)) && isDue(backoff.untilMillis(next.uid()), now))
-                .limit(GANGS_PER_TURN)
-                .toList();
+        int yieldsTo = findPriorityToYieldTo(now);
+        List<PendingJob> part = new ArrayList<>();
+        for (PendingJob next : cursor.map(last -> state.growing().tailSet(last)).orElseGet(state::growing)) {
+            if (cursor.filter(next::equals).isPresent()) {
+                continue;
+            }
+            if (next.priority() <= yieldsTo || part.size() == GANGS_PER_TURN) {
+                break;
+            }
+            Job job = job(next);
+            if (job.getStatus().getPhase() != JobPhase.JOB_PHASE_RUNNING || !JobFacts.isOwn(job)) {
+                continue;
+            }
+            long backoffEnd = backoff.untilMillis(next.uid()) + state.meta().getWallOffsetMillis();
+            if (backoffEnd > now) {
+                wakeAt = Math.min(wakeAt, backoffEnd);
+            } else {
+                part.add(next);
+            }
+        }
         cursor = part.size() < GANGS_PER_TURN ? Optional.empty() : Optional.of(part.get(part.size() - 1));
         wakeAt = cursor.isPresent() ? now : wakeAt;
         return part.stream().map(next -> state.job(next.uid()).orElseThrow()).toList();
     }
 
-    private int highestWaitingPriority(long now) {
+    private int findPriorityToYieldTo(long now) {
         ClusterMeta meta = tracker.state().meta();
         for (PendingJob next : tracker.state().pending()) {
             Job job = job(next);
             boolean startable =
                     JobFacts.isOwn(job) && job.getStatus().getNotBeforeMillis() + meta.getWallOffsetMillis() <= now;
-            if (startable
-                    && !isReached(job.getCreatedMillis() + meta.getSettings().getKeepRoomAfterMillis(), now)) {
+            long reservesAt = job.getCreatedMillis() + meta.getSettings().getKeepRoomAfterMillis();
+            if (startable && reservesAt > now) {
+                wakeAt = Math.min(wakeAt, reservesAt);
                 return next.priority();
             }
         }
         return Integer.MIN_VALUE;
-    }
-
-    private boolean isDue(long clusterMillis, long now) {
-        return isReached(clusterMillis + tracker.state().meta().getWallOffsetMillis(), now);
-    }
-
-    private boolean isReached(long time, long now) {
-        if (time > now) {
-            wakeAt = Math.min(wakeAt, time);
-        }
-        return time <= now;
     }
 
     private Job job(PendingJob next) {

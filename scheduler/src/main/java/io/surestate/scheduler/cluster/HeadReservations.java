@@ -76,12 +76,12 @@ final class HeadReservations {
         }
         Optional<BackfillReservation> timed = timed(job, started, now, tentative);
         Optional<BackfillReservation> held =
-                own.flatMap(same -> draining).filter(reservation -> planner.stillHolds(reservation, job, now));
+                own.flatMap(same -> draining).filter(reservation -> planner.probeReservedNodes(reservation, job, now));
         // An overdue job keeps its draining nodes: they may be free before the start that time limits guarantee
         // elsewhere.
         Optional<BackfillReservation> openEnded = timed.isPresent()
                 ? held.filter(reservation -> !tentative && !reservation.covers(timed.get()))
-                : held.or(() -> maySearchOpenEnded(job, now) ? openEnded(job, now) : Optional.empty());
+                : held.or(() -> openEnded(job, now));
         Optional<BackfillReservation> found = openEnded
                 .map(reservation -> timed.map(reservation::withNodesOf).orElse(reservation))
                 .or(() -> timed);
@@ -95,11 +95,12 @@ final class HeadReservations {
     }
 
     /** Whether later jobs must leave the quota that this one lacks. */
-    boolean reservesQuota(PendingJobs.Entry job, Quantities request, long now) {
+    boolean tryReserveQuota(PendingJobs.Entry job, Quantities request, long now) {
         if (!maySearchOpenEnded(job, now)) {
+            wakeWhenEligible(job);
             return false;
         }
-        boolean possible = planner.fitsUsableHardware(job)
+        boolean possible = planner.probeUsableHardware(job)
                 && planner.quotaWillSuffice(job.job().getTenant(), request);
         if (!possible) {
             unreservable(job.requests(), now);
@@ -113,9 +114,10 @@ final class HeadReservations {
                 && tracker.state().policy().reservations().isEmpty()
                 && tracker.preallocated().isEmpty()
                 && started.stream().noneMatch(gang -> gang.job().hasLimit());
-        if (noEnds
-                || job.requests().noStartTimeAtRelease == tracker.releaseCount()
-                || !maySearch(hasWaitedLong(job, now), now)) {
+        if (noEnds || job.requests().noStartTimeAtRelease == tracker.releaseCount()) {
+            return Optional.empty();
+        }
+        if (!tryTakeSearch(hasWaitedLong(job, now), now)) {
             return Optional.empty();
         }
         ClusterState state = tracker.state();
@@ -158,23 +160,29 @@ final class HeadReservations {
     }
 
     private boolean maySearchOpenEnded(PendingJobs.Entry job, long now) {
+        return openEndedSearchMillis(job) <= now;
+    }
+
+    private void wakeWhenEligible(PendingJobs.Entry job) {
+        wakeAt = Math.min(wakeAt, openEndedSearchMillis(job));
+    }
+
+    /** Returns from when the job may search for an open-ended reservation, or {@link Long#MAX_VALUE} if only after a release. */
+    private long openEndedSearchMillis(PendingJobs.Entry job) {
         RequestClass requests = job.requests();
         if (requests.unreservableAtRelease == tracker.releaseCount()) {
-            return false;
+            return Long.MAX_VALUE;
         }
-        long notBefore = Math.max(
-                longAt(job),
-                requests.unreservableAtInventory == tracker.inventoryChangeCount()
-                        ? requests.unreservableUntilMillis
-                        : 0);
-        if (notBefore > now) {
-            wakeAt = Math.min(wakeAt, notBefore);
-        }
-        return notBefore <= now;
+        boolean sameInventory = requests.unreservableAtInventory == tracker.inventoryChangeCount();
+        return Math.max(longAt(job), sameInventory ? requests.unreservableUntilMillis : 0);
     }
 
     private Optional<BackfillReservation> openEnded(PendingJobs.Entry job, long now) {
-        if (!maySearch(true, now)) {
+        if (!maySearchOpenEnded(job, now)) {
+            wakeWhenEligible(job);
+            return Optional.empty();
+        }
+        if (!tryTakeSearch(true, now)) {
             return Optional.empty();
         }
         Optional<BackfillReservation> found = planner.openEnded(job, now);
@@ -190,7 +198,8 @@ final class HeadReservations {
         requests.unreservableUntilMillis = now + RETRY_MILLIS;
     }
 
-    private boolean maySearch(boolean old, long now) {
+    /** Counts a search against this pass's limit. If that is used up, it schedules another pass and returns false. */
+    private boolean tryTakeSearch(boolean old, long now) {
         boolean may = old ? oldSearches++ < 2 * SEARCHES_MAX : youngSearches++ < SEARCHES_MAX;
         if (!may) {
             wakeAt = Math.min(wakeAt, now + CONTINUE_MILLIS);

@@ -22,6 +22,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
 /** Chooses the nodes that are kept for recurring jobs. Times are timestamps. Not thread-safe. */
@@ -102,7 +103,11 @@ final class PreallocationPlanner {
                                 .filter(NodeEntry::schedulable)
                                 .isPresent());
         PreallocatedNodes kept = usable ? withinGuarantee(old, others, own) : PreallocatedNodes.none(job, NOT_SEARCHED);
-        if (isFreeInTime(kept) || searchedAt.containsKey(job) || ++searches > SEARCHES_MAX) {
+        if (isFreeInTime(kept) || searchedAt.containsKey(job)) {
+            return kept;
+        }
+        searches++;
+        if (searches > SEARCHES_MAX) {
             return kept;
         }
         searchedAt.put(job, now);
@@ -198,12 +203,10 @@ final class PreallocationPlanner {
             return same;
         }
         Map<Integer, Set<String>> probes = new LinkedHashMap<>();
+        IntFunction<Set<String>> cachedProbe = count ->
+                probes.computeIfAbsent(count, any -> nodes(views.after(ending.subList(0, count)), gang, scope));
         OptionalInt needed = Bisection.first(
-                inTime,
-                ending.size() + 1,
-                count -> !probes.computeIfAbsent(
-                                count, any -> nodes(views.after(ending.subList(0, count)), gang, scope))
-                        .isEmpty());
+                inTime, ending.size() + 1, count -> !cachedProbe.apply(count).isEmpty());
         return probes.getOrDefault(needed.orElse(-1), Set.of());
     }
 

@@ -15,13 +15,13 @@ import io.surestate.scheduler.tenant.TenantTree;
 import io.surestate.scheduler.view.FutureViews;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.DisruptionBudgets;
+import io.surestate.statemachine.state.JobEntry;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 
 /** Preempts gangs for advance reservations, to reclaim guaranteed quota, and by priority within a tenant. Not thread-safe. */
@@ -74,12 +74,13 @@ final class Preemptor {
         DisruptionBudgets budgets = new DisruptionBudgets(state);
         int evictions = 0;
         for (Map.Entry<String, Window> intruder : intruders.entrySet()) {
-            List<Allocation> allocations = state.job(intruder.getKey())
-                    .filter(entry -> Victim.isStoppable(entry.job())
-                            && !expiresBy(entry.job(), soon)
-                            && budgets.take(entry.job()))
-                    .map(entry -> JobFacts.allocations(state, entry))
-                    .orElse(List.of());
+            Optional<JobEntry> victim = state.job(intruder.getKey())
+                    .filter(entry -> Victim.isStoppable(entry.job()) && !expiresBy(entry.job(), soon));
+            if (victim.isEmpty()) {
+                continue;
+            }
+            boolean granted = budgets.take(victim.get().job());
+            List<Allocation> allocations = granted ? JobFacts.allocations(state, victim.get()) : List.of();
             if (!allocations.isEmpty() && evictions + allocations.size() <= LedgerLimits.PLACEMENTS_PER_PLAN_MAX) {
                 evictions += allocations.size();
                 gangs.add(GangPlacement.newBuilder()
@@ -157,8 +158,13 @@ final class Preemptor {
         if (shortfalls.isEmpty()) {
             return cheapest;
         }
-        Optional<GangPlacement> other = search.among(
-                victims.stream().filter(victim -> budgets.take(victim.job())).toList());
+        List<Victim> granted = new ArrayList<>();
+        for (Victim victim : victims) {
+            if (budgets.take(victim.job())) {
+                granted.add(victim);
+            }
+        }
+        Optional<GangPlacement> other = search.among(granted);
         if (other.isEmpty()) {
             blocked.set(job.getUid(), shortfalls);
         }
@@ -177,15 +183,15 @@ final class Preemptor {
         if (tracker.tree().created().isEmpty()) {
             return List.of();
         }
-        Set<RequestClass> seen = new LinkedHashSet<>();
-        List<QueuedJob> all = pending
-                .queue()
-                .firstOf(tenant -> !tracker.tree().ancestry(tenant).isEmpty(), CANDIDATES_PER_QUEUE, now)
-                .stream()
+        Map<RequestClass, QueuedJob> firstOfClass = new LinkedHashMap<>();
+        for (QueuedJob job : pending.queue()
+                .firstOf(tenant -> !tracker.tree().ancestry(tenant).isEmpty(), CANDIDATES_PER_QUEUE, now)) {
+            firstOfClass.putIfAbsent(pending.of(job).requests(), job);
+        }
+        List<QueuedJob> all = firstOfClass.values().stream()
                 .filter(job -> {
                     RequestClass requests = pending.of(job).requests();
-                    return seen.add(requests)
-                            && requests.lastFailure != null
+                    return requests.lastFailure != null
                             && requests.infeasibleAtInventory != tracker.inventoryChangeCount()
                             && requests.mayHaveVictims(tracker.releaseCount(), job.priority())
                             && !levels(job).isEmpty();

@@ -44,9 +44,8 @@ final class QuotaPlacer {
         Result first = attempt(gang, tenant, usage, scope, Set.of());
         Set<String> classes = new TreeSet<>();
         Result last = first;
-        while (last.violation()
-                .filter(violation -> isClass(violation.resource()) && classes.add(violation.resource()))
-                .isPresent()) {
+        while (exceedsFurtherClass(last, classes)) {
+            classes.add(last.violation().orElseThrow().resource());
             Result smaller = attempt(gang, tenant, usage, scope, classes);
             Set<String> avoided = new TreeSet<>(classes);
             last = smaller.placement().isPresent()
@@ -61,7 +60,14 @@ final class QuotaPlacer {
         return last.placement().isPresent() ? last : first;
     }
 
-    private static boolean isClass(String resource) {
+    private static boolean exceedsFurtherClass(Result result, Set<String> exceededBefore) {
+        return result.violation()
+                .map(TenantUsage.Violation::resource)
+                .filter(resource -> isDeviceClass(resource) && !exceededBefore.contains(resource))
+                .isPresent();
+    }
+
+    private static boolean isDeviceClass(String resource) {
         return Quotas.isDevice(resource) && !Quotas.DEVICE_KINDS.contains(resource);
     }
 
@@ -95,6 +101,11 @@ final class QuotaPlacer {
         return new Result(placement, Optional.empty());
     }
 
+    /**
+     * Returns the alternative with as many tasks and spares as the quota allows, group after group.
+     *
+     * @param needed what the gang takes at its minimum size, or nothing if it already runs
+     */
     private JobSpec shrunk(
             PendingGang gang, JobSpec variant, Quantities needed, Predicate<Quantities> allowed, Set<String> assumed) {
         JobSpec.Builder shrunk = variant.toBuilder();
@@ -124,6 +135,7 @@ final class QuotaPlacer {
         return shrunk.build();
     }
 
+    /** Returns what one task takes, with all its devices counted under each of the assumed classes. */
     private Quantities perTask(TaskGroup group, Set<String> assumed) {
         Quantities certain = tracker.meter().perTask(group.getResources());
         Map<String, Long> open = new TreeMap<>();

@@ -138,7 +138,7 @@ final class SchedulingPass implements Capacity, Reservation {
     }
 
     @Override
-    public boolean fits(QueuedJob job) {
+    public boolean tryPlace(QueuedJob job) {
         PendingJobs.Entry entry = parts.pending().of(job);
         RequestClass requests = entry.requests();
         if (isBlocked(requests, restrictions(requests, job))) {
@@ -146,7 +146,11 @@ final class SchedulingPass implements Capacity, Reservation {
         }
         full = !planned.isEmpty()
                 && placements + GroupSize.places(requests.key.needs()) > LedgerLimits.PLACEMENTS_PER_PLAN_MAX;
-        found = !full && parts.budget().allows(requests) && isCurrent(entry.job())
+        boolean withinBudget = parts.budget().allows(requests);
+        if (!full && !withinBudget) {
+            parts.budget().skipped();
+        }
+        found = !full && withinBudget && isCurrent(entry.job())
                 ? search(entry, restrictions(requests, job))
                 : Optional.empty();
         if (found.isEmpty() && isBlocked(requests)) {
@@ -271,7 +275,8 @@ final class SchedulingPass implements Capacity, Reservation {
         parts.budget().failed(requests);
         if (requests.feasibilityCheckedAtInventory != tracker.inventoryChangeCount()) {
             requests.feasibilityCheckedAtInventory = tracker.inventoryChangeCount();
-            requests.infeasibleAtInventory = parts.planner().isFeasible(entry) ? -1 : tracker.inventoryChangeCount();
+            requests.infeasibleAtInventory =
+                    parts.planner().probeEmptyCluster(entry) ? -1 : tracker.inventoryChangeCount();
         }
         boolean behindHead = restrictions.backfill() != 0;
         requests.failed(
@@ -407,7 +412,7 @@ final class SchedulingPass implements Capacity, Reservation {
         Quantities known = entry.requests().request(tracker);
         Quantities request = known.plus(
                 Quantities.of(violation.resource(), violation.requested() - known.clamped(violation.resource())));
-        if (parts.heads().reservesQuota(entry, request, now)) {
+        if (parts.heads().tryReserveQuota(entry, request, now)) {
             tenantsWithReservedQuota.add(violation.tenant());
             reserveQuota(entry, request);
         }

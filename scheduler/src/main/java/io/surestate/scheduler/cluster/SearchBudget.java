@@ -41,13 +41,16 @@ final class SearchBudget {
     }
 
     boolean allows(RequestClass requests) {
-        boolean allowed = requests.wasFeasible()
+        return requests.wasFeasible()
                 ? headFailures < FAILURES_PER_SHARE_MAX
                         || (requests.failedAtRelease() < roundStartedAtRelease
                                 && roundRobinFailures < FAILURES_PER_SHARE_MAX)
                 : unknownFeasibilityFailures < unknownFeasibilityMax || requests.serial >= newestSerialMin;
-        exceeded |= !allowed;
-        return allowed;
+    }
+
+    /** Records that the pass leaves out a search that the budget does not allow. */
+    void skipped() {
+        exceeded = true;
     }
 
     /** Call before the class records the failure and its feasibility. */

@@ -19,10 +19,10 @@ final class SnapshotBuilder {
     private final Function<String, Optional<String>> reasons;
     private final long now;
     private final List<QueueSnapshot.Position> first = new ArrayList<>();
-    private final List<QueueSnapshot.Position> listed = new ArrayList<>();
-    private int visited;
+    private final List<QueueSnapshot.Position> firstSelected = new ArrayList<>();
+    private int queuePosition;
     private int selectedJobs;
-    private double work;
+    private double workAhead;
 
     /** @param now a timestamp */
     SnapshotBuilder(UsageTracker tracker, PendingJobs pending, Function<String, Optional<String>> reasons, long now) {
@@ -52,7 +52,7 @@ final class SnapshotBuilder {
                 head,
                 tracker.preallocated(),
                 List.copyOf(first),
-                List.copyOf(listed),
+                List.copyOf(firstSelected),
                 selectedJobs,
                 report.statuses());
     }
@@ -60,16 +60,19 @@ final class SnapshotBuilder {
     private void visit(QueuedJob queued, FairShare shares, Predicate<Job> selected, int limit) {
         PendingJobs.Entry entry = pending.of(queued);
         boolean feasible = entry.requests().infeasibleAtInventory != tracker.inventoryChangeCount();
-        visited++;
+        queuePosition++;
         if (feasible && first.size() < SchedulingLimits.ESTIMATED_JOBS_MAX) {
             first.add(position(entry, true));
             shares.charge(queued.tenant(), entry.requests().request(tracker));
         }
-        if (selected.test(entry.job()) && selectedJobs++ < limit) {
-            listed.add(position(entry, feasible));
+        if (selected.test(entry.job())) {
+            selectedJobs++;
+            if (firstSelected.size() < limit) {
+                firstSelected.add(position(entry, feasible));
+            }
         }
         if (feasible) {
-            work += queued.predicted() < QueuedJob.UNLIMITED
+            workAhead += queued.predicted() < QueuedJob.UNLIMITED
                     ? (double) queued.predicted() * queued.processors()
                     : Double.POSITIVE_INFINITY;
         }
@@ -79,8 +82,8 @@ final class SnapshotBuilder {
         Job job = entry.job();
         return new QueueSnapshot.Position(
                 job,
-                visited,
-                feasible ? work : Double.POSITIVE_INFINITY,
+                queuePosition,
+                feasible ? workAhead : Double.POSITIVE_INFINITY,
                 reasons.apply(job.getUid()).orElse(""),
                 entry.requests().excluded);
     }

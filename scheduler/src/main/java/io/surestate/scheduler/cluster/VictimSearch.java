@@ -117,7 +117,8 @@ final class VictimSearch {
     }
 
     /** Task by task, as {@link Victim} will compute it. */
-    private boolean reachesLevel(GangPlacement gang, TenantUsage usage) {
+    private boolean reachesLevel(GangPlacement gang, TenantUsage before) {
+        TenantUsage usage = before.overlay();
         for (Placement placement : gang.getPlacementsList()) {
             Quantities task = tracker.meter().of(placement.getClaim(), tracker.spec(placement.getNode()));
             if (Victim.level(usage, tenant, task) < level) {

@@ -55,9 +55,10 @@ final class WaitClassifier {
         if (amount.isPresent()) {
             return amount.get();
         }
-        if (isHardwareImpaired() && !planner.fitsUsableHardware(job)) {
+        refreshImpaired();
+        if (impaired && !planner.probeUsableHardware(job)) {
             return WaitReasons.of(
-                    planner.fitsSchedulableNodes(job)
+                    planner.probeSchedulableNodes(job)
                             ? WaitCode.WAIT_CODE_DEVICES_UNAVAILABLE
                             : WaitCode.WAIT_CODE_NODES_UNAVAILABLE);
         }
@@ -66,7 +67,8 @@ final class WaitClassifier {
                         () -> WaitReasons.of(behindHead ? WaitCode.WAIT_CODE_PRIORITY : WaitCode.WAIT_CODE_RESOURCES));
     }
 
-    private boolean isHardwareImpaired() {
+    /** Finds out, once for each inventory, whether any registered node or device is out of service. */
+    private void refreshImpaired() {
         if (impairedAtInventory != tracker.inventoryChangeCount()) {
             impairedAtInventory = tracker.inventoryChangeCount();
             impaired = tracker.state().nodes().stream()
@@ -75,23 +77,22 @@ final class WaitClassifier {
                             || !node.deviceConditions().isEmpty()
                             || node.node().getStatus().getQuarantinedCount() > 0);
         }
-        return impaired;
     }
 
     private Optional<WaitReason> filtered(PendingGang gang, List<Window> closed) {
         PendingGang anywhere = gang.avoiding(AvoidedNodes.NONE);
         boolean avoids = !gang.avoided().excluded().isEmpty();
-        if ((closed.isEmpty() && !avoids) || !fitsOutside(anywhere, List.of())) {
+        if ((closed.isEmpty() && !avoids) || !probeOutside(anywhere, List.of())) {
             return Optional.empty();
         }
-        if (!closed.isEmpty() && !fitsOutside(anywhere, closed)) {
+        if (!closed.isEmpty() && !probeOutside(anywhere, closed)) {
             Window window = blocking(anywhere, closed);
             return Optional.of(
                     window.preallocated()
                             ? WaitReasons.of(WaitCode.WAIT_CODE_PREALLOCATION)
                             : WaitReasons.of(WaitCode.WAIT_CODE_RESERVATION, window.name()));
         }
-        return avoids && !fitsOutside(gang, closed)
+        return avoids && !probeOutside(gang, closed)
                 ? Optional.of(WaitReasons.of(WaitCode.WAIT_CODE_FAILED_NODES))
                 : Optional.empty();
     }
@@ -101,7 +102,7 @@ final class WaitClassifier {
         return closed.stream()
                 .limit(WINDOWS_MAX)
                 .filter(window -> closed.size() == 1
-                        || fitsOutside(
+                        || probeOutside(
                                 gang,
                                 closed.stream()
                                         .filter(other -> !other.equals(window))
@@ -110,7 +111,7 @@ final class WaitClassifier {
                 .orElse(closed.get(0));
     }
 
-    private boolean fitsOutside(PendingGang gang, List<Window> closed) {
+    private boolean probeOutside(PendingGang gang, List<Window> closed) {
         if (shownAtRevision != tracker.state().revision()) {
             shownAtRevision = tracker.state().revision();
             present.show(PlacementViews.of(tracker.state(), NodeSignals.NONE, Reserved.NOTHING));

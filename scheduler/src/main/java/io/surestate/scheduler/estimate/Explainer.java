@@ -121,7 +121,7 @@ public final class Explainer {
         if (job.getSpec().getHeld()
                 && !backsOff
                 && !JobGates.isGated(free.build())
-                && new StartTrials(snapshot).starts(free.build())) {
+                && new StartTrials(snapshot).probeStart(free.build())) {
             explanation.setSuggestion("release it: ssctl job release " + job.getName());
         }
         List<OptionalLong> times = new ArrayList<>(ends(dependencies));
@@ -178,7 +178,7 @@ public final class Explainer {
     private void queued() {
         StartTrials trials = new StartTrials(snapshot);
         ConstraintEffects effects = new ConstraintEffects(snapshot.state());
-        boolean starts = trials.starts(job);
+        boolean starts = trials.probeStart(job);
         Optional<BackfillReservation> head = trials.queue()
                 .head()
                 .filter(other -> !other.job().getUid().equals(job.getUid())

@@ -31,8 +31,8 @@ public final class StartTrials {
                 .forEach(entry -> queue.update(entry.job()));
     }
 
-    boolean starts(Job job) {
-        return queue.wouldStart(job);
+    boolean probeStart(Job job) {
+        return queue.probeStart(job);
     }
 
     /** The queue after the last trial. */
@@ -42,7 +42,7 @@ public final class StartTrials {
 
     /** The smallest change that starts a job; a higher quota only if its owner can do nothing. */
     public Optional<Suggestion> smallestChange(Job job) {
-        if (starts(job)) {
+        if (probeStart(job)) {
             return Optional.empty();
         }
         Optional<TenantUsage.Violation> violation = queue.violation(job.getUid());
@@ -52,11 +52,11 @@ public final class StartTrials {
                 snapshot.state(),
                 job,
                 queue.head().filter(head -> !head.job().getUid().equals(job.getUid())))) {
-            OptionalInt step = starts(relaxation.job().apply(relaxation.steps()))
+            OptionalInt step = probeStart(relaxation.job().apply(relaxation.steps()))
                     ? Bisection.first(
                             1,
                             relaxation.steps() + 1,
-                            tried -> starts(relaxation.job().apply(tried)))
+                            tried -> probeStart(relaxation.job().apply(tried)))
                     : OptionalInt.empty();
             if (step.isPresent() && relaxation.size().applyAsDouble(step.getAsInt()) < bestSize) {
                 int found = step.getAsInt();
@@ -89,7 +89,7 @@ public final class StartTrials {
                         .forEach(device -> device.setAmount(max));
         }
         queue.follow(snapshot.state().apply(ResourceKinds.TENANT.change(tenant.build())), snapshot.clusterMillis());
-        boolean starts = starts(job);
+        boolean starts = probeStart(job);
         queue.follow(snapshot.state(), snapshot.clusterMillis());
         String text = "have an operator raise the maximum " + resource + " of tenant " + tenant.getName() + " to "
                 + Quotas.format(resource, max * unit);

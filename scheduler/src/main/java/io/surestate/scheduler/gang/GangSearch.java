@@ -61,7 +61,7 @@ public final class GangSearch {
     public String reason(GangRequest request, NodeSet scope, ClusterConsumables consumables) {
         GangRequest gang = request.smallest();
         String lacking = lacking(gang, consumables);
-        return !lacking.isEmpty() && fitsOnNodes(gang, scope)
+        return !lacking.isEmpty() && probeNodes(gang, scope)
                 ? lacking
                 : (lacking.isEmpty() ? "" : lacking + "; ") + new Explanation(capacity, fabric, scope, placer).of(gang);
     }
@@ -78,7 +78,7 @@ public final class GangSearch {
     /** Maximizes one group after another. */
     private Optional<List<TaskPlacement>> part(GangRequest gang, NodeSet scope, ClusterConsumables consumables) {
         GangRequest sized = gang.smallest();
-        if (!fits(sized, scope, consumables)) {
+        if (!probe(sized, scope, consumables)) {
             return Optional.empty();
         }
         for (int group = 0; group < gang.groups().size(); group++) {
@@ -87,7 +87,7 @@ public final class GangSearch {
             int tooMany = request.count() / request.step() + 1;
             while (tooMany - fits > 1) {
                 int middle = (fits + tooMany) >>> 1;
-                if (fits(sized.with(group, middle * request.step()), scope, consumables)) {
+                if (probe(sized.with(group, middle * request.step()), scope, consumables)) {
                     fits = middle;
                 } else {
                     tooMany = middle;
@@ -98,11 +98,11 @@ public final class GangSearch {
         return whole(sized, scope, consumables);
     }
 
-    private boolean fits(GangRequest gang, NodeSet scope, ClusterConsumables consumables) {
-        return lacking(gang, consumables).isEmpty() && fitsOnNodes(gang, scope);
+    private boolean probe(GangRequest gang, NodeSet scope, ClusterConsumables consumables) {
+        return lacking(gang, consumables).isEmpty() && probeNodes(gang, scope);
     }
 
-    private boolean fitsOnNodes(GangRequest gang, NodeSet scope) {
+    private boolean probeNodes(GangRequest gang, NodeSet scope) {
         Optional<List<TaskPlacement>> tasks = onNodes(gang, scope);
         tasks.ifPresent(
                 taken -> placer.undo(taken.stream().map(TaskPlacement::place).toList()));

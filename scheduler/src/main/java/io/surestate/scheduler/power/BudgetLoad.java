@@ -12,13 +12,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 
 /** What a budget would be charged at each level of caps, once what is being released has ended. Immutable. */
 final class BudgetLoad {
     private final DomainAmount budget;
     private final List<CappedTask> tasks;
     private final long fixedWatts;
+
+    /** Grants the stops of jobs, and counts each against the {@code minReady} of its service. */
+    interface StopPermits {
+        boolean tryTake(Job job);
+    }
 
     BudgetLoad(DomainAmount budget, List<CappedTask> tasks) {
         this.budget = budget;
@@ -52,7 +56,7 @@ final class BudgetLoad {
     }
 
     /** The movable jobs that have to leave although all caps are at their floors, the youngest first. */
-    List<String> jobsToMove(ClusterState state, Predicate<Job> mayStop) {
+    List<String> jobsToMove(ClusterState state, StopPermits permits) {
         long excess = wattsAt(0) - budget.allocatable();
         if (excess <= 0) {
             return List.of();
@@ -73,10 +77,10 @@ final class BudgetLoad {
                     .filter(live ->
                             live.getSpec().getMovable() && live.getStatus().getPhase() == JobPhase.JOB_PHASE_RUNNING)
                     .isPresent();
-            if (movable
-                    && excess > 0
-                    && job.getValue() > 0
-                    && mayStop.test(state.job(job.getKey()).orElseThrow().job())) {
+            if (!movable || excess <= 0 || job.getValue() <= 0) {
+                continue;
+            }
+            if (permits.tryTake(state.job(job.getKey()).orElseThrow().job())) {
                 moving.add(job.getKey());
                 excess -= job.getValue();
             }

@@ -8,7 +8,7 @@ import java.util.Optional;
  */
 public interface Capacity {
     /** Whether the job could start now. If so, it is taken next. */
-    boolean fits(QueuedJob job);
+    boolean tryPlace(QueuedJob job);
 
     /** No job of more processors fits now; {@link Integer#MAX_VALUE} where that is not cheap to know. */
     int freeAtMost();

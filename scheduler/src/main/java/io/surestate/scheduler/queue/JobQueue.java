@@ -149,7 +149,7 @@ public final class JobQueue {
     private Optional<Head> startInOrder(
             long now, Capacity capacity, Comparator<String> fairShare, List<QueuedJob> started) {
         if (fixedHead.isPresent()) {
-            if (!capacity.fits(fixedHead.get().entry().job)) {
+            if (!capacity.tryPlace(fixedHead.get().entry().job)) {
                 return fixedHead;
             }
             start(fixedHead.get().entry(), now, capacity, started);
@@ -167,7 +167,7 @@ public final class JobQueue {
             if (entry.started) {
                 continue;
             }
-            if (capacity.fits(entry.job)) {
+            if (capacity.tryPlace(entry.job)) {
                 start(entry, now, capacity, started);
                 queueOf(entry.job).started(passing, entry.job.submitted() < overdueBefore, now);
                 cursor.reorder();
@@ -201,7 +201,7 @@ public final class JobQueue {
             if (!entry.started
                     && job.id() != head.entry().job.id()
                     && backfill.admits(job, now, reservation)
-                    && capacity.fits(job)) {
+                    && capacity.tryPlace(job)) {
                 if (reservation.endOf(job, now) > reservation.at()) {
                     reservation.spend(job);
                 }

@@ -38,7 +38,7 @@ public final class ProcessorCapacity implements Capacity {
     }
 
     @Override
-    public boolean fits(QueuedJob job) {
+    public boolean tryPlace(QueuedJob job) {
         return job.processors() <= free;
     }
 
@@ -49,7 +49,7 @@ public final class ProcessorCapacity implements Capacity {
 
     @Override
     public void take(QueuedJob job, long now) {
-        if (!fits(job)) {
+        if (job.processors() > free) {
             throw new IllegalStateException("job " + job.id() + " does not fit");
         }
         Running started = new Running(now + job.predicted(), job.id(), now + job.requested(), job.processors());

@@ -72,8 +72,8 @@ final class Played {
     private Capacity watched() {
         return new Capacity() {
             @Override
-            public boolean fits(QueuedJob job) {
-                return capacity.fits(job);
+            public boolean tryPlace(QueuedJob job) {
+                return capacity.tryPlace(job);
             }
 
             @Override

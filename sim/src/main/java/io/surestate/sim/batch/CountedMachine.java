@@ -24,8 +24,8 @@ final class CountedMachine implements Machine {
     }
 
     @Override
-    public boolean fits(QueuedJob job) {
-        return capacity.fits(job);
+    public boolean tryPlace(QueuedJob job) {
+        return capacity.tryPlace(job);
     }
 
     @Override

@@ -82,8 +82,8 @@ public final class NodeMachine implements Machine {
     }
 
     @Override
-    public boolean fits(QueuedJob job) {
-        if (!counted.fits(job) || unplaceable.contains(job.processors())) {
+    public boolean tryPlace(QueuedJob job) {
+        if (!counted.tryPlace(job) || unplaceable.contains(job.processors())) {
             return false;
         }
         found = place(job);
