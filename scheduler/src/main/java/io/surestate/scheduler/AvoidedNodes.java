@@ -10,10 +10,10 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The nodes that a gang stays away from. Immutable.
+ * The nodes that a gang avoids. Immutable.
  *
- * @param excluded never used
- * @param disfavored used only if the gang does not fit without them; the worst last
+ * @param excluded nodes that it never uses
+ * @param disfavored nodes that it uses only if it does not fit without them, with the worst one last
  */
 public record AvoidedNodes(Set<String> excluded, List<String> disfavored) {
     public static final AvoidedNodes NONE = new AvoidedNodes(Set.of(), List.of());
@@ -38,7 +38,7 @@ public record AvoidedNodes(Set<String> excluded, List<String> disfavored) {
         return excluded.isEmpty() ? scope : scope.with(new FailedNodesFilter(excluded));
     }
 
-    /** The scopes to try first: without all disfavored nodes, then without the worse half, and so on. */
+    /** Returns the scopes to try first: without all disfavored nodes, then without the worse half, and so on. */
     List<NodeScope> preferred(NodeScope scope) {
         List<NodeScope> scopes = new ArrayList<>();
         for (int count = disfavored.size(); count > 0; count = count == 1 ? 0 : (count + 1) / 2) {

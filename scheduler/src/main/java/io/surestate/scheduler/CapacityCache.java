@@ -39,22 +39,22 @@ import java.util.random.RandomGenerator;
  * next view shows whether it was committed. Not thread-safe.
  */
 final class CapacityCache {
-    /** Version of what is not in the view. */
+    /** Stands in for the version of a node that the view no longer lists. */
     private static final Object MISSING = new Object();
 
     private final PolicyFactory factory;
     private final RandomGenerator random;
     private final ClusterCapacity capacity = new ClusterCapacity(List.of());
     private final Map<String, NodeOffer> shown = new LinkedHashMap<>();
-    /** How many tasks of the plan each node has, by name. */
+    /** Maps the name of a node to the number of tasks that the plan puts on it. */
     private final Map<String, Integer> touched = new LinkedHashMap<>();
 
     private List<NodeOffer> last = List.of();
     private NodeSet all = NodeSet.of();
-    /** The nodes of the scopes that were used since the last view. */
+    /** Caches the nodes of each scope that was used since the last view. */
     private final Map<NodeScope, NodeSet> scopes = new LinkedHashMap<>();
 
-    /** Cluster-wide resources, minus those used by the plan. */
+    /** Holds the cluster-wide resources that the plan has not used. */
     private ClusterConsumables consumables = ClusterConsumables.NONE;
 
     private Rules rules = Rules.STANDARD;
@@ -112,7 +112,7 @@ final class CapacityCache {
         return now == before;
     }
 
-    /** Whether these are the nodes of the last view, in their order. */
+    /** Returns whether these are the nodes of the last view, in the same order. */
     private boolean sameNodes(List<NodeOffer> nodes) {
         boolean same = nodes.size() == last.size();
         for (int i = 0; same && i < nodes.size(); i++) {
@@ -122,7 +122,10 @@ final class CapacityCache {
         return same;
     }
 
-    /** An unschedulable node keeps its index with zero capacity; returns whether it has left any domain. */
+    /**
+     * Gives zero capacity to each node that the view no longer lists, so that it keeps its index. Returns whether any
+     * of them was in a topology domain.
+     */
     private boolean emptyMissing(PlacementView view) {
         Set<String> present = new LinkedHashSet<>();
         view.nodes().forEach(offer -> present.add(offer.name()));
@@ -149,7 +152,7 @@ final class CapacityCache {
         return Fabric.of(paths);
     }
 
-    /** A node's telemetry from the latest view, if any. */
+    /** Returns a node's telemetry from the latest view, if any. */
     Optional<Telemetry> telemetry(String name) {
         return Optional.of(offer(name).telemetry()).filter(known -> !known.equals(Telemetry.getDefaultInstance()));
     }
@@ -172,7 +175,7 @@ final class CapacityCache {
         return tasks;
     }
 
-    /** Why it does not fit, where that is no {@link #shortage}. */
+    /** Explains why the gang does not fit, if the cause is not a {@link #shortage}. */
     String misfit(GangRequest gang, NodeScope scope) {
         capacity.domains().withhold(scope.withheld());
         return search.orElseThrow().reason(gang, nodes(scope), consumables(scope));
@@ -207,7 +210,7 @@ final class CapacityCache {
         return tasks;
     }
 
-    /** Returns what these tasks took. */
+    /** Releases the resources that these tasks took. */
     void undo(List<TaskPlacement> tasks, ClusterConsumables before) {
         release(tasks);
         touch(tasks, -1);
@@ -230,12 +233,12 @@ final class CapacityCache {
         return consumables;
     }
 
-    /** The rule weights for the job. */
+    /** Returns the rule weights for the job. */
     Weights weights(JobSpec spec) {
         return rules.of(JobTypes.effective(spec));
     }
 
-    /** Those that it would have without its classification. */
+    /** Returns the rule weights that the job would have without its classification. */
     Weights fallbackWeights(JobSpec spec) {
         return rules.of(spec.getType());
     }
@@ -257,7 +260,7 @@ final class CapacityCache {
         }
     }
 
-    /** A node's index in the capacity, if it was in any view. */
+    /** Returns a node's index in the capacity, if it was in any view. */
     OptionalInt indexOf(String node) {
         return capacity.indexOf(node);
     }

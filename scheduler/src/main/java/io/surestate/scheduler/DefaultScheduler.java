@@ -35,20 +35,20 @@ public final class DefaultScheduler implements Scheduler {
 
     /**
      * @param name the scheduler name that jobs ask for
-     * @param random for policies that draw; the same draws give the same plans
+     * @param random the source for randomized policies; the same random numbers give the same plans
      */
     public DefaultScheduler(String name, PolicyFactory policy, RandomGenerator random) {
         this.name = name;
         this.rows = new CapacityCache(policy, random);
     }
 
-    /** A scheduler that places jobs: its policy learns from them. */
+    /** Returns a scheduler that places jobs, and whose policy learns from them. */
     public static DefaultScheduler placing(RandomGenerator random) {
         return new DefaultScheduler(
                 Names.SCHEDULER_DEFAULT, new Policies().named("surestate").orElseThrow(), random);
     }
 
-    /** A scheduler for asking whether jobs would fit; it neither learns nor draws. */
+    /** Returns a scheduler that only tests whether jobs would fit. It does not learn, and uses no random numbers. */
     public static DefaultScheduler probing() {
         return new DefaultScheduler(
                 Names.SCHEDULER_DEFAULT, new Policies().named("bestfit").orElseThrow(), () -> 0);
@@ -86,7 +86,7 @@ public final class DefaultScheduler implements Scheduler {
         return takeVariant(gang, scope).map(variant -> placement(gang, variant, lastTasks));
     }
 
-    /** The nodes that {@link #take} would give the gang; empty if it does not fit. It takes nothing. */
+    /** Returns the nodes that {@link #take} would give the gang; empty if it does not fit. It takes nothing. */
     public Set<String> probe(PendingGang gang, NodeScope scope) {
         takeVariant(gang, scope);
         Set<String> nodes = new TreeSet<>();
@@ -127,12 +127,12 @@ public final class DefaultScheduler implements Scheduler {
         lastTasks = List.of();
     }
 
-    /** Why a pending gang does not fit, by its first alternative. */
+    /** Explains why the first alternative of a pending gang does not fit. */
     public String reason(PendingGang gang, NodeScope scope) {
         return reason(gang, scope, shortage(gang, scope));
     }
 
-    /** The same for a caller that has the gang's {@link #shortage} already. */
+    /** Explains why the gang does not fit, for a caller that already has its {@link #shortage}. */
     public String reason(PendingGang gang, NodeScope scope, Optional<DomainAccount.Shortage> shortage) {
         if (shortage.isPresent()) {
             return shortage.get().reason();
@@ -144,7 +144,7 @@ public final class DefaultScheduler implements Scheduler {
         return rows.misfit(requests.get(requests.size() - 1), gang.avoided().allowed(scope));
     }
 
-    /** The budget or fabric pool but for which a pending gang would fit, by its first alternative. */
+    /** Returns the budget or fabric pool that alone keeps the first alternative of a pending gang from fitting. */
     public Optional<DomainAccount.Shortage> shortage(PendingGang gang, NodeScope scope) {
         if (gang.variants().isEmpty()) {
             return Optional.empty();
@@ -153,7 +153,7 @@ public final class DefaultScheduler implements Scheduler {
         return rows.shortage(requests.get(requests.size() - 1), gang.avoided().allowed(scope));
     }
 
-    /** What the plan has left of a budget or fabric pool. */
+    /** Returns how much of a budget or fabric pool the plan has left. */
     public long left(String label) {
         return rows.left(label);
     }

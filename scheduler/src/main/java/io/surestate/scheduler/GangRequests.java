@@ -23,7 +23,7 @@ final class GangRequests {
     private GangRequests() {}
 
     /**
-     * The requests of a pending gang, from the most preferred down to its minimum.
+     * Returns the requests of a pending gang, from the most preferred down to its minimum.
      *
      * <p>The search is greedy, so a preference can make it miss a placement: a group that is spread may leave no node
      * whole for the next. A gang therefore also tries the rules that it would have had without its classification.
@@ -54,7 +54,7 @@ final class GangRequests {
                 : List.of(start(spec, consumables, weights));
     }
 
-    /** Cores and devices of each task in one NUMA node. */
+    /** Returns the spec with the requirement that each task has its cores and devices in one NUMA node. */
     private static JobSpec aligned(JobSpec spec) {
         JobSpec.Builder aligned = spec.toBuilder();
         aligned.getGroupsBuilderList()
@@ -87,7 +87,9 @@ final class GangRequests {
         return weights.counts(Rule.APART) ? Arrangement.APART : Arrangement.ANY;
     }
 
-    /** The slot index that the ledger uses for a gang that starts: spares follow the group's maximum task count. */
+    /**
+     * Returns the slot index that the ledger uses for a gang that starts: spares follow the group's maximum task count.
+     */
     static int index(JobSpec spec, TaskPlacement task) {
         TaskGroup group = group(spec, task);
         int wanted = GroupSize.target(group);

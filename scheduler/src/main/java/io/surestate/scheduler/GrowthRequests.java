@@ -28,10 +28,10 @@ final class GrowthRequests {
     private final Function<String, OptionalInt> indexOf;
 
     /**
-     * For one alternative of the job's request.
+     * Prepares the requests for one alternative of the job.
      *
      * @param shapes maps a task's request to its shape
-     * @param indexOf a node's index in the capacity; empty if unknown
+     * @param indexOf gives a node's index in the capacity, or empty if the node is unknown
      */
     GrowthRequests(
             JobSpec spec,
@@ -44,7 +44,7 @@ final class GrowthRequests {
         this.indexOf = indexOf;
     }
 
-    /** Tasks before spares, group after group. */
+    /** Returns the requests for the tasks of every group, followed by those for the spares. */
     List<GrowthRequest> all() {
         List<GrowthRequest> requests = new ArrayList<>();
         spec.getGroupsList().forEach(group -> requests.add(tasks(group)));
@@ -72,7 +72,7 @@ final class GrowthRequests {
                 spec.getTopology());
     }
 
-    /** Spares for each allocated slice, in the domain of its tasks. */
+    /** Returns a request for the spares of each allocated slice, in the topology domain of its tasks. */
     private List<GrowthRequest> spares(TaskGroup group) {
         NavigableMap<Integer, String> members = members(group);
         TreeMap<Integer, TreeMap<Integer, String>> slices = new TreeMap<>();

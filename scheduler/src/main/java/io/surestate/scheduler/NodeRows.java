@@ -17,7 +17,7 @@ import io.surestate.scheduler.capacity.NodeRowBuilder;
 public final class NodeRows {
     private NodeRows() {}
 
-    /** A row for that spec, without epoch and penalty. */
+    /** Begins the row of a node. The caller adds its epoch and penalty. */
     public static NodeRowBuilder of(String name, NodeSpec spec, FreeAmounts free) {
         NodeRowBuilder row = NodeRow.builder(name).describedBy(spec).memory(spec.getMemoryBytes(), free.memoryBytes());
         for (NumaNode numaNode : spec.getNumaList()) {

@@ -23,7 +23,7 @@ public final class NodeScope {
         this.withheld = withheld;
     }
 
-    /** What all of these filters allow. */
+    /** Returns the scope that all of these filters allow. */
     public static NodeScope of(List<NodeFilter> filters) {
         NodeScope scope = ALL;
         for (NodeFilter filter : filters) {
@@ -32,7 +32,7 @@ public final class NodeScope {
         return scope;
     }
 
-    /** All nodes outside these reservation windows. */
+    /** Returns the scope of all nodes outside these reservation windows. */
     public static NodeScope outside(List<Window> closed) {
         return of(NodeFilters.ofJob(closed, Set.of(), Optional.empty()));
     }
@@ -45,7 +45,7 @@ public final class NodeScope {
         return withheld;
     }
 
-    /** What this filter allows too. */
+    /** Returns the part of this scope that the filter also allows. */
     public NodeScope with(NodeFilter filter) {
         Set<String> names = new TreeSet<>(withheld);
         names.addAll(filter.withheld());

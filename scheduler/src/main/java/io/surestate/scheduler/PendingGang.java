@@ -25,7 +25,7 @@ public record PendingGang(
         joined = List.copyOf(joined);
     }
 
-    /** A gang that avoids no node. */
+    /** Creates a gang that avoids no node. */
     public PendingGang(
             String jobUid,
             long generation,
@@ -36,22 +36,22 @@ public record PendingGang(
         this(jobUid, generation, attempt, variants, joined, mayUseReservation, AvoidedNodes.NONE);
     }
 
-    /** A gang with no allocations yet. */
+    /** Creates a gang that has no allocations yet. */
     public PendingGang(String jobUid, long generation, int attempt, JobSpec spec) {
         this(jobUid, generation, attempt, List.of(spec), List.of(), true);
     }
 
-    /** The same gang with other alternatives. */
+    /** Returns a copy with other alternatives. */
     public PendingGang withVariants(List<JobSpec> others) {
         return new PendingGang(jobUid, generation, attempt, others, joined, mayUseReservation, avoided);
     }
 
-    /** The same gang, avoiding these nodes instead. */
+    /** Returns a copy that avoids these nodes instead. */
     public PendingGang avoiding(AvoidedNodes nodes) {
         return new PendingGang(jobUid, generation, attempt, variants, joined, mayUseReservation, nodes);
     }
 
-    /** The tasks and spares that it asks for. */
+    /** Returns how many tasks and spares the gang asks for. */
     int fullSize() {
         return variants.stream()
                 .limit(1)
@@ -60,14 +60,14 @@ public record PendingGang(
                 .sum();
     }
 
-    /** Whether it has one size only. */
+    /** Returns whether the gang has a fixed size and no spares. */
     public boolean isRigid() {
         return variants.stream()
                 .flatMap(variant -> variant.getGroupsList().stream())
                 .allMatch(group -> group.getSpares() == 0 && GroupSize.min(group) == GroupSize.target(group));
     }
 
-    /** The same gang at its minimum size, without spares. */
+    /** Returns a copy at the minimum size, without spares. */
     public PendingGang smallest() {
         return isRigid()
                 ? this

@@ -14,13 +14,13 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
- * The scheduler's input: free resources of the schedulable nodes at one revision.
+ * The scheduler's input: the free resources of the schedulable nodes at one revision.
  *
- * @param nodes with distinct names
+ * @param nodes the nodes, whose names are distinct
  * @param consumables cluster-wide consumable resources
- * @param reserved available only to gangs that {@link PendingGang#mayUseReservation}
- * @param rules default placement rules per job type
- * @param domains amounts that sets of nodes share; empty = they limit nothing
+ * @param reserved what only gangs that {@link PendingGang#mayUseReservation} may use
+ * @param rules the default placement rules of each job type
+ * @param domains the power budgets and fabric pools, or empty if they limit nothing
  */
 public record PlacementView(
         long revision,
@@ -43,7 +43,7 @@ public record PlacementView(
         nodes = List.copyOf(nodes);
     }
 
-    /** A view in which no budget or fabric pool limits anything. */
+    /** Creates a view in which no budget or fabric pool limits anything. */
     public PlacementView(
             long revision, List<NodeOffer> nodes, ClusterConsumables consumables, Reserved reserved, Rules rules) {
         this(revision, nodes, consumables, reserved, rules, Optional.empty());
@@ -53,19 +53,18 @@ public record PlacementView(
         return new PlacementView(revision, nodes, consumables, reserved, rules, offers);
     }
 
-    /** A view without a reservation or cluster-wide resources. */
+    /** Creates a view without a reservation or cluster-wide resources. */
     public PlacementView(long revision, List<NodeOffer> nodes) {
         this(revision, nodes, ClusterConsumables.NONE, Reserved.NOTHING, Rules.STANDARD);
     }
 
     /**
-     * A node with what is free on it.
+     * A node with its free resources.
      *
-     * @param version equal to that of an earlier view only if nothing of the node changed since then: its row is not
-     *     asked for again
+     * @param version equals that in an earlier view only if the node has not changed, in which case its row is reused
      * @param domains the node's topology domains, outermost first
-     * @param row makes a new row each time; called during {@link Scheduler#place} alone
-     * @param telemetry recorded with placements on it; the default instance = unknown
+     * @param row makes a new row each time, and is called only during {@link Scheduler#place}
+     * @param telemetry what is recorded with placements on the node, or the default instance if it is unknown
      */
     public record NodeOffer(
             String name, Object version, List<Domain> domains, Supplier<NodeRow> row, Telemetry telemetry) {
@@ -73,7 +72,7 @@ public record PlacementView(
             domains = List.copyOf(domains);
         }
 
-        /** A node without telemetry. */
+        /** Creates the offer of a node without telemetry. */
         public NodeOffer(String name, Object version, List<Domain> domains, Supplier<NodeRow> row) {
             this(name, version, domains, row, Telemetry.getDefaultInstance());
         }

@@ -6,13 +6,14 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * What a scheduler decided.
+ * The decision of a scheduler.
  *
- * @param plan ready to be committed; without gangs where nothing fits
- * @param reasons for each gang that stays pending, by job uid: the constraint that holds it back and the smallest change that would help
+ * @param plan the plan to commit, which has no gangs if nothing fits
+ * @param reasons for each gang that stays pending, by job uid: the constraint that holds it back and the smallest
+ *     change that would help
  */
 public record Schedule(Plan plan, Map<String, String> reasons) {
-    /** No placements and no reasons. */
+    /** This schedule has no placements and no reasons. */
     public static final Schedule NOTHING = new Schedule(Plan.getDefaultInstance(), new LinkedHashMap<>());
 
     public Schedule {

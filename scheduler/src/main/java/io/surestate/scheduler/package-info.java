@@ -1,6 +1,6 @@
 /**
- * Pure placement: a view of the cluster and pending gangs in, a plan and its explanation out. No I/O, clock or thread, so that any Java
- * client can embed it. Start at {@link io.surestate.scheduler.Scheduler}.
+ * Computes a plan and its explanation from a view of the cluster and the pending gangs. It uses no I/O, clock or
+ * thread, so that any Java client can embed it. Start at {@link io.surestate.scheduler.Scheduler}.
  */
 @NullMarked
 package io.surestate.scheduler;

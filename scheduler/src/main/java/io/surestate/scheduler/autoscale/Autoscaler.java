@@ -35,19 +35,24 @@ import java.util.stream.Collectors;
  * waits a whole idle time. Times are cluster time. Not thread-safe.
  */
 public final class Autoscaler {
-    /** A forecast changes without a change of the state. */
+    /** A forecast can change while the state does not, so pools that use one are evaluated at this interval. */
     private static final long FORECAST_MILLIS = 60_000;
 
     /**
-     * The result of one look at the cluster.
+     * The result of one evaluation of the cluster.
      *
-     * @param commands at most one for each pool
-     * @param waits by job uid
-     * @param nextMillis when to look again even if nothing changes
+     * @param commands at most one command for each pool
+     * @param waits what each job waits for, by its uid
+     * @param nextMillis when to evaluate again even if nothing changes
      */
     public record Decision(List<ScalePool> commands, Map<String, NodeWait> waits, long nextMillis) {}
 
-    /** @param reports of the node's agent by then; a task that came and went between two looks changes them */
+    /**
+     * Records since when a node has been empty.
+     *
+     * @param reports the sequence number of the agent's last report, which reveals a task that came and went between
+     *     two evaluations
+     */
     private record Idle(long since, long reports) {}
 
     private final DefaultScheduler scheduler = DefaultScheduler.probing();
@@ -60,13 +65,13 @@ public final class Autoscaler {
         this.forecast = forecast;
     }
 
-    /** The snapshot that {@link #decide} takes. */
+    /** Returns the snapshot that {@link #decide} takes. */
     public static QueueSnapshot snapshot(ClusterQueue queue) {
         return queue.snapshot(job -> true, PoolLimits.JOBS_PER_PASS_MAX);
     }
 
     /**
-     * Its commands must be applied or refused before the next snapshot is taken.
+     * Decides which nodes start and stop. The commands must be applied or refused before the next snapshot is taken.
      *
      * @param results the nodes that have the inputs of each job which has yet to copy them, by its uid
      */
@@ -109,7 +114,10 @@ public final class Autoscaler {
         return new Decision(commands, new NodeWaits(queue, demands).of(pass), next);
     }
 
-    /** The nodes that jobs need: to run on, to copy results from, or for a reservation. Budgets serve them in this order. */
+    /**
+     * Returns the nodes that jobs need to run on, to copy results from, or for a reservation. Budgets serve them in
+     * this order.
+     */
     private Set<String> needed(
             QueueSnapshot queue,
             List<PoolView> pools,
@@ -145,7 +153,10 @@ public final class Autoscaler {
         return needed;
     }
 
-    /** A node with results that a job needs stays, since switching it off may lose them. */
+    /**
+     * Stops the empty nodes that are faulty. A node with results that a job needs stays on, since switching it off may
+     * lose them.
+     */
     private void stopFaulty(PoolView pool, FaultyNodes faulty, Set<String> resultNodes, ScalePool.Builder command) {
         for (NodeEntry entry : pool.in(PoolPhase.POOL_PHASE_ON)) {
             OptionalLong since = idleSince(entry);
@@ -162,7 +173,7 @@ public final class Autoscaler {
         }
     }
 
-    /** The change of one node, which applies only while the node is in the phase that it has here. */
+    /** Begins the change of a node, which applies only while the node is still in its present phase. */
     public static PoolChange.Builder change(NodeEntry entry, PoolPhase to) {
         return PoolChange.newBuilder()
                 .setNode(entry.node().getName())
@@ -170,7 +181,10 @@ public final class Autoscaler {
                 .setTo(to);
     }
 
-    /** The reserved nodes of a blocked job boot while the jobs that it waits for end, or else the whole queue would wait for them. */
+    /**
+     * Returns the reserved nodes of a blocked job once they have to boot to be ready at its start. Otherwise the whole
+     * queue would wait for their boot.
+     */
     private Set<String> dueSoon(QueueSnapshot queue, BackfillReservation head, List<PoolView> pools) {
         long boot = pools.stream().mapToLong(PoolView::bootMillis).max().orElse(0);
         if (head.start().isEmpty()) {
@@ -197,7 +211,7 @@ public final class Autoscaler {
         }
     }
 
-    /** Gives up nodes that are lost or take too long, and ends a backoff and faults. */
+    /** Stops nodes that are lost or exceed the boot timeout, and ends the backoffs and faults whose time is over. */
     private void expire(ClusterState state, PoolView pool, ScalePool.Builder command) {
         long backoffUntil = pool.pool().getStatus().getBackoffUntilMillis();
         if (backoffUntil != 0) {
@@ -235,7 +249,7 @@ public final class Autoscaler {
         }
     }
 
-    /** Empty unless it is on and may be switched off. */
+    /** Returns since when the node has been empty, or empty unless it is on and may be switched off. */
     private OptionalLong idleSince(NodeEntry entry) {
         Idle known = idle.get(entry.node().getName());
         return known == null ? OptionalLong.empty() : OptionalLong.of(known.since());
@@ -245,7 +259,7 @@ public final class Autoscaler {
         return entry.node().getStatus().getState() == NodeState.NODE_STATE_LOST;
     }
 
-    /** Remembers a time that is still to come. */
+    /** Schedules the next evaluation for this time at the latest, if it lies in the future. */
     private void wakeAt(long millis) {
         if (millis > now) {
             next = Math.min(next, millis);

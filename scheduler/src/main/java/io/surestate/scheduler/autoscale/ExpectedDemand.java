@@ -6,6 +6,6 @@ import java.time.Duration;
 public interface ExpectedDemand {
     ExpectedDemand NONE = (resource, ahead) -> 0;
 
-    /** In thousandths of cores or devices; 0 = unknown. */
+    /** Returns the expected demand in thousandths of cores or devices, or 0 if it is unknown. */
     long of(String resource, Duration ahead);
 }

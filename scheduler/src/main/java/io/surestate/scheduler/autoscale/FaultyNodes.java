@@ -18,9 +18,9 @@ import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds the empty nodes of one pool that are of no use as they have booted. Single use. */
+/** Finds the empty nodes of one pool that have booted with a fault that makes them useless. Single use. */
 final class FaultyNodes {
-    /** The time to retry doubles this often. */
+    /** The delay before a retry doubles at most this many times. */
     private static final int DOUBLINGS_MAX = 6;
 
     private static final int GROUPS_MAX = 64;
@@ -31,7 +31,7 @@ final class FaultyNodes {
     private final ExpectedNodes expected;
     private final GrowthPass pass;
     private final boolean enabled;
-    /** The groups of the first jobs that wait for further nodes, and may use this pool. */
+    /** Holds the task groups of the first jobs that wait for further nodes and may use this pool. */
     private final List<TaskGroup> waiting;
 
     FaultyNodes(ClusterState state, PoolView pool, ExpectedNodes expected, GrowthPass pass) {
@@ -52,14 +52,17 @@ final class FaultyNodes {
                 .toList();
     }
 
-    /** How long an empty node may be faulty: drivers load, and attestation completes, after the agent has registered. */
+    /**
+     * Returns how long an empty node may be faulty, since drivers load and attestation completes after the agent has
+     * registered.
+     */
     long graceMillis() {
         long idle = Math.max(
                 GRACE_MILLIS_MIN, Math.min(GRACE_MILLIS_MAX, pool.pool().getIdleTimeMillis()));
         return Math.min(idle, pool.pool().getBootTimeoutMillis());
     }
 
-    /** A reason to switch an empty node off before its idle time is over. */
+    /** Returns the fault, if any, for which an empty node is switched off before its idle time is over. */
     Optional<BootFault> of(NodeEntry node) {
         if (!enabled) {
             return Optional.empty();
@@ -74,7 +77,7 @@ final class FaultyNodes {
                         .map(reason -> fault(reason, false)));
     }
 
-    /** Without its time to retry. */
+    /** Creates a fault whose retry time is not set yet. */
     private static BootFault fault(String reason, boolean unhealthy) {
         return BootFault.newBuilder()
                 .setReason(reason.substring(0, Math.min(reason.length(), ApiLimits.NAME_CHARS_MAX)))
@@ -99,7 +102,10 @@ final class FaultyNodes {
                 .or(() -> lostDevices ? NodeChecks.shortOf(node, believed) : Optional.empty());
     }
 
-    /** The fault of a node that is switched off anyway. Without one, it could be started again for the jobs that it did not serve. */
+    /**
+     * Returns the fault of a node that is switched off anyway. If none were recorded, the node could be started again
+     * for the jobs that it did not serve.
+     */
     Optional<BootFault> atStop(NodeEntry node) {
         return of(node).or(() ->
                 !enabled || waiting.isEmpty() || PoolMembers.member(node).hasFault()
@@ -107,7 +113,10 @@ final class FaultyNodes {
                         : NodeChecks.shortOf(node, expected.declared(node)).map(reason -> fault(reason, false)));
     }
 
-    /** Adds the stop of a faulty node. If all other nodes that have booted were faulty too, the cause is a common one. */
+    /**
+     * Adds the stop of a faulty node to the command. If all other nodes that have booted were faulty too, they share a
+     * cause and back off together.
+     */
     void stop(NodeEntry node, BootFault fault, long now, ScalePool.Builder command) {
         IntSummaryStatistics others = expected.history(pool.name()).booted().stream()
                 .filter(other -> !other.equals(node))

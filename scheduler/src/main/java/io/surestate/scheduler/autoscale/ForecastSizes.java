@@ -18,9 +18,10 @@ final class ForecastSizes {
     private ForecastSizes() {}
 
     /**
-     * By pool name. A pool covers what other nodes and cheaper pools do not, counted in its devices, or else its cores.
+     * Returns the size of each pool by its name. A pool covers the demand that other nodes and cheaper pools leave,
+     * counted in devices, or in cores if it has none.
      *
-     * @param pools the cheapest first
+     * @param pools the pools, cheapest first
      */
     static Map<String, Integer> of(ClusterState state, List<PoolView> pools, ExpectedDemand demand) {
         Map<String, Integer> sizes = new LinkedHashMap<>();

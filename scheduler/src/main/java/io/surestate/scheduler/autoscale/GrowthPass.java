@@ -45,10 +45,10 @@ import java.util.TreeSet;
  * that its quota or a reservation would hold back gets nothing. Single use.
  */
 final class GrowthPass {
-    /** What a job may not use. */
+    /** The nodes that a job may not use. */
     private record Restrictions(List<Window> closed, Set<String> excluded, boolean backfill) {}
 
-    /** Jobs that fail alike. */
+    /** Jobs with equal requests fail to fit for the same reason. */
     private record Request(String tenant, JobSpec needs, Restrictions restrictions) {}
 
     private final QueueSnapshot queue;
@@ -62,24 +62,24 @@ final class GrowthPass {
     private final Map<Restrictions, NodeScope> scopes = new LinkedHashMap<>();
     private final Map<Request, Optional<DomainAccount.Shortage>> failed = new LinkedHashMap<>();
 
-    /** The nodes that are off, and that no job has got so far. */
+    /** Holds the nodes that are off and have not been assigned to a job. */
     private final Set<String> untouched = new LinkedHashSet<>();
 
-    /** Each scope less those nodes, while they stay the same. */
+    /** Caches each scope without the {@link #untouched} nodes, until those change. */
     private final Map<NodeScope, NodeScope> withoutUntouched = new LinkedHashMap<>();
 
     private final Map<String, Set<String>> placed = new LinkedHashMap<>();
-    /** The first job that each node has got, by the node's name. */
+    /** Maps the name of a node to the first job that was placed on it. */
     private final Map<String, Job> firstJobs = new LinkedHashMap<>();
 
     private final List<Job> unplaced = new ArrayList<>();
     private final List<Job> lackingNodes = new ArrayList<>();
-    /** Of the unplaced jobs, by uid. */
+    /** Maps the uid of an unplaced job to the budget or fabric pool that it lacks. */
     private final Map<String, DomainAccount.Shortage> shortages = new LinkedHashMap<>();
 
     private Optional<BackfillReservation> head;
 
-    /** @param pools the cheapest first */
+    /** @param pools the pools, cheapest first */
     GrowthPass(
             QueueSnapshot queue,
             List<PoolView> pools,
@@ -106,22 +106,22 @@ final class GrowthPass {
         power.placed(scheduler::left);
     }
 
-    /** The nodes of each job that fits, by its uid. */
+    /** Returns the nodes of each job that fits, by its uid. */
     Map<String, Set<String>> placed() {
         return placed;
     }
 
-    /** The backfill reservation, unless its job fits. */
+    /** Returns the backfill reservation, unless its job fits. */
     Optional<BackfillReservation> head() {
         return head;
     }
 
-    /** The jobs that lack nodes and not quota. */
+    /** Returns the jobs that lack nodes and not quota. */
     List<Job> unplaced() {
         return unplaced;
     }
 
-    /** Those jobs, and the jobs that have got nodes which are not on yet. */
+    /** Returns the {@link #unplaced} jobs, and the jobs that were placed on nodes which are not on yet. */
     List<Job> lackingNodes() {
         return lackingNodes;
     }
@@ -130,7 +130,7 @@ final class GrowthPass {
         return Optional.ofNullable(firstJobs.get(node));
     }
 
-    /** The budget or fabric pool but for which an unplaced job would fit. */
+    /** Returns the budget or fabric pool that alone keeps an unplaced job from fitting. */
     Optional<DomainAccount.Shortage> shortage(Job job) {
         return Optional.ofNullable(shortages.get(job.getUid()));
     }
@@ -241,7 +241,7 @@ final class GrowthPass {
         PendingGang gang = gang(job);
         Optional<GangPlacement> found = Optional.empty();
         if (GroupSize.places(job.getSpec()) > 1 && !untouched.isEmpty()) {
-            // A gang's wish to be close together is no reason to start further nodes.
+            // A gang's preference for nearby nodes is no reason to start further ones.
             found = take(
                     job,
                     gang,

@@ -16,11 +16,11 @@ import io.surestate.statemachine.state.NodeEntry;
 import java.util.List;
 import java.util.Optional;
 
-/** Says what is wrong with a node, in words that follow its name. Pure. */
+/** Describes what is wrong with a node, in a phrase that follows the node's name. Pure. */
 final class NodeChecks {
     private NodeChecks() {}
 
-    /** Why it takes no task at all. */
+    /** Explains why the node takes no task at all. */
     static Optional<String> unhealthy(NodeEntry node) {
         Cordon cordon = node.node().getStatus().getCordon();
         if (cordon.getAutomatic()) {
@@ -29,7 +29,7 @@ final class NodeChecks {
         return node.diskFull() ? Optional.of("has a full disk") : Optional.empty();
     }
 
-    /** The condition that keeps the job's tasks off it. */
+    /** Describes the device condition that keeps the job's tasks off the node. */
     static Optional<String> notReady(NodeEntry node, JobSpec job) {
         return job.getGroupsList().stream()
                 .flatMap(group -> DeviceCondition.blocking(node.node().getStatus(), group).stream())
@@ -37,7 +37,7 @@ final class NodeChecks {
                 .map(condition -> "has the condition " + condition.getName() + ": " + condition.getReason());
     }
 
-    /** What it lacks for one task of the group. It errs towards nothing, since it does not search. */
+    /** Describes what the node lacks for one task of the group. It can miss a shortage, since it runs no placement. */
     static Optional<String> lacking(NodeEntry node, TaskGroup group) {
         NodeSpec spec = node.node().getSpec();
         NodeSize size = NodeSize.of(spec);
@@ -74,7 +74,9 @@ final class NodeChecks {
         return trusted && !node.attested() ? Optional.of("is not attested") : Optional.empty();
     }
 
-    /** Whether the group names one model of GPUs, in a request or in its selector, in a way that rules out another. */
+    /**
+     * Returns whether the group's request or selector accepts the GPU model {@code model} and rules out {@code other}.
+     */
     static boolean needsModel(TaskGroup group, String model, String other) {
         return group.getResources().getDevicesList().stream()
                         .anyMatch(request -> names(request, model) && !names(request, other))
@@ -97,7 +99,7 @@ final class NodeChecks {
         return Optional.of("has " + has + " (needed: " + needed + ")");
     }
 
-    /** The first thing of which it has less than expected. */
+    /** Describes the first resource of which the node has less than expected. */
     static Optional<String> shortOf(NodeEntry node, NodeEntry expected) {
         NodeSize has = NodeSize.of(node.node().getSpec());
         NodeSize should = NodeSize.of(expected.node().getSpec());

@@ -32,10 +32,10 @@ final class NodeWaits {
     private final QueueSnapshot queue;
     private final List<PoolDemand> pools;
 
-    /** Until a node of each pool is expected; the boot timeout, as long as none has booted. */
+    /** Maps each pool to the time that its nodes take to boot, or to its boot timeout if none has booted yet. */
     private final Map<String, Long> bootMillis = new LinkedHashMap<>();
 
-    /** Why a pool starts no node for any job, by its name. */
+    /** Maps the name of a pool to the reason why it starts no node for any job. */
     private final Map<String, NodeWait> obstacles = new LinkedHashMap<>();
 
     NodeWaits(QueueSnapshot queue, List<PoolDemand> pools) {
@@ -49,7 +49,7 @@ final class NodeWaits {
         }
     }
 
-    /** By job uid. */
+    /** Returns what each job waits for, by its uid. */
     Map<String, NodeWait> of(GrowthPass pass) {
         Map<String, NodeWait> waits = new LinkedHashMap<>();
         pass.placed().forEach((uid, nodes) -> starting(nodes).ifPresent(wait -> waits.put(uid, wait)));

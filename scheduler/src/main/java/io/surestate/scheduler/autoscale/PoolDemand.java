@@ -13,14 +13,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Judges which jobs a pool could serve at all. It looks at single tasks, and errs towards yes. Single use. */
+/** Judges which jobs a pool could serve at all. It looks only at single tasks, and so may overestimate. Single use. */
 final class PoolDemand {
     private final PoolView pool;
     private final BootHistory history;
     private final Optional<NodeEntry> sample;
     private final boolean lacksRating;
     private final ExpectedNodes expected;
-    /** One member of each size, as declared. Filled on first use. */
+    /** Holds one member of each declared size, and is filled on first use. */
     private final Map<NodeSize, NodeEntry> declared = new TreeMap<>();
 
     PoolDemand(PoolView pool, ExpectedNodes expected, DomainViews domains) {
@@ -41,7 +41,7 @@ final class PoolDemand {
         return history;
     }
 
-    /** Whether a node of the pool could hold a task of the job. */
+    /** Returns whether a node of the pool could hold a task of the job. */
     boolean couldServe(JobSpec job) {
         return job.getGroupsList().stream()
                 .filter(group -> NodePools.admits(group, pool.name()))
@@ -62,7 +62,7 @@ final class PoolDemand {
         return declared.values();
     }
 
-    /** Nodes of one size can differ in all the rest. */
+    /** Keeps only the amounts that the group requests, since nodes of one size can differ in everything else. */
     static TaskGroup amounts(TaskGroup group) {
         return TaskGroup.newBuilder()
                 .setResources(group.getResources().toBuilder()
@@ -71,7 +71,7 @@ final class PoolDemand {
                 .build();
     }
 
-    /** Whether a first node has to boot to show if the job could run. */
+    /** Returns whether a first node has to boot to show if the job could run. */
     boolean needsFirstBoot(JobSpec job) {
         return history.booted().isEmpty()
                 && sample.filter(entry -> lacksRating

@@ -21,11 +21,11 @@ import java.util.stream.Stream;
 final class PoolPower {
     private final ClusterState state;
     private final DomainViews domains;
-    /** By budget: the idle power of the nodes that are on and could be switched off. */
+    /** Maps each budget to the idle power of the nodes that are on and could be switched off. */
     private final Map<String, Long> reclaimable = new TreeMap<>();
-    /** By budget: what a node that starts now may draw without exceeding it. */
+    /** Maps each budget to the power that a node which starts now may draw. */
     private final Map<String, Long> headroom = new TreeMap<>();
-    /** By budget: what is left for nodes that no waiting job has got. */
+    /** Maps each budget to the power that is left for nodes which no waiting job needs. */
     private final Map<String, Long> left = new TreeMap<>();
 
     PoolPower(ClusterState state, List<PoolView> pools, ExpectedNodes expected) {
@@ -61,24 +61,33 @@ final class PoolPower {
                 - reclaimable.getOrDefault(amount.label(), 0L));
     }
 
-    /** The amounts as if all empty nodes were off. */
+    /** Returns the budgets and fabric pools as they would be if all empty nodes were off. */
     DomainViews domains() {
         return domains;
     }
 
-    /** Takes what the waiting jobs have left of each budget. Without a cooling reading nothing starts, and nothing has to stop. */
+    /**
+     * Records what the waiting jobs have left of each budget. While a budget has no cooling reading, no node starts and
+     * none has to stop.
+     */
     void placed(ToLongFunction<String> leftByJobs) {
         budgets()
                 .forEach(budget -> left.put(
                         budget.label(), budget.isStale() ? Long.MAX_VALUE : leftByJobs.applyAsLong(budget.label())));
     }
 
-    /** Whether a node that no waiting job has got may be on; if so, its idle power is taken. */
+    /**
+     * Charges the idle power of a node that no waiting job needs. Returns false, and charges nothing, if a budget lacks
+     * it.
+     */
     boolean tryKeepOn(NodeEntry entry) {
         return tryCharge(left, entry);
     }
 
-    /** Whether a node may start now, beside all that are still on; if so, its idle power is taken. */
+    /**
+     * Charges the idle power of a node that starts now, beside all that are still on. Returns false, and charges
+     * nothing, if a budget lacks it.
+     */
     boolean tryStart(NodeEntry entry) {
         return tryCharge(headroom, entry);
     }

@@ -17,10 +17,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Starts and stops the nodes of one pool, so that the needed ones are on, and its floor and warm reserve as far as budgets allow.
+ * Starts and stops the nodes of one pool. The needed nodes are on, and so are the pool's minimum and warm reserve as
+ * far as budgets allow.
  *
- * @param idleSince empty unless a node is on and may be switched off
- * @param isDue whether a time has come
+ * @param idleSince gives since when a node has been empty, or empty unless it is on and may be switched off
+ * @param wakeAt schedules an evaluation for a later time
  */
 record PoolResize(
         PoolView pool,
@@ -56,8 +57,8 @@ record PoolResize(
                 more--;
             }
         }
-        // The reserve is the nodes that have been empty longest, so that a node that a job has just left stays its
-        // time.
+        // The warm reserve consists of the nodes that have been empty longest, so that a node which a job has just left
+        // stays on for its idle time.
         for (int at = spare.size() - 1; at >= 0; at--) {
             NodeEntry entry = spare.get(at);
             boolean dispensable = size > floor && at >= reserve;
@@ -71,7 +72,9 @@ record PoolResize(
         }
     }
 
-    /** Of the nodes that no job needs, returns those for which the budgets suffice, and stops the others. */
+    /**
+     * Stops the nodes that no job needs and the budgets cannot power, and returns the other nodes that no job needs.
+     */
     private List<NodeEntry> withinBudgets(Stream<NodeEntry> nodes, ScalePool.Builder command) {
         List<NodeEntry> kept = new ArrayList<>();
         for (NodeEntry entry : nodes.filter(node -> !isNeeded(node)).toList()) {

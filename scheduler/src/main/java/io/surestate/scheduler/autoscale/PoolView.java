@@ -18,11 +18,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A pool with a provider, in one state.
+ * A pool with a provider, as one cluster state shows it.
  *
  * @param dormant the members that are not on but can be soon, in the order in which they are started
- * @param byPhase the members
- * @param bootMillis the longest of its members' last boot times; 0 = none has booted
+ * @param byPhase the members in each phase
+ * @param bootMillis the longest of its members' last boot times, or 0 if none has booted
  */
 record PoolView(
         NodePool pool,
@@ -31,7 +31,7 @@ record PoolView(
         Map<PoolPhase, List<NodeEntry>> byPhase,
         long bootMillis) {
     /**
-     * The cheapest first.
+     * Returns the pools, cheapest first.
      *
      * @param preferred nodes that are started first if the maximum does not allow all
      */
@@ -64,12 +64,12 @@ record PoolView(
         return pool.getName();
     }
 
-    /** Its members in one phase. */
+    /** Returns the members that are in this phase. */
     List<NodeEntry> in(PoolPhase phase) {
         return Collections.unmodifiableList(byPhase.getOrDefault(phase, List.of()));
     }
 
-    /** The hardware of some member, if any is known. */
+    /** Returns the hardware of some member, if that of any is known. */
     Optional<NodeSpec> hardware() {
         return members.stream()
                 .map(entry -> entry.node().getSpec())
@@ -77,7 +77,7 @@ record PoolView(
                 .findFirst();
     }
 
-    /** The first member whose hardware is known, or else the first; empty = it has none. */
+    /** Returns the first member whose hardware is known, or else the first member, or empty if the pool has none. */
     Optional<NodeEntry> sample() {
         return members.stream()
                 .filter(entry -> NodePools.hasHardware(entry.node().getSpec()))

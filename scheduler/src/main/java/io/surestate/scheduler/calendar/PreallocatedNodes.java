@@ -11,11 +11,11 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Nodes that are kept free for the next run of a recurring job.
+ * The nodes that are kept free for the next run of a recurring job.
  *
- * @param nodes a reservation without times; without nodes if nothing is kept
- * @param reason why nothing is kept
- * @param yieldsTo the needs of overdue jobs that cannot do without the nodes
+ * @param nodes a reservation without times, which has no nodes if none are kept
+ * @param reason why no nodes are kept
+ * @param yieldsTo the requests of overdue jobs that cannot run without the nodes
  */
 public record PreallocatedNodes(RecurringJob job, AdvanceReservation nodes, String reason, List<JobSpec> yieldsTo) {
     public static PreallocatedNodes of(RecurringJob job, Collection<String> nodes) {
@@ -42,7 +42,7 @@ public record PreallocatedNodes(RecurringJob job, AdvanceReservation nodes, Stri
                 Stream.concat(yieldsTo.stream(), Stream.of(needs)).distinct().toList());
     }
 
-    /** No advance reservation has such a name. */
+    /** Returns a name for the job's pre-allocation that no advance reservation can have. */
     private static String key(RecurringJob job) {
         return job.tenant() + "/" + job.latest().kind();
     }
@@ -51,7 +51,7 @@ public record PreallocatedNodes(RecurringJob job, AdvanceReservation nodes, Stri
         return nodes.getNodesList();
     }
 
-    /** The first window that has not ended at this time, if the job keeps coming. */
+    /** Returns the first window that has not ended at this time, assuming that the job keeps recurring. */
     public Window window(long time) {
         Rhythm rhythm = job.rhythm();
         long later = Math.max(0, Math.floorDiv(time - rhythm.end(), rhythm.period()) + 1) * rhythm.period();

@@ -16,7 +16,7 @@ public record ReservationCalendar(List<Window> windows, long now) {
                 now);
     }
 
-    /** With the windows of these as well. */
+    /** Returns a copy that also has the windows of these pre-allocations. */
     public ReservationCalendar with(List<PreallocatedNodes> preallocated) {
         return preallocated.isEmpty()
                 ? this
@@ -31,9 +31,9 @@ public record ReservationCalendar(List<Window> windows, long now) {
     }
 
     /**
-     * The windows whose nodes a job cannot use if it runs from now on for this long.
+     * Returns the windows whose nodes a job cannot use if it starts now and runs for this long.
      *
-     * @param path its tenant and the ancestors
+     * @param path the job's tenant and its ancestors
      */
     public List<Window> closedTo(List<String> path, long duration) {
         return windows.isEmpty()
@@ -43,7 +43,10 @@ public record ReservationCalendar(List<Window> windows, long now) {
                         .toList();
     }
 
-    /** The same for a queued job with these needs, to which a pre-allocation may yield. */
+    /**
+     * Returns the windows that are closed to a queued job with these needs, without the pre-allocations that yield to
+     * it.
+     */
     public List<Window> closedTo(List<String> path, long duration, JobSpec needs) {
         List<Window> closed = closedTo(path, duration);
         return closed.isEmpty()
@@ -53,12 +56,12 @@ public record ReservationCalendar(List<Window> windows, long now) {
                         .toList();
     }
 
-    /** The windows that have begun. */
+    /** Returns the windows that have begun. */
     public List<Window> active() {
         return windows.stream().filter(window -> window.start() <= now).toList();
     }
 
-    /** When the next window starts or ends; {@link Long#MAX_VALUE} = never. */
+    /** Returns when the next window starts or ends, or {@link Long#MAX_VALUE} if none does. */
     public long nextChange() {
         return windows.stream()
                 .mapToLong(window -> window.start() > now ? window.start() : window.end())

@@ -25,8 +25,9 @@ import java.util.stream.LongStream;
 public record Window(
         AdvanceReservation reservation, long start, long end, boolean preallocated, List<JobSpec> yieldsTo) {
     /**
-     * The first window that has not ended at this time. Recurring windows keep their local time. One that falls into a
-     * daylight-saving gap starts later by the gap's length; one at a repeated time starts at the first of the two.
+     * Returns the first window that has not ended at this time. Recurring windows keep their local time. One that falls
+     * into a daylight-saving gap starts later by the gap's length; one at a repeated time starts at the first of the
+     * two.
      */
     public static Optional<Window> notEndedAt(AdvanceReservation reservation, long time) {
         Window first = at(reservation, reservation.getStartMillis());
@@ -46,12 +47,12 @@ public record Window(
                 .findFirst();
     }
 
-    /** Of a reservation that recurs. */
+    /** Returns the period of a recurring reservation. */
     public static int periodDays(Recurrence repeat) {
         return repeat == Recurrence.RECURRENCE_WEEKLY ? 7 : 1;
     }
 
-    /** A new leader with an older time-zone database must not fail. */
+    /** Falls back to UTC for an unknown zone, so that a new leader with an older time-zone database does not fail. */
     private static ZoneId zone(AdvanceReservation reservation) {
         try {
             return reservation.getTimeZone().isEmpty() ? ZoneOffset.UTC : ZoneId.of(reservation.getTimeZone());
@@ -72,7 +73,7 @@ public record Window(
         return Collections.binarySearch(reservation.getNodesList(), node) >= 0;
     }
 
-    /** Whether it admits a tenant, given with its ancestors. */
+    /** Returns whether the reservation admits the tenant, which is given with its ancestors. */
     public boolean admits(List<String> path) {
         return !Collections.disjoint(reservation.getTenantsList(), path);
     }
@@ -82,7 +83,7 @@ public record Window(
         return HexFormat.of().toHexDigits(name.hashCode());
     }
 
-    /** For display. */
+    /** Describes the window for users. */
     public String describe() {
         return (preallocated ? "pre-allocation " + alias(name()) + " for a recurring job" : "reservation " + name())
                 + " ("

@@ -1,4 +1,4 @@
-/** The time windows of advance reservations. Pure; times are milliseconds since 1970. */
+/** Computes the time windows of advance reservations. Times are milliseconds since 1970. Pure. */
 @NullMarked
 package io.surestate.scheduler.calendar;
 

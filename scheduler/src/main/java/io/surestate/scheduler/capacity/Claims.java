@@ -13,7 +13,7 @@ import java.util.List;
 public final class Claims {
     private Claims() {}
 
-    /** The fit as an API claim: core ids, bytes, device ordinals. */
+    /** Converts a fit to a claim, which names cores by id and devices by ordinal. */
     public static Claim of(NodeRow node, Fit fit) {
         Claim.Builder claim = Claim.newBuilder().setMemoryBytes(fit.memoryBytes());
         for (int i = 0; i < fit.coreCount(); i++) {
@@ -41,7 +41,7 @@ public final class Claims {
         return claim.build();
     }
 
-    /** What a claim takes of the row; names only cores and devices that the node has. */
+    /** Converts a claim to a fit. The claim must name only cores and devices that the node has. */
     static Fit fit(NodeRow node, Claim claim) {
         CoreShares shares = new CoreShares(
                 claim.getCoresList().stream().mapToInt(CoreShare::getCoreId).toArray(),

@@ -9,13 +9,14 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * The schedulable nodes, by index; the order of indices is the order of names. Mutable, kept across scheduling passes;
- * one thread. Each node's version grows with each change of what is free on it. Adding and removing nodes moves indices
- * and invalidates rankings and {@link NodeSet}s, so a node that is only out of use for a while is better {@link
- * #replace}d by an empty row of its name.
+ * The rows of the schedulable nodes, indexed in the order of their names. It is kept across scheduling passes, and logs
+ * which nodes change so that rankings can catch up. Not thread-safe.
+ *
+ * <p>Adding or removing a node moves indices, which invalidates rankings and {@link NodeSet}s. A node that is only out
+ * of use for a while should therefore be {@link #replace}d by an empty row of its name.
  */
 public final class ClusterCapacity {
-    /** Length of the change log; a reader further behind rescans all nodes. */
+    /** The change log has this length. A reader that is further behind rescans all nodes. */
     private static final int CHANGES_KEPT = 1 << 14;
 
     private final List<NodeRow> nodes = new ArrayList<>();
@@ -25,7 +26,7 @@ public final class ClusterCapacity {
     private long changeCount;
     private long reindexCount;
 
-    /** Of these rows, in any order; names are distinct. */
+    /** Takes the rows in any order. Their names must be distinct. */
     public ClusterCapacity(Collection<NodeRow> rows) {
         nodes.addAll(rows);
         sort();
@@ -54,7 +55,7 @@ public final class ClusterCapacity {
         return domains;
     }
 
-    /** The index of the node of that name, or empty. */
+    /** Returns the index of the node of that name, or empty. */
     public OptionalInt indexOf(String name) {
         int at = search(name);
         return at >= 0 ? OptionalInt.of(at) : OptionalInt.empty();
@@ -122,14 +123,14 @@ public final class ClusterCapacity {
         Arrays.fill(lastChanges, changeCount);
     }
 
-    /** Takes what the fit names; refuses, changing nothing, what is not free. */
+    /** Takes the resources of the fit. If they are not free, it throws and changes nothing. */
     public void take(int node, Fit fit) {
         nodes.get(node).take(fit);
         domains.add(nodes.get(node), fit, 1);
         touch(node);
     }
 
-    /** Gives back what the fit names: the exact undo of {@link #take}. */
+    /** Releases the resources of the fit, which exactly undoes {@link #take}. */
     public void release(int node, Fit fit) {
         nodes.get(node).release(fit);
         domains.add(nodes.get(node), fit, -1);
@@ -141,27 +142,30 @@ public final class ClusterCapacity {
         lastChanges[node] = ++changeCount;
     }
 
-    /** Grows with each change of the node; of two nodes the one changed later has the greater version. */
+    /**
+     * Returns the {@link #changeCount} after the node's last change, so the node that changed later has the greater
+     * value.
+     */
     public long lastChange(int node) {
         return lastChanges[node];
     }
 
-    /** Grows when indices move. */
+    /** Returns how often nodes were added or removed, which moves indices. */
     public long reindexCount() {
         return reindexCount;
     }
 
-    /** Changes so far. */
+    /** Returns how many changes there have been, of any node or of the indices. */
     public long changeCount() {
         return changeCount;
     }
 
-    /** Whether all changes after that many are still remembered. */
+    /** Returns whether the change log still has every change after this {@link #changeCount}. */
     public boolean remembers(long since) {
         return changeCount - since <= CHANGES_KEPT;
     }
 
-    /** The node of a remembered change, or -1 if the node changed again later: only its last change counts. */
+    /** Returns the node of a logged change, or -1 if that node changed again later. */
     public int changedNode(long change) {
         int node = changeLog[(int) (change % CHANGES_KEPT)];
         return lastChanges[node] == change + 1 ? node : -1;

@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * @param uses by name
  */
 public record ClusterConsumables(Map<String, CountableUse> uses) {
-    /** No cluster-wide resources. */
+    /** This instance has no resources. */
     public static final ClusterConsumables NONE = new ClusterConsumables(new TreeMap<>());
 
     public ClusterConsumables {
@@ -31,12 +31,12 @@ public record ClusterConsumables(Map<String, CountableUse> uses) {
         return new ClusterConsumables(byName);
     }
 
-    /** Whether the resource is cluster-wide. */
+    /** Returns whether the resource is cluster-wide. */
     public boolean has(String name) {
         return uses.containsKey(name);
     }
 
-    /** The same without anything free under these names. */
+    /** Returns a copy in which nothing of these resources is free. */
     public ClusterConsumables without(Set<String> names) {
         ClusterConsumables left = this;
         for (String name : names) {
@@ -45,7 +45,7 @@ public record ClusterConsumables(Map<String, CountableUse> uses) {
         return left;
     }
 
-    /** What is left when so many tasks of a shape have theirs. */
+    /** Returns what is left once this many tasks of the shape have taken their amounts. */
     public ClusterConsumables less(Shape shape, long tasks) {
         ClusterConsumables left = this;
         for (Countable requested : shape.others().ofCluster()) {
@@ -67,7 +67,7 @@ public record ClusterConsumables(Map<String, CountableUse> uses) {
         return new ClusterConsumables(changed);
     }
 
-    /** How many tasks of the shape can have theirs, at most. */
+    /** Returns for how many tasks of the shape the free amounts suffice. */
     public long times(Shape shape) {
         return shape.others().ofCluster().stream()
                 .mapToLong(requested -> free(requested.getName()) / requested.getAmount())
@@ -87,7 +87,7 @@ public record ClusterConsumables(Map<String, CountableUse> uses) {
                 : 0;
     }
 
-    /** The total for this many tasks, saturating above the largest possible amount. */
+    /** Returns the total for this many tasks, saturating above the largest possible amount. */
     public static long times(long amount, long tasks) {
         long tooMuch = LedgerLimits.CONSUMABLE_AMOUNT_MAX + 1;
         return tasks > 0 && amount > tooMuch / tasks ? tooMuch : amount * tasks;

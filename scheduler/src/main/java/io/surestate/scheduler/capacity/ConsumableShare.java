@@ -3,7 +3,7 @@ package io.surestate.scheduler.capacity;
 /**
  * A part of one of a node's consumables. Immutable.
  *
- * @param at position of the resource in the row
- * @param amount bit/s, bytes or pieces, at least 1
+ * @param at the position of the resource in the row
+ * @param amount at least 1, in bit/s, bytes or units
  */
 record ConsumableShare(int at, long amount) {}

@@ -2,7 +2,10 @@ package io.surestate.scheduler.capacity;
 
 import java.util.Arrays;
 
-/** Shares of cores, ascending by id; or, without ids, a sum of millicores of a node whose cores have no names. Immutable. */
+/**
+ * Shares of cores, in ascending order of their ids. On a node whose cores have no ids, it is only a sum of millicores.
+ * Immutable.
+ */
 final class CoreShares {
     private static final int[] NONE = {};
 

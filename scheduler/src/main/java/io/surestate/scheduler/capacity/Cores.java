@@ -1,28 +1,33 @@
 package io.surestate.scheduler.capacity;
 
-/** The CPU resources of a row: free capacity and core selection. Not thread-safe. */
+/** Tracks the free CPU of a node, and chooses the cores for a task. Amounts are in millicores. Not thread-safe. */
 sealed interface Cores permits FlatCores, ExactCores {
-    /** Millicores that exist. */
+    /** Returns the total of all cores. */
     long capacityMilli();
 
-    /** Millicores that are free, in whatever pieces. */
+    /** Returns the free total, however it is fragmented over the cores. */
     long freeMilli();
 
-    /** Whether a request of so many millicores can be met. */
+    /** Returns whether the free cores can serve a request of this size. */
     boolean fits(long milli);
 
-    /** Whether it can be met by cores of that NUMA node alone. */
+    /** Returns whether the free cores of one NUMA node can serve a request of this size. */
     boolean fitsIn(long milli, int numaNode);
 
-    /** The shares that a request gets, of that NUMA node as far as it has them; only when it {@link #fits}. Changes nothing. */
+    /**
+     * Chooses the core shares for a request that {@link #fits}, preferring the given NUMA node. It does not take them.
+     */
     CoreShares choose(long milli, int numaNode);
 
-    /** Takes what a fit names; refuses to go below zero. */
+    /** Takes the core shares of a fit, and throws if they are not free. */
     void take(Fit fit);
 
-    /** Gives back what a fit names; refuses to go above capacity. */
+    /** Releases the core shares of a fit, and throws if that would exceed the capacity. */
     void release(Fit fit);
 
-    /** Two sides of equal state and equal kind answer {@link #fits} alike. */
+    /**
+     * Returns a summary of the free cores. Two instances of one class and capacity that have the same key answer
+     * {@link #fits} alike.
+     */
     long fitKey();
 }

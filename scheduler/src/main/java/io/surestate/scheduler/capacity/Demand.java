@@ -1,23 +1,23 @@
 package io.surestate.scheduler.capacity;
 
-/** How many devices a task asks for, in the coarse classes by which packing policies group tasks. */
+/** Classifies tasks coarsely by how many devices they ask for. Packing policies group tasks by it. */
 public enum Demand {
-    /** No device. */
+    /** The task asks for no device. */
     NONE(0),
-    /** A share of one device. */
+    /** The task asks for a share of one device. */
     SHARED(1),
-    /** One whole device. */
+    /** The task asks for one whole device. */
     ONE(2),
-    /** Two devices. */
+    /** The task asks for two devices. */
     TWO(3),
-    /** Three or four devices. */
+    /** The task asks for three or four devices. */
     FOUR(4),
-    /** Five to eight devices. */
+    /** The task asks for five to eight devices. */
     EIGHT(5),
-    /** More devices. */
+    /** The task asks for more than eight devices. */
     MORE(6);
 
-    /** How many classes there are. */
+    /** There are this many classes. */
     static final int COUNT = 7;
 
     private final int slot;
@@ -26,12 +26,12 @@ public enum Demand {
         this.slot = slot;
     }
 
-    /** Its index in arrays by class. */
+    /** Returns the index of this class in arrays that have an element for each. */
     int slot() {
         return slot;
     }
 
-    /** The class of {@code count} distinct devices that give {@code milli} in all. */
+    /** Returns the class of {@code count} distinct devices that give {@code milli} in all. */
     public static Demand of(int count, long milli) {
         if (count == 0) {
             return NONE;
@@ -48,7 +48,7 @@ public enum Demand {
         return count <= 8 ? EIGHT : MORE;
     }
 
-    /** The class of a task of that shape. */
+    /** Returns the class of a task of that shape. */
     public static Demand of(Shape shape) {
         return of(shape.deviceCount(), shape.deviceMilli());
     }

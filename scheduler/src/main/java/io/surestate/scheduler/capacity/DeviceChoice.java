@@ -5,8 +5,8 @@ import java.util.BitSet;
 import java.util.Optional;
 
 /**
- * One way to give a task its devices on one node: positions in the row and the thousandths taken of each, ascending by position. Reused by
- * the search: a policy reads it during the call and keeps nothing of it. Not thread-safe.
+ * One way to give a task its devices on one node: their positions in the row, ascending, and the thousandths taken of
+ * each. The search reuses instances, so a policy must not keep one after its call. Not thread-safe.
  */
 public final class DeviceChoice {
     static final int ANYWHERE = -1;
@@ -20,7 +20,7 @@ public final class DeviceChoice {
 
     public DeviceChoice() {}
 
-    /** The NUMA node that all of the task stays in; {@link #ANYWHERE} = it need not. */
+    /** Returns the NUMA node that the whole task must stay in, or {@link #ANYWHERE}. */
     int numaNode() {
         return numaNode;
     }
@@ -29,18 +29,18 @@ public final class DeviceChoice {
         numaNode = value;
     }
 
-    /** Only devices at these positions may be chosen; empty = any. */
+    /** Restricts the choice to the devices at these positions. An empty value allows all. */
     void clique(Optional<BitSet> positions) {
         clique = positions;
     }
 
-    /** Whether that device may be chosen; one whose NUMA node is unknown is near to everything. */
+    /** Returns whether the device may be chosen. One whose NUMA node is unknown counts as part of every NUMA node. */
     boolean allows(int position, int deviceNumaNode) {
         return (numaNode == ANYWHERE || deviceNumaNode < 0 || deviceNumaNode == numaNode)
                 && (clique.isEmpty() || clique.get().get(position));
     }
 
-    /** Distinct devices chosen. */
+    /** Returns the number of chosen devices. */
     public int size() {
         return size;
     }
@@ -49,12 +49,12 @@ public final class DeviceChoice {
         return positions[index];
     }
 
-    /** Thousandths taken of that device. */
+    /** Returns the thousandths that are taken of that device. */
     public int milli(int index) {
         return milli[index];
     }
 
-    /** How many choices, this one included, the node offers to the task. */
+    /** Returns how many choices, this one included, the node offers to the task. */
     public int alternatives() {
         return alternatives;
     }

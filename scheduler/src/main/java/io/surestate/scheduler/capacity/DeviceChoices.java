@@ -6,20 +6,23 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The distinct ways to give a shape its devices on one node. Devices that no policy can tell apart (same class, same
- * free share) count once, by their lowest position. A request for several devices is met by neighbours in the order of
- * free shares, once from each distinct share upwards, so that whole devices give one way and shared ones few. Reused
- * between calls; one thread.
+ * Enumerates the distinct ways to give a shape its devices on one node. Devices of the same class and free share look
+ * alike to every policy, so only the first of them counts. A request for several devices takes consecutive ones in the
+ * order of free shares, starting once at each distinct share. Whole devices therefore give one choice, and shared ones
+ * give few. An instance is reused between calls. Not thread-safe.
  */
 public final class DeviceChoices {
-    /** More ways than this are not looked at: tightest first, the rest is left out. */
+    /** The search finds the tightest choices first, and stops after this many. */
     private static final int CHOICES_MAX = 64;
 
     private final List<DeviceChoice> choices = new ArrayList<>();
     private DeviceChoice partial = new DeviceChoice();
     private int count;
 
-    /** Finds the ways and says how many; 0 if the devices do not suffice, 1 (an empty one) if none are asked. */
+    /**
+     * Finds the choices and returns their number. That is 0 if the devices do not suffice. A shape without devices gets
+     * an empty choice.
+     */
     public int find(Shape shape, NodeRow node) {
         count = 0;
         if (shape.others().numaAligned()) {

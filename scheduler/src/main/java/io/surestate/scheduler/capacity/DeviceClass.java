@@ -15,7 +15,7 @@ public record DeviceClass(
         capabilities = capabilities.stream().distinct().sorted().toList();
     }
 
-    /** A whole device of which nothing else is known. */
+    /** Creates the class of a whole device of which nothing else is known. */
     public DeviceClass(DeviceKind kind, String model) {
         this(kind, model, "", "", 0, List.of());
     }

@@ -13,13 +13,13 @@ final class DeviceLinks {
     private final int size;
     private final long[] bits;
 
-    /** @param bits by pair of positions, row after row; handed over */
+    /** @param bits the bandwidth of each pair of positions, in row-major order; the array is not copied */
     DeviceLinks(int size, long[] bits) {
         this.size = size;
         this.bits = bits;
     }
 
-    /** Nothing is known. */
+    /** Returns an instance for devices whose links are unknown. */
     static DeviceLinks none(int size) {
         return new DeviceLinks(size, new long[0]);
     }
@@ -32,7 +32,7 @@ final class DeviceLinks {
         return bits[one * size + other];
     }
 
-    /** The maximal cliques of devices linked by at least this bandwidth. */
+    /** Returns the maximal cliques of devices linked by at least this bandwidth. */
     List<BitSet> cliques(long leastBits) {
         List<BitSet> neighbours = new ArrayList<>(size);
         for (int one = 0; one < size; one++) {
@@ -45,7 +45,10 @@ final class DeviceLinks {
         return MaximalCliques.of(neighbours);
     }
 
-    /** Greedily picks this many best-connected candidates, trying each as the seed. Without links, the first ones. */
+    /**
+     * Greedily picks this many best-connected candidates, trying each as the seed. If the links are unknown, it picks
+     * the first ones.
+     */
     int[] best(int[] candidates, int wanted) {
         if (bits.length == 0 || wanted == candidates.length || wanted < 2) {
             return Arrays.copyOf(candidates, wanted);

@@ -25,7 +25,7 @@ public record DeviceRequirement(
         String partition,
         long memoryBytes,
         List<String> capabilities) {
-    /** A whole device, in thousandths. */
+    /** A whole device has this many thousandths. */
     public static final int WHOLE_MILLI = 1000;
 
     public DeviceRequirement {
@@ -39,12 +39,12 @@ public record DeviceRequirement(
         }
     }
 
-    /** Whole devices of any vendor and memory. */
+    /** Creates a requirement for unpartitioned devices of any vendor and memory. */
     public DeviceRequirement(DeviceKind kind, List<String> models, int count, int milli) {
         this(kind, models, count, milli, "", "", 0, List.of());
     }
 
-    /** Whether a device of that class will do. */
+    /** Returns whether a device of that class meets the requirement. */
     public boolean accepts(DeviceClass device) {
         return device.kind() == kind
                 && (models.isEmpty() || models.contains(device.model()))
@@ -54,7 +54,7 @@ public record DeviceRequirement(
                 && device.memoryBytes() >= memoryBytes;
     }
 
-    /** Everything asked, in thousandths of a device. */
+    /** Returns the requested total in thousandths of a device. */
     public long totalMilli() {
         return (long) count * milli;
     }

@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The devices of a row: what is free of each, in thousandths, and an order by (class, free share, position) that is
- * kept current, so that equal devices are adjacent. Not thread-safe.
+ * Tracks the free thousandths of each device of a node. It keeps the devices sorted by class, free share and position,
+ * so that equal ones are adjacent. Not thread-safe.
  */
 final class Devices {
     private final List<DeviceClass> classes;
@@ -18,7 +18,7 @@ final class Devices {
     private final int[] held = new int[Demand.COUNT];
     private long freeMilli;
 
-    /** Ascending by ordinal; {@code numaNodes} are NUMA nodes, -1 = unknown; the arrays are not copied. */
+    /** Takes arrays in ascending order of ordinals, and does not copy them. An unknown NUMA node is -1. */
     Devices(List<DeviceClass> classes, int[] classOf, int[] ordinals, int[] numaNodes, int[] free) {
         this.numaNodes = numaNodes;
         this.classes = List.copyOf(classes);
@@ -40,7 +40,7 @@ final class Devices {
         sort();
     }
 
-    /** Insertion sort, since the order is nearly sorted after a small change. */
+    /** Sorts by insertion, since the order is nearly right after a small change. */
     private void sort() {
         for (int i = 1; i < order.length; i++) {
             int moved = order[i];
@@ -85,7 +85,7 @@ final class Devices {
         return position;
     }
 
-    /** Whether two devices differ only in NUMA node and links. */
+    /** Returns whether two devices differ only in NUMA node and links. */
     boolean alike(int one, int other) {
         return classOf[one] == classOf[other] && free[one] == free[other];
     }
@@ -94,12 +94,12 @@ final class Devices {
         return free[position];
     }
 
-    /** The NUMA node of a device; -1 = unknown. */
+    /** Returns the NUMA node of a device, or -1 if it is unknown. */
     int numaNode(int position) {
         return numaNodes[position];
     }
 
-    /** The position at that rank of the order by (class, free share, position). */
+    /** Returns the position at that rank of the order by (class, free share, position). */
     int ordered(int rank) {
         return order[rank];
     }
@@ -132,7 +132,10 @@ final class Devices {
         }
     }
 
-    /** Whether the same devices, up to their order, have the same free shares, and the same kinds of tasks are held. */
+    /**
+     * Returns whether both have the same devices with the same free shares, in any order, and hold the same classes of
+     * tasks.
+     */
     boolean sameState(Devices that) {
         if (order.length != that.order.length || !classes.equals(that.classes) || !Arrays.equals(held, that.held)) {
             return false;

@@ -9,31 +9,31 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** What the placements since the last view have taken of its {@link DomainOffers}. Belongs to one cluster and its thread. */
+/** Counts what the placements since the last view have taken of its {@link DomainOffers}. Not thread-safe. */
 public final class DomainAccount {
     /**
-     * An amount that keeps a gang waiting.
+     * A budget or fabric pool that keeps a gang waiting.
      *
-     * @param reserved it is withheld for another job
+     * @param reserved whether it is withheld for another job
      */
     public record Shortage(String label, boolean reserved, String reason) {}
 
     private final Map<String, Long> taken = new TreeMap<>();
-    /** How many of these placements each node has, by name. */
+    /** Maps the name of a node to the number of these placements on it. */
     private final Map<String, Integer> tasks = new TreeMap<>();
 
     private Optional<DomainOffers> offers = Optional.empty();
     private Set<String> withheld = Set.of();
     private Predicate<String> enforced = label -> true;
 
-    /** Starts again; without offers, nothing is limited. */
+    /** Resets the account for a new view. If there are no offers, nothing is limited. */
     public void show(Optional<DomainOffers> shown) {
         offers = shown;
         taken.clear();
         tasks.clear();
     }
 
-    /** Nothing of these is available to the searches that follow. */
+    /** Makes the budgets and fabric pools with these labels unavailable to the searches that follow. */
     public void withhold(Set<String> labels) {
         withheld = labels;
     }
@@ -42,7 +42,7 @@ public final class DomainAccount {
         return offers.isPresent() && offers.get().limits(shape.ofDomains());
     }
 
-    /** The fit with what it needs. */
+    /** Returns a copy of the fit that records what it needs of budgets and fabric pools. */
     public Fit charged(NodeRow node, Shape shape, Fit fit) {
         DomainOffers shown = offers.orElseThrow();
         Map<String, Long> needs = shown.needs(node.name(), Claims.of(node, fit), shape.ofDomains());
@@ -56,7 +56,7 @@ public final class DomainAccount {
         return fit.needing(both);
     }
 
-    /** The label of the first amount that does not cover a {@link #charged} fit. */
+    /** Returns the label of the first budget or fabric pool that does not cover a {@link #charged} fit. */
     public Optional<String> lacking(Fit fit) {
         return fit.needs().entrySet().stream()
                 .filter(need -> enforced.test(need.getKey()) && need.getValue() > available(need.getKey()))
@@ -72,7 +72,7 @@ public final class DomainAccount {
         return withheld.contains(label) ? 0 : left(label);
     }
 
-    /** What the placements have left of an amount. */
+    /** Returns how much of a budget or fabric pool the placements have left. */
     public long left(String label) {
         return offers.orElseThrow().available(label) - taken.getOrDefault(label, 0L);
     }
@@ -85,14 +85,15 @@ public final class DomainAccount {
     }
 
     /**
-     * Says which amount keeps a gang waiting; empty if none does.
+     * Returns the budget or fabric pool that keeps a gang waiting, if any does.
      *
-     * @param trial places the gang while nothing is limited, gives it back, and returns what it took
+     * @param trial places the gang, releases it again, and returns what it took
      */
     public Optional<Shortage> shortage(Supplier<List<Fit>> trial) {
         Map<String, Long> needs = new TreeMap<>();
         try {
-            // A node that is in no fabric pool says nothing about why the gang does not fit those that are.
+            // The first trial uses only nodes in a fabric pool, since other nodes do not explain why the gang does not
+            // fit on those.
             enforced = label -> !offers.orElseThrow().exists(label);
             List<Fit> fits = trial.get();
             enforced = label -> false;

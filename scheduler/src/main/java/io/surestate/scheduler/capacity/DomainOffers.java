@@ -4,20 +4,20 @@ import io.surestate.api.v1.Claim;
 import io.surestate.api.v1.Resources;
 import java.util.Map;
 
-/** The amounts that sets of nodes share, such as the watts of a rack, each under a label. */
+/** The power budgets and fabric pools, which sets of nodes share. Each has a label. */
 public interface DomainOffers {
-    /** Whether a task with this request can need any. */
+    /** Returns whether a task with this request can need any of them. */
     boolean limits(Resources request);
 
-    /** What a task needs with this claim on this node, by label. */
+    /** Returns what a task with this claim needs on this node, by label. */
     Map<String, Long> needs(String node, Claim claim, Resources request);
 
-    /** What the first task on a node needs besides, because the node has to be on for it; by label. */
+    /** Returns what the first task on a node needs in addition, by label, because the node has to be on for it. */
     Map<String, Long> startup(String node);
 
     boolean concerns(String label, String node);
 
-    /** False for the label that stands for an amount which a node lacks. */
+    /** Returns false for the label that stands for a fabric pool which a node does not have. */
     boolean exists(String label);
 
     long available(String label);

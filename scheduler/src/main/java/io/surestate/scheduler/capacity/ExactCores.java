@@ -4,8 +4,8 @@ import io.surestate.api.Names;
 import java.util.Arrays;
 
 /**
- * Cores by id, each with its free thousandths. Whole cores are owned alone; the fraction of a request lies on one core: the fullest that
- * has room for it, so that whole cores stay whole.
+ * Tracks the free thousandths of each core. A task has its whole cores to itself. The fraction of its request goes to
+ * the fullest core that has room, so that whole cores stay whole.
  */
 final class ExactCores implements Cores {
     private static final int WHOLE_MILLI = 1000;
@@ -17,7 +17,10 @@ final class ExactCores implements Cores {
     private int wholeFree;
     private int partialMax;
 
-    /** Ascending by id; {@code free} in thousandths of each core; {@code numaNodes} are NUMA nodes, -1 = unknown. */
+    /**
+     * Takes arrays in ascending order of core ids. {@code free} is in thousandths of a core, and an unknown NUMA node
+     * is -1.
+     */
     ExactCores(int[] ids, int[] free, int[] numaNodes) {
         this.ids = ids.clone();
         this.free = free.clone();
@@ -115,7 +118,7 @@ final class ExactCores implements Cores {
         return left;
     }
 
-    /** The fullest core that fits the fraction, preferring the NUMA node, then already shared cores. */
+    /** Returns the fullest core that fits the fraction, preferring the NUMA node, then already shared cores. */
     private int sharedCore(int[] taken, int fraction, int numaNode) {
         int best = -1;
         for (int i = 0; i < free.length; i++) {
@@ -172,7 +175,7 @@ final class ExactCores implements Cores {
         return position;
     }
 
-    /** Free thousandths of a core of the node. */
+    /** Returns the free thousandths of a core. */
     int freeOf(int id) {
         return free[position(id)];
     }

@@ -4,14 +4,14 @@ import io.surestate.api.v1.Countable;
 import java.util.List;
 
 /**
- * What a task asks for beside CPU, memory and devices. Immutable.
+ * What a task asks for besides CPU, memory and devices. Immutable.
  *
- * @param networkBits bit/s of the node's NICs, from one where one has it
- * @param storageBytes of one local storage
- * @param consumables amounts by name, of the node
- * @param ofCluster amounts by name, of the whole cluster: they say nothing of the node
- * @param numaAligned all cores and devices of one NUMA node
- * @param deviceLinkBits bit/s that join each two of its devices; 0 = none need to
+ * @param networkBits bit/s of the node's NICs, taken from a single NIC if one suffices
+ * @param storageBytes bytes of a single local storage
+ * @param consumables amounts of the node's consumable resources
+ * @param ofCluster amounts of cluster-wide resources, which do not constrain the node
+ * @param numaAligned whether all cores and devices must be in one NUMA node
+ * @param deviceLinkBits the bit/s that must link each pair of its devices, or 0
  * @param filters the constraints on its node
  */
 public record ExtendedRequirements(
@@ -22,7 +22,7 @@ public record ExtendedRequirements(
         boolean numaAligned,
         long deviceLinkBits,
         List<TaskFilter> filters) {
-    /** Nothing. */
+    /** This instance requires nothing. */
     public static final ExtendedRequirements NONE = new ExtendedRequirements(0, 0, List.of(), List.of(), false, 0);
 
     public ExtendedRequirements {
@@ -31,7 +31,7 @@ public record ExtendedRequirements(
         filters = List.copyOf(filters);
     }
 
-    /** On any node, beside other tasks. */
+    /** Creates requirements that put no filter on the node. */
     public ExtendedRequirements(
             long networkBits,
             long storageBytes,
@@ -42,7 +42,7 @@ public record ExtendedRequirements(
         this(networkBits, storageBytes, consumables, ofCluster, numaAligned, deviceLinkBits, List.of());
     }
 
-    /** Whether no consumable of the node is requested. */
+    /** Returns whether the task requests no consumable of the node. */
     boolean takesNothing() {
         return networkBits == 0 && storageBytes == 0 && consumables.isEmpty();
     }

@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What exactly one task takes on one node: shares of cores, memory, shares of devices by their position in the row, shares of consumables. Immutable. Of a node
- * with flat CPU only the sum of millicores is known, and {@link #coreCount} is 0.
+ * The exact resources that one task takes on one node: shares of cores, memory, shares of devices by their position in
+ * the row, and shares of consumables. On a node with {@link FlatCores}, only the sum of millicores is known, and
+ * {@link #coreCount} is 0. Immutable.
  */
 public final class Fit {
     private final long cpuMilli;
@@ -45,17 +46,17 @@ public final class Fit {
         return new Fit(this, ofDomains);
     }
 
-    /** What it takes of the {@link DomainOffers}, by label. */
+    /** Returns what the task takes of the {@link DomainOffers}, by label. */
     Map<String, Long> needs() {
         return needs;
     }
 
-    /** All cores together, in millicores. */
+    /** Returns the millicores of all cores together. */
     public long cpuMilli() {
         return cpuMilli;
     }
 
-    /** Cores named; ascending by id. */
+    /** Returns the number of cores, which are indexed in ascending order of their ids. */
     public int coreCount() {
         return coreIds.length;
     }
@@ -64,7 +65,7 @@ public final class Fit {
         return coreIds[index];
     }
 
-    /** Thousandths of that core, 1-1000. */
+    /** Returns the thousandths that are taken of that core, from 1 to 1000. */
     public int coreMilli(int index) {
         return coreMilli[index];
     }
@@ -73,17 +74,17 @@ public final class Fit {
         return memoryBytes;
     }
 
-    /** Distinct devices; ascending by position. */
+    /** Returns the number of devices, which are indexed in ascending order of their positions. */
     public int deviceCount() {
         return devicePositions.length;
     }
 
-    /** The device's position in the {@link NodeRow}, not its ordinal. */
+    /** Returns the device's position in the {@link NodeRow}, which is not its ordinal. */
     public int devicePosition(int index) {
         return devicePositions[index];
     }
 
-    /** Thousandths of that device, 1-1000. */
+    /** Returns the thousandths that are taken of that device, from 1 to 1000. */
     public int deviceMilli(int index) {
         return deviceMilli[index];
     }
@@ -92,7 +93,7 @@ public final class Fit {
         return named;
     }
 
-    /** How the task counts among those that the node holds. */
+    /** Returns the class under which the node counts the task. */
     Demand demand() {
         int milli = 0;
         for (int share : deviceMilli) {

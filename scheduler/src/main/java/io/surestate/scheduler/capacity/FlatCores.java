@@ -2,7 +2,7 @@ package io.surestate.scheduler.capacity;
 
 import io.surestate.api.Names;
 
-/** CPU known only as a sum of millicores: planning nodes and published experiments. */
+/** Tracks CPU only as a sum of millicores, as planned nodes and published experiments describe it. */
 final class FlatCores implements Cores {
     private final long capacityMilli;
     private long freeMilli;

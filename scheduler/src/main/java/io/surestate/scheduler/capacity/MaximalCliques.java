@@ -5,11 +5,11 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * Finds the maximal cliques of linked devices. Bron and Kerbosch, "Algorithm 457: finding all cliques of an undirected
- * graph", 1973, with a pivot, so that devices that are all joined take one step each.
+ * Finds the maximal cliques of linked devices. It follows Bron and Kerbosch, "Algorithm 457: finding all cliques of an
+ * undirected graph", 1973, and uses a pivot, so that fully linked devices take one step each.
  */
 final class MaximalCliques {
-    /** Real machines have a few; more than this are not looked at. */
+    /** The search stops after this many cliques. Real machines have only a few. */
     private static final int CLIQUES_MAX = 64;
 
     private final List<BitSet> neighbours;
@@ -19,7 +19,7 @@ final class MaximalCliques {
         this.neighbours = neighbours;
     }
 
-    /** @param neighbours of each position, both ways */
+    /** @param neighbours the linked positions of each position; the relation must be symmetric */
     static List<BitSet> of(List<BitSet> neighbours) {
         MaximalCliques cliques = new MaximalCliques(neighbours);
         BitSet all = new BitSet();

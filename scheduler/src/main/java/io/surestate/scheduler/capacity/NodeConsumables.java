@@ -9,7 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.IntPredicate;
 
-/** NICs, storage and consumable resources of a row, and what is free of each. Not thread-safe. */
+/** Tracks the free amounts of a node's NICs, storage and consumable resources. Not thread-safe. */
 final class NodeConsumables {
     private static final Comparator<Consumable> ORDER =
             Comparator.comparing(Consumable::kind).thenComparing(Consumable::name);
@@ -17,7 +17,7 @@ final class NodeConsumables {
     private final List<Consumable> described;
     private final long[] free;
 
-    /** In any order; each name once per kind. */
+    /** Takes the consumables in any order. Names must be distinct within a kind. */
     NodeConsumables(List<Consumable> named) {
         described = named.isEmpty() ? List.of() : named.stream().sorted(ORDER).toList();
         free = new long[described.size()];
@@ -28,7 +28,7 @@ final class NodeConsumables {
         return described.get(position);
     }
 
-    /** The position of a resource that the node has. */
+    /** Returns the position of a resource that the node has. */
     int position(Consumable.Kind kind, String name) {
         for (int at = 0; at < free.length; at++) {
             if (described.get(at).kind() == kind && described.get(at).name().equals(name)) {
@@ -46,7 +46,7 @@ final class NodeConsumables {
                         && request.consumables().stream().allMatch(this::has));
     }
 
-    /** Upper bound on how often the request fits. */
+    /** Returns an upper bound on how many times the request fits. */
     long times(ExtendedRequirements request) {
         long times = Long.MAX_VALUE;
         if (request.networkBits() > 0) {
@@ -61,7 +61,10 @@ final class NodeConsumables {
         return times;
     }
 
-    /** In words, such as {@code 40Gbps of network}; empty = there is enough for so many tasks. */
+    /**
+     * Describes what is missing for this many tasks, such as {@code 40Gbps of network}. The list is empty if nothing
+     * is.
+     */
     List<String> missing(ExtendedRequirements request, long tasks) {
         List<String> missing = new ArrayList<>();
         if (request.networkBits() > 0 && sum(Consumable.Kind.NIC) / request.networkBits() < tasks) {
@@ -112,7 +115,7 @@ final class NodeConsumables {
         return free.length;
     }
 
-    /** Whether the resource is a NIC with this much free. */
+    /** Returns whether the resource is a NIC with this much free. */
     boolean isNicWith(int at, long bits) {
         return described.get(at).kind() == Consumable.Kind.NIC && free[at] >= bits;
     }
@@ -121,7 +124,7 @@ final class NodeConsumables {
         return tightest(kind, amount, any -> true);
     }
 
-    /** The best-fitting allowed resource of that kind, or -1. */
+    /** Returns the best-fitting allowed resource of that kind, or -1. */
     private int tightest(Consumable.Kind kind, long amount, IntPredicate allowed) {
         int best = -1;
         for (int at = 0; at < free.length; at++) {
@@ -134,9 +137,9 @@ final class NodeConsumables {
     }
 
     /**
-     * The shares that the request gets; only when it {@link #fits}. Changes nothing.
+     * Chooses the shares for a request that {@link #fits}. It does not take them.
      *
-     * @param near NICs that are taken before others
+     * @param near selects the NICs that are preferred
      */
     List<ConsumableShare> choose(ExtendedRequirements request, IntPredicate near) {
         if (request.takesNothing()) {
@@ -173,7 +176,10 @@ final class NodeConsumables {
         }
     }
 
-    /** Takes (-1) or gives back (1); refuses to leave 0 to capacity, changing nothing. */
+    /**
+     * Takes the shares for a sign of -1, and releases them for 1. If a free amount would leave its range, it throws and
+     * changes nothing.
+     */
     void change(List<ConsumableShare> shares, int sign) {
         for (ConsumableShare share : shares) {
             long next = free[share.at()] + sign * share.amount();

@@ -9,22 +9,22 @@ public interface NodeFilter {
      * A line of {@code job explain}.
      *
      * @param requirement what a node must be, such as {@code idle}
-     * @param nodes how many nodes are not
+     * @param nodes how many nodes fail the requirement
      */
     record Exclusion(String requirement, int nodes) {}
 
-    /** The constraint's name in {@code job explain}, which is part of the public interface. */
+    /** Returns the constraint's name in {@code job explain}, which is part of the public interface. */
     String name();
 
     boolean allows(NodeRow node);
 
-    /** What it excludes on its own, given the cluster's nodes. */
+    /** Returns what this filter alone excludes of the cluster's nodes. */
     List<Exclusion> explain(List<NodeRow> nodes);
 
-    /** Its part of the reason of a job that waits. */
+    /** Returns this filter's part of the reason why a job waits. */
     String reason();
 
-    /** The cluster-wide resources that the job may not use either. */
+    /** Returns the cluster-wide resources that the filter also denies to the job. */
     default Set<String> withheld() {
         return Set.of();
     }

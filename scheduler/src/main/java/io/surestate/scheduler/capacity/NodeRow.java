@@ -10,8 +10,9 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * What is free on one node: cores by id (or, of planning nodes, a sum of millicores), bytes of memory, thousandths of each device, consumables. Mutable;
- * changed only through its {@link ClusterCapacity}; one thread. Devices are addressed by their position here, ascending by ordinal.
+ * The free resources of one node: cores, bytes of memory, thousandths of each device, and consumables. Devices are
+ * addressed by their position, which ascends with their ordinal. Only its {@link ClusterCapacity} changes a row. Not
+ * thread-safe.
  */
 public final class NodeRow {
     private final String name;
@@ -50,7 +51,7 @@ public final class NodeRow {
         switches = from.buildSwitches(devices, named);
     }
 
-    /** A builder for a row, initially without resources. */
+    /** Returns a builder for a row that has no resources yet. */
     public static NodeRowBuilder builder(String name) {
         return new NodeRowBuilder(name);
     }
@@ -59,7 +60,7 @@ public final class NodeRow {
         return name;
     }
 
-    /** The node's labels and hardware. */
+    /** Returns the node's labels and hardware. */
     public NodeSpec spec() {
         return spec;
     }
@@ -76,7 +77,7 @@ public final class NodeRow {
         return epoch;
     }
 
-    /** The node's penalty for a task of that shape; lower penalties win over any policy score. */
+    /** Returns the node's penalty for a task of that shape; lower penalties win over any policy score. */
     public int penalty(Shape shape) {
         return pressure.isEmpty() ? penalty : penalty + shape.pressureWeights().penalty(pressure);
     }
@@ -105,7 +106,7 @@ public final class NodeRow {
         return devices.classes().get(devices.classOf(position));
     }
 
-    /** The classes of its devices, each once, in the order of first appearance. */
+    /** Returns the classes of its devices, each once, in the order of first appearance. */
     public List<DeviceClass> deviceClasses() {
         return devices.classes();
     }
@@ -114,22 +115,22 @@ public final class NodeRow {
         return devices.ordinal(position);
     }
 
-    /** Thousandths free of the device at that position, 0-1000. */
+    /** Returns the free thousandths of the device at that position, from 0 to 1000. */
     public int deviceFreeMilli(int position) {
         return devices.free(position);
     }
 
-    /** Thousandths free of all devices together. */
+    /** Returns the free thousandths of all devices together. */
     public long devicesFreeMilli() {
         return devices.freeMilli();
     }
 
-    /** Tasks of that class that were placed here, less those that went. */
+    /** Returns how many tasks of that class were placed here and not released. */
     public int held(Demand demand) {
         return devices.held(demand);
     }
 
-    /** Whether the node has anything to give, free or not. */
+    /** Returns whether the node has any resources, free or not. */
     public boolean hasAnything() {
         return cpuCapacityMilli() > 0 || memoryCapacityBytes > 0 || deviceCount() > 0;
     }
@@ -154,7 +155,10 @@ public final class NodeRow {
         return devices;
     }
 
-    /** Whether all but the devices suffices. A node that is out of use has nothing, and takes not even what asks for nothing. */
+    /**
+     * Returns whether the shape fits, apart from its devices. A node that is out of use has no resources, and refuses
+     * even an empty request.
+     */
     public boolean fitsBesideDevices(Shape shape) {
         return hasAnything()
                 && shape.memoryBytes() <= memoryFreeBytes
@@ -163,17 +167,17 @@ public final class NodeRow {
                 && shape.filtersAllow(this);
     }
 
-    /** Whether all cores and memory are free. */
+    /** Returns whether all cores and memory are free. */
     public boolean isIdle() {
         return memoryFreeBytes == memoryCapacityBytes && cpuFreeMilli() == cpuCapacityMilli();
     }
 
-    /** Whether no allocation holds a part of a usable device. */
+    /** Returns whether no allocation holds a part of a usable device. */
     public boolean hasAllDevicesFree() {
         return devices.freeMilli() >= devicesUsableMilli;
     }
 
-    /** The NUMA nodes that have cores. */
+    /** Returns the NUMA nodes that have cores. */
     IntStream numaNodes() {
         return Arrays.stream(numaNodes);
     }
@@ -187,7 +191,7 @@ public final class NodeRow {
         return named.missing(shape.others(), tasks);
     }
 
-    /** How many tasks can have their consumables here beside each other, at most. */
+    /** Returns for how many tasks of the shape the free consumables suffice at most. */
     public long timesNamed(Shape shape) {
         return named.times(shape.others());
     }
@@ -200,7 +204,10 @@ public final class NodeRow {
         change(fit, 1);
     }
 
-    /** All or nothing: each side checks before it changes, and memory, which cannot fail after its check, goes last. */
+    /**
+     * Changes all resources or none. Each part checks before it changes, and memory goes last because it cannot fail
+     * after its check.
+     */
     private void change(Fit fit, int sign) {
         long memory = memoryFreeBytes + sign * fit.memoryBytes();
         if (memory < 0 || memory > memoryCapacityBytes) {
@@ -232,7 +239,10 @@ public final class NodeRow {
         }
     }
 
-    /** Whether every shape fits, and scores, the same on both: the free amounts are equal, devices up to their order. */
+    /**
+     * Returns whether every shape fits and scores the same on both rows. That holds if their free amounts are equal,
+     * with devices in any order.
+     */
     public boolean sameState(NodeRow that) {
         return memoryFreeBytes == that.memoryFreeBytes
                 && memoryCapacityBytes == that.memoryCapacityBytes
@@ -245,7 +255,7 @@ public final class NodeRow {
                 && devices.sameState(that.devices);
     }
 
-    /** Equal for rows of {@link #sameState}. */
+    /** Returns a hash that is equal for rows with the {@link #sameState}. */
     public long stateHash() {
         long hash = devices.stateHash(memoryFreeBytes) * 31 + cores.fitKey();
         hash = (hash ^ (hash >>> 32)) * 0xD6E8FEB86659FD93L;

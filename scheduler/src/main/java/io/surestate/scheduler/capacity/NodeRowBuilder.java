@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.ToIntFunction;
 
-/** Describes a {@link NodeRow}. Not thread-safe. */
+/** Builds a {@link NodeRow}. Not thread-safe. */
 public final class NodeRowBuilder {
     record Device(int ordinal, DeviceClass type, int numaNode, int freeMilli) {}
 
@@ -44,13 +44,13 @@ public final class NodeRowBuilder {
         this.name = name;
     }
 
-    /** What node selectors are matched against. */
+    /** Sets the spec against which node selectors are matched. */
     public NodeRowBuilder describedBy(NodeSpec value) {
         spec = value;
         return this;
     }
 
-    /** Whether the node has an attestation verdict. */
+    /** Sets whether the node has an attestation verdict. */
     public NodeRowBuilder attested(boolean value) {
         attested = value;
         return this;
@@ -66,37 +66,37 @@ public final class NodeRowBuilder {
         return this;
     }
 
-    /** A base penalty for any placement; 0 = none. */
+    /** Sets a base penalty for every placement on the node. The default is 0. */
     public NodeRowBuilder penalty(int value) {
         penalty = value;
         return this;
     }
 
-    /** Pressure signals of the node, weighted by the placement rules. */
+    /** Sets the node's pressure signals, which the placement rules weight. */
     public NodeRowBuilder pressure(Set<Rule> value) {
         pressure = value.isEmpty() ? Set.of() : Collections.unmodifiableSet(EnumSet.copyOf(value));
         return this;
     }
 
-    /** CPU as a sum of millicores, all free; cores named by {@link #core} win over it. */
+    /** Sets the CPU as a sum of millicores, all of them free. It is ignored if {@link #core} is called. */
     public NodeRowBuilder flatCpu(long capacityMilli) {
         flatCapacityMilli = capacityMilli;
         flatFreeMilli = capacityMilli;
         return this;
     }
 
-    /** A core by its id, with what is free of it in thousandths. */
+    /** Adds a core with its id and its free thousandths. */
     public NodeRowBuilder core(int id, int freeMilli) {
         return core(id, freeMilli, DeviceChoice.ANYWHERE);
     }
 
-    /** The same with its NUMA node. */
+    /** Adds a core of a NUMA node. */
     public NodeRowBuilder core(int id, int freeMilli, int numaNode) {
         coreFree.add(new int[] {id, freeMilli, numaNode});
         return this;
     }
 
-    /** Memory, all free. */
+    /** Sets the memory, all of it free. */
     public NodeRowBuilder memory(long capacityBytes) {
         return memory(capacityBytes, capacityBytes);
     }
@@ -111,48 +111,51 @@ public final class NodeRowBuilder {
         return this;
     }
 
-    /** A device by its node-local ordinal, with what is free of it in thousandths; 0 keeps it out of use. */
+    /** Adds a device with its ordinal on the node and its free thousandths. A value of 0 keeps it out of use. */
     public NodeRowBuilder device(int ordinal, DeviceKind kind, String model, int freeMilli) {
         return device(ordinal, new DeviceClass(kind, model), DeviceChoice.ANYWHERE, freeMilli);
     }
 
-    /** The same with all that is known of it, and its NUMA node; -1 = unknown. */
+    /** Adds a device with its full class and its NUMA node, which is -1 if unknown. */
     public NodeRowBuilder device(int ordinal, DeviceClass type, int numaNode, int freeMilli) {
         devices.add(new Device(ordinal, type, numaNode, freeMilli));
         return this;
     }
 
-    /** Thousandths of all devices that are free when the node has no allocation. Default: what is free now. */
+    /**
+     * Sets the thousandths of all devices that are free when the node has no allocation. The default is what is free
+     * now.
+     */
     public NodeRowBuilder devicesUsable(long milli) {
         devicesUsableMilli = milli;
         return this;
     }
 
-    /** A link between two devices by their ordinals. */
+    /** Adds a link between the devices with these ordinals. */
     public NodeRowBuilder link(int one, int other, long bitsPerSecond) {
         links.add(new Joined(one, other, bitsPerSecond));
         return this;
     }
 
-    /** A NIC with its bandwidth and what is free of it, in bit/s. */
+    /** Adds a NIC with its total and free bandwidth in bit/s. */
     public NodeRowBuilder nic(String nic, long capacity, long free) {
         named.add(new Consumable(Consumable.Kind.NIC, nic, capacity, free));
         return this;
     }
 
-    /** A PCIe switch with the ordinals of its devices and the names of its NICs. */
+    /** Adds a PCIe switch with the ordinals of its devices and the names of its NICs. */
     public NodeRowBuilder pcieSwitch(List<Integer> ordinals, List<String> nics) {
         switches.add(new Switched(List.copyOf(ordinals), List.copyOf(nics)));
         return this;
     }
 
-    /** A local storage with its capacity and what is free of it, in bytes. */
+    /** Adds a local storage with its total and free bytes. */
     public NodeRowBuilder storage(String storage, long capacity, long free) {
         named.add(new Consumable(Consumable.Kind.STORAGE, storage, capacity, free));
         return this;
     }
 
-    /** A consumable resource with its capacity and free amount. */
+    /** Adds a consumable resource with its total and free amount. */
     public NodeRowBuilder consumable(String consumable, long capacity, long free) {
         named.add(new Consumable(Consumable.Kind.GENERIC, consumable, capacity, free));
         return this;
@@ -184,7 +187,10 @@ public final class NodeRowBuilder {
         return Arrays.copyOf(nodes, distinct);
     }
 
-    /** Rows are built for every probe of a reservation, where streams cost more than the rest of the row. */
+    /**
+     * Uses a loop because rows are built for every probe of a reservation, where a stream would cost more than the rest
+     * of the row.
+     */
     private static <T> int[] column(List<T> rows, ToIntFunction<T> field) {
         int[] values = new int[rows.size()];
         for (int at = 0; at < values.length; at++) {

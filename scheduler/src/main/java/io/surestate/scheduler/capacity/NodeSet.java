@@ -4,7 +4,10 @@ import java.util.Arrays;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
-/** Indices of nodes of a {@link ClusterCapacity}, ascending and distinct: a fabric domain, say. Immutable; invalid once nodes are added or removed. */
+/**
+ * A sorted set of node indices of a {@link ClusterCapacity}, such as those of a topology domain. It is invalid once
+ * nodes are added or removed. Immutable.
+ */
 public final class NodeSet {
     private final int[] nodes;
 
@@ -12,12 +15,12 @@ public final class NodeSet {
         this.nodes = nodes;
     }
 
-    /** In any order; repeated ones count once. */
+    /** Takes the indices in any order, and drops duplicates. */
     public static NodeSet of(int... nodes) {
         return new NodeSet(Arrays.stream(nodes).sorted().distinct().toArray());
     }
 
-    /** From the first to the one before the last. */
+    /** Returns the indices from {@code first} up to, but not including, {@code end}. */
     public static NodeSet range(int first, int end) {
         int[] nodes = new int[Math.max(0, end - first)];
         Arrays.setAll(nodes, i -> first + i);
@@ -32,7 +35,7 @@ public final class NodeSet {
         return nodes[index];
     }
 
-    /** The indices, ascending. */
+    /** Returns the indices in ascending order. */
     public IntStream stream() {
         return Arrays.stream(nodes);
     }

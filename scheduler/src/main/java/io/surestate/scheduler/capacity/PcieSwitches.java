@@ -4,9 +4,9 @@ import java.util.Arrays;
 import java.util.function.IntPredicate;
 
 /**
- * Which devices and NICs of a node share a PCIe switch, so that their traffic bypasses the CPU. Immutable.
+ * Records which devices and NICs of a node share a PCIe switch, so that their traffic bypasses the CPU. Immutable.
  *
- * <p>The arrays map the positions of devices and NICs to their switch; {@link #NONE} = unknown.
+ * <p>The arrays map the positions of devices and NICs to their switch, or to {@link #NONE} if it is unknown.
  */
 final class PcieSwitches {
     static final int NONE = -1;
@@ -25,7 +25,8 @@ final class PcieSwitches {
     }
 
     /**
-     * The candidates on the best-fitting switch that also has a sufficient NIC; all candidates if there is none.
+     * Returns the candidates on the best-fitting switch that also has a sufficient NIC, or all candidates if there is
+     * no such switch.
      *
      * @param suffices whether a NIC, by its position among the consumables, has what is asked for
      */
@@ -47,7 +48,7 @@ final class PcieSwitches {
         return best;
     }
 
-    /** Whether a NIC shares a switch with one of these devices. */
+    /** Returns whether a NIC shares a switch with one of these devices. */
     boolean near(int resource, int[] devices) {
         return ofNamed[resource] != NONE
                 && Arrays.stream(devices).anyMatch(device -> ofDevices[device] == ofNamed[resource]);

@@ -21,9 +21,9 @@ public final class ResourceSelector {
     }
 
     /**
-     * The exact resources for a task whose devices are chosen, or empty if others are insufficient. Among equivalent
-     * devices it prefers those on the NIC's PCIe switch, if bandwidth is requested, then the best connected. Cores come
-     * from the devices' NUMA node. Changes nothing.
+     * Selects the exact resources for a task whose devices are chosen, without taking them. The result is empty if its
+     * other resources do not fit. Among equivalent devices it prefers those on the NIC's PCIe switch, if bandwidth is
+     * requested, and then the best connected. Cores come from the devices' NUMA node.
      */
     public static Optional<Fit> fit(NodeRow node, Shape shape, DeviceChoice choice) {
         return node.fitsBesideDevices(shape)
@@ -49,7 +49,7 @@ public final class ResourceSelector {
                 named.choose(shape.others(), resource -> switches.known() && switches.near(resource, positions)));
     }
 
-    /** The NUMA node for the cores: that of the choice, else the one shared by all devices. */
+    /** Returns the NUMA node for the cores: that of the choice, or else the one that all devices share. */
     private int numaNode(DeviceChoice choice, int[] positions) {
         if (choice.numaNode() != DeviceChoice.ANYWHERE || positions.length == 0) {
             return choice.numaNode();
@@ -59,7 +59,10 @@ public final class ResourceSelector {
         return together ? first : DeviceChoice.ANYWHERE;
     }
 
-    /** The same choice with the best-connected devices, if all chosen ones are equivalent. */
+    /**
+     * Returns the positions of the chosen devices. If all of them are equivalent, it substitutes the best-connected
+     * ones.
+     */
     private int[] joined(DeviceChoice choice, long networkBits) {
         int[] positions = choice.positions();
         boolean nearNic = positions.length > 0 && networkBits > 0 && switches.known();

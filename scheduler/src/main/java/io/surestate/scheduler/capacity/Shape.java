@@ -33,16 +33,16 @@ public final class Shape {
     private final int hash;
 
     /**
-     * A shape by its amounts.
+     * Creates a shape from its amounts.
      *
-     * @param cpuMilli millicores, at least 0: whole cores are owned alone, the fraction lies on one core
+     * @param cpuMilli millicores, at least 0; whole cores are exclusive, and the fraction lies on one core
      * @param memoryBytes at least 0
      */
     public Shape(long cpuMilli, long memoryBytes, List<DeviceRequirement> devices) {
         this(cpuMilli, memoryBytes, devices, ExtendedRequirements.NONE);
     }
 
-    /** As the other, with what is asked for beside these. */
+    /** Creates a shape that has further requirements. */
     public Shape(long cpuMilli, long memoryBytes, List<DeviceRequirement> devices, ExtendedRequirements others) {
         this(cpuMilli, memoryBytes, devices, others, STANDARD, Resources.getDefaultInstance());
     }
@@ -76,12 +76,12 @@ public final class Shape {
                 + 13 * pressureWeights.hashCode();
     }
 
-    /** The shape of a job's task, without cluster-wide resources. */
+    /** Returns the shape of a job's task, without cluster-wide resources. */
     public static Shape of(Resources requested) {
         return of(requested, List.of(), ClusterConsumables.NONE);
     }
 
-    /** The shape of a job's task, with its cluster-wide resources split off. */
+    /** Returns the shape of a job's task, with its cluster-wide resources split off. */
     public static Shape of(Resources ofJob, List<TaskFilter> filters, ClusterConsumables consumables) {
         Resources requested = ExpansionMemory.asClaimed(ofJob);
         List<DeviceRequirement> requests = new ArrayList<>(requested.getDevicesCount());
@@ -115,7 +115,7 @@ public final class Shape {
                         .build();
     }
 
-    /** The power cap and the pooled amounts of the request. */
+    /** Returns the power cap and the pooled amounts of the request. */
     Resources ofDomains() {
         return ofDomains;
     }
@@ -136,7 +136,7 @@ public final class Shape {
                 request.getCapabilitiesList());
     }
 
-    /** The same shape with these weights for node pressure. */
+    /** Returns a copy with these weights for node pressure. */
     public Shape withPressureWeights(Weights weights) {
         Weights ofPressure = weights.ofPressure();
         return ofPressure.equals(pressureWeights)
@@ -144,7 +144,7 @@ public final class Shape {
                 : new Shape(cpuMilli, memoryBytes, devices, others, ofPressure, ofDomains);
     }
 
-    /** The weights of node pressure signals. */
+    /** Returns the weights of node pressure signals. */
     Weights pressureWeights() {
         return pressureWeights;
     }
@@ -174,7 +174,7 @@ public final class Shape {
         return true;
     }
 
-    /** The most that one of its filters gives the task. */
+    /** Returns the largest extent that any of the filters gives the task. */
     public Extent extent() {
         Extent most = Extent.REQUEST;
         for (TaskFilter filter : filters) {
@@ -183,12 +183,12 @@ public final class Shape {
         return most;
     }
 
-    /** All devices asked, in thousandths. */
+    /** Returns the thousandths of all requested devices together. */
     public long deviceMilli() {
         return deviceMilli;
     }
 
-    /** Distinct devices asked. */
+    /** Returns the number of requested devices. */
     public int deviceCount() {
         return deviceCount;
     }

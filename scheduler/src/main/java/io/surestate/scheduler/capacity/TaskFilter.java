@@ -8,20 +8,20 @@ import java.util.List;
  * are cached, so it needs {@code equals} and {@code hashCode}, and {@link #allows} may depend only on the row.
  */
 public interface TaskFilter extends NodeFilter {
-    /** Whether it ignores what runs on a node, so that waiting does not help. */
+    /** Returns whether the filter ignores what runs on a node, so that waiting does not help. */
     boolean isStatic();
 
-    /** Sets the fields that it was read from. */
+    /** Sets the fields of the group from which this filter is read. */
     void addTo(TaskGroup.Builder group);
 
-    /** Clears them. */
+    /** Clears the fields of the group from which this filter is read. */
     void removeFrom(TaskGroup.Builder group);
 
     default Extent extent() {
         return Extent.REQUEST;
     }
 
-    /** How many of these nodes it excludes. A node that is out of use counts as excluded. */
+    /** Counts the nodes that this filter excludes. A node that is out of use counts as excluded. */
     default int countExcluded(List<NodeRow> nodes) {
         return (int) nodes.stream()
                 .filter(node -> !node.hasAnything() || !allows(node))

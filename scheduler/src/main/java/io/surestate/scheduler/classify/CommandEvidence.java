@@ -13,9 +13,9 @@ final class CommandEvidence {
             Programs.words("py sh bash r jl m js pl lua ipynb jar exe x out");
     private static final Set<String> MPI_COMPILERS =
             Programs.words("mpicc mpicxx mpic++ mpif90 mpifort mpiicc mpiifort");
-    /** With these, a wrapper runs no program. */
+    /** A wrapper runs no program when it has one of these subcommands. */
     private static final Set<String> SETUP = Programs.words("build import pull push create install activate env sync");
-    /** With these, Jupyter does not serve. */
+    /** Jupyter starts no server when it has one of these subcommands. */
     private static final Set<String> NOT_SERVING = Programs.words("nbconvert execute kernelspec");
 
     private static final Set<String> MODE_FLAGS =
@@ -35,12 +35,12 @@ final class CommandEvidence {
         this.found = found;
     }
 
-    /** Whether a command runs an interpreter such as Python. */
+    /** Returns whether a command runs an interpreter such as Python. */
     boolean runsInterpreter() {
         return interpreted;
     }
 
-    /** Whether a command runs an unknown program by its path. */
+    /** Returns whether a command runs an unknown program by its path. */
     boolean runsBinary() {
         return compiled;
     }
@@ -49,17 +49,20 @@ final class CommandEvidence {
         return srunOfCompiled;
     }
 
-    /** Whether it prepares for CUDA or runs an experiment, as small trainings on CPUs do. Too weak to decide a type. */
+    /**
+     * Returns whether the job prepares for CUDA or runs an experiment, as small trainings on CPUs do. That is too weak
+     * to decide a type.
+     */
     boolean suggestsAModel() {
         return model;
     }
 
-    /** Empty if it loads none. */
+    /** Returns the MPI module that the job loads, or an empty string. */
     String mpiModule() {
         return mpiModule;
     }
 
-    /** The module of a framework for machine learning; empty if it loads none. */
+    /** Returns the module of a machine-learning framework that the job loads, or an empty string. */
     String framework() {
         return framework;
     }
@@ -93,7 +96,7 @@ final class CommandEvidence {
         }
     }
 
-    /** Passes over wrappers, launchers and their options, up to the program. */
+    /** Reads one command, skipping wrappers, launchers and their options until it finds the program. */
     private void command(List<String> words) {
         String mpiLauncher = "";
         boolean python = false;
@@ -133,7 +136,7 @@ final class CommandEvidence {
         }
     }
 
-    /** Tells a program from the value of a wrapper's option. */
+    /** Returns whether the word is a program rather than the value of a wrapper's option. */
     private static boolean isProgram(String word, String name) {
         int dot = name.lastIndexOf('.');
         return Programs.typeOf(name).isPresent()
@@ -160,7 +163,7 @@ final class CommandEvidence {
         }
     }
 
-    /** A subcommand or option that selects what a general program does. */
+    /** Reports a subcommand or option that selects what a general-purpose program does. */
     private void mode(String file, List<String> arguments) {
         boolean operands = true;
         for (int at = 0; at < arguments.size(); at++) {
@@ -188,7 +191,7 @@ final class CommandEvidence {
                 .ifPresent(type -> reportProgram(type, shown));
     }
 
-    /** Jobs of every type prepare data first, so that counts less. */
+    /** Reports a program. One that prepares data ranks lower, since jobs of every type do that first. */
     private void reportProgram(JobType type, String shown) {
         report(type == JobType.JOB_TYPE_BATCH ? Rank.TOOL : Rank.PROGRAM, type, "runs", shown);
     }

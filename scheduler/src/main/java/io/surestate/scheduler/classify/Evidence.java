@@ -3,24 +3,24 @@ package io.surestate.scheduler.classify;
 import io.surestate.api.v1.JobType;
 
 /**
- * One indication of a type.
+ * One indication of a job's type.
  *
- * @param reason for display
+ * @param reason the text that users see
  */
 record Evidence(Rank rank, JobType type, String reason) {
     private static final int WORD_CHARS_MAX = 48;
 
-    /** The strongest first. */
+    /** The sources of evidence, from the strongest to the weakest. */
     enum Rank {
-        /** What runs: a known program, or the name or mode of a script. */
+        /** The job runs a known program, or a script with a telling name or mode. */
         PROGRAM,
-        /** What was stated for earlier jobs of the kind. */
+        /** Users stated the type for earlier jobs of the kind. */
         HISTORY,
-        /** Typical options, a launcher of machine learning, or the image of a known program. */
+        /** The job has typical options, a machine-learning launcher, or the image of a known program. */
         OPTIONS,
-        /** What jobs of several types use: an MPI launcher, or a tool that prepares data. */
+        /** The job uses something that several types use, such as an MPI launcher or a tool that prepares data. */
         TOOL,
-        /** The job's name and its modules. */
+        /** The job's name or its modules suggest the type. */
         CONTEXT,
         SHAPE
     }

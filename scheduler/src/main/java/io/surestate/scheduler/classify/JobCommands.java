@@ -14,9 +14,12 @@ import java.util.Set;
  */
 final class JobCommands {
     static final int GROUPS_MAX = 8;
-    /** Of a longer script, the first quarter of this is read, and the rest from its end, where the work usually is. */
+    /**
+     * At most this much of a script is read: a quarter from its start, and the rest from its end, where the work
+     * usually is.
+     */
     private static final int SCRIPT_CHARS_MAX = 12_288;
-    /** For all scripts and expansions together. A word counts {@link #WORD_COST} more than its length. */
+    /** All scripts and expansions share this budget. A word costs {@link #WORD_COST} more than its length. */
     private static final int BUDGET_CHARS = 40_960;
 
     private static final int WORD_COST = 12;
@@ -52,17 +55,17 @@ final class JobCommands {
         return read;
     }
 
-    /** None is empty. */
+    /** Returns the commands, each of which has at least one word. */
     List<List<String>> commands() {
         return commands;
     }
 
-    /** The names of the variables that its scripts set. */
+    /** Returns the names of the variables that its scripts set. */
     Set<String> variables() {
         return variables.keySet();
     }
 
-    /** Whether nothing was left unread. */
+    /** Returns whether every command and script was read in full. */
     boolean isComplete() {
         return complete;
     }
@@ -85,7 +88,7 @@ final class JobCommands {
             complete = false;
             int head = SCRIPT_CHARS_MAX / 4;
             String tail = text.substring(text.length() - (SCRIPT_CHARS_MAX - head));
-            // Two parts, so that a quote that the cut leaves open does not swallow the end.
+            // The two parts are read separately, so that a quote which the cut leaves open does not swallow the end.
             addScript(text.substring(0, head), depth);
             part = tail.substring(tail.indexOf('\n') + 1);
         }
@@ -181,7 +184,7 @@ final class JobCommands {
         return end;
     }
 
-    /** What does not fit is left out. */
+    /** Deducts from the budget. If that does not suffice, it marks the result as incomplete and returns false. */
     private boolean trySpend(int chars) {
         if (chars > budget) {
             complete = false;

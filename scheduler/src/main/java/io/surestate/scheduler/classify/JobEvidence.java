@@ -31,7 +31,10 @@ final class JobEvidence {
                 .ifPresent(found);
     }
 
-    /** With a command of its own, the image of a server is often used for its client. */
+    /**
+     * Judges a job by its image. The image of a server counts only with its entrypoint, since other commands often run
+     * its client.
+     */
     private static Optional<Evidence> image(String image, boolean entrypoint, JobShape shape) {
         String last = Programs.name(image.split("@", 2)[0]);
         String name = last.split(":", 2)[0];

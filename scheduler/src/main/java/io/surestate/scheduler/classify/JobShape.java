@@ -8,8 +8,8 @@ import java.util.Optional;
 /**
  * The size of a job.
  *
- * @param processes its tasks, or for a job of sbatch those that srun starts
- * @param millicores of its largest task
+ * @param processes the number of its tasks, or for a job of sbatch those that srun starts
+ * @param millicores the CPU of its largest task
  */
 record JobShape(boolean accelerated, long processes, long millicores) {
     static JobShape of(JobSpec spec) {

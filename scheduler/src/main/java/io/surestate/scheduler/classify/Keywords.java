@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/** What the words in the names of scripts, jobs and options indicate. */
+/** Maps the words in the names of scripts, jobs and options to job types. */
 final class Keywords {
     private static final int NAME_CHARS_MAX = 128;
 
@@ -38,8 +38,8 @@ final class Keywords {
     private Keywords() {}
 
     /**
-     * By the first word that indicates anything: {@code eval_finetuned} evaluates, and {@code prepare_training_data}
-     * prepares.
+     * Returns the type of the first word that indicates one: {@code eval_finetuned} evaluates, and
+     * {@code prepare_training_data} prepares.
      *
      * @param accelerated whether the job has accelerators, without which words such as "generate" mean anything
      */
@@ -68,7 +68,10 @@ final class Keywords {
         return Optional.empty();
     }
 
-    /** An option's name without its section and separators: {@code --trainer.max_epochs=3} is {@code maxepochs}. */
+    /**
+     * Returns an option's name without its section and separators: {@code --trainer.max_epochs=3} gives
+     * {@code maxepochs}.
+     */
     static String optionName(String word) {
         StringBuilder name = new StringBuilder();
         for (int at = 0; at < Math.min(word.length(), NAME_CHARS_MAX) && word.charAt(at) != '='; at++) {
@@ -89,12 +92,12 @@ final class Keywords {
         return INFERENCE_OPTIONS.contains(name) ? Optional.of(JobType.JOB_TYPE_INFERENCE) : Optional.empty();
     }
 
-    /** Whether the option's value selects what the program does. */
+    /** Returns whether the option's value selects what the program does. */
     static boolean isMode(String optionName) {
         return MODE_OPTIONS.contains(optionName);
     }
 
-    /** The runs of letters, in lower case; a capital after a small letter begins a new one. */
+    /** Splits a name into runs of letters, in lower case. A capital after a small letter begins a new run. */
     static List<String> words(String name) {
         List<String> words = new ArrayList<>();
         int end = Math.min(name.length(), NAME_CHARS_MAX);

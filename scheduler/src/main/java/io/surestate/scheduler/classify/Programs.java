@@ -10,18 +10,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** What known programs, launchers, modules and images are for. Names are in lower case, without their directory. */
+/**
+ * Lists what known programs, launchers, modules and images are for. Names are in lower case, without their directory.
+ */
 final class Programs {
     private static final int NAME_CHARS_MAX = 128;
 
-    /** Commands whose arguments say nothing of the work. */
+    /** The arguments of these commands say nothing about the job's work. */
     private static final Set<String> HOUSEKEEPING = words("""
             echo printf cd pushd popd mkdir rmdir rm cp mv ln ls cat tee touch chmod chown source . set unset shopt ulimit
             umask trap exit return wait kill date hostname pwd uname which type test [ [[ : for case function fi done esac }
             read grep egrep sed awk cut tr head tail sort wc find du df free lscpu nvidia-smi nvcc gcc g++ gfortran icc make
             cmake pip pip3 apt apt-get yum apk git rsync scp ssh scontrol squeue sacct sbatch scancel sleep printenv log
             activate deactivate cleanup virtualenv wandb tar unzip wget curl""");
-    /** They run a program that their arguments name. */
+    /** These commands run a program that their arguments name. */
     private static final Set<String> WRAPPERS = words("""
             srun time exec env nohup eval timeout stdbuf numactl taskset nice xvfb-run sudo setsid singularity apptainer
             shifter docker podman podman-hpc enroot crun conda mamba micromamba uv uvx poetry pipenv pixi pdm npx nsys ncu
@@ -72,7 +74,7 @@ final class Programs {
 
     private Programs() {}
 
-    /** A word as the tables spell it. */
+    /** Normalizes a word to the spelling of the tables. */
     static String name(String word) {
         int start = word.lastIndexOf('/') + 1;
         return word.substring(start, Math.min(word.length(), start + NAME_CHARS_MAX))

@@ -106,7 +106,7 @@ final class ShellLexer {
         }
     }
 
-    /** Drops the file's name, which says nothing of the program. */
+    /** Skips a redirection and its file name, which says nothing about the program. */
     private void redirection(char direction) {
         endWord();
         int start = at - 1;

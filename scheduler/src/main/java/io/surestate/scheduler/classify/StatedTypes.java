@@ -15,16 +15,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The types that users stated for each kind of job. It never learns from recognized types. Thread-safe.
+ * Learns the types that users stated for each kind of job. It never learns from recognized types. Thread-safe.
  *
- * <p>It remembers the statements of as many finished jobs as a new leader reads. That bounds its memory, and makes
- * its answers the same on every leader.
+ * <p>It remembers the statements of as many finished jobs as a new leader reads. That bounds its memory, and makes its
+ * answers the same on every leader.
  */
 public final class StatedTypes implements JobModel<StatedTypes.Observation> {
     private static final Observation NOTHING_STATED = new Observation(new JobKind("", 0), JobType.JOB_TYPE_UNSPECIFIED);
 
     private final int window;
-    /** The least recently stated first. */
+    /** The kind that was stated least recently comes first. */
     private final Map<JobKind, Statement> byKind = new LinkedHashMap<>();
 
     private long jobs;
@@ -36,7 +36,7 @@ public final class StatedTypes implements JobModel<StatedTypes.Observation> {
      * The last statement for a kind.
      *
      * @param job the number of the job that made it
-     * @param contradicted the number of the job that made the statement before, if that differed; else 0
+     * @param contradicted the number of the job that made the previous statement if that differed, or else 0
      */
     private record Statement(JobType type, long job, long contradicted) {}
 
@@ -72,14 +72,14 @@ public final class StatedTypes implements JobModel<StatedTypes.Observation> {
         }
     }
 
-    /** The number of kinds that it remembers. */
+    /** Returns the number of kinds that it remembers. */
     public synchronized int size() {
         return byKind.size();
     }
 
     /**
-     * The type that was last stated for the job's kind, unless the statement before differs. Never BATCH, which ssctl
-     * and sbatch of 0.2.0 state for every job.
+     * Returns the type that was last stated for the job's kind, unless the previous statement differs. It never returns
+     * BATCH, which ssctl and sbatch of 0.2.0 state for every job.
      */
     Optional<JobType> of(Job job) {
         return size() == 0 ? Optional.empty() : of(JobKind.of(job));

@@ -13,7 +13,7 @@ import java.util.Map;
 public final class TypeClassifier {
     private TypeClassifier() {}
 
-    /** The result is RECOGNIZED, or BATCH as DEFAULTED. */
+    /** Returns the type with the source RECOGNIZED, or BATCH with the source DEFAULTED. */
     public static Classification classify(Job job, StatedTypes history) {
         EnumMap<Rank, Map<JobType, Evidence>> byRank = new EnumMap<>(Rank.class);
         JobEvidence.collect(job, evidence -> add(byRank, evidence));
@@ -50,7 +50,10 @@ public final class TypeClassifier {
                 .putIfAbsent(evidence.type(), evidence);
     }
 
-    /** A training also evaluates its model and shows its progress, a model server is a server, and all prepare data. */
+    /**
+     * Drops the types of side work: a training also evaluates and serves its progress, a model server is a server, and
+     * every job prepares data.
+     */
     private static void dropSideWork(Map<JobType, Evidence> evidence) {
         if (evidence.containsKey(JobType.JOB_TYPE_AI_TRAINING)) {
             evidence.remove(JobType.JOB_TYPE_INFERENCE);

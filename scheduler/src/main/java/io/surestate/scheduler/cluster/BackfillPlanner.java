@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
 
 /** Finds the nodes that a blocked job will get, and when. Not thread-safe. */
 final class BackfillPlanner {
-    /** Advance reservations that one search looks past. */
+    /** One search looks past at most this many advance reservations. */
     private static final int WINDOWS_MAX = 8;
 
     private final UsageTracker tracker;
@@ -51,12 +51,12 @@ final class BackfillPlanner {
         this.empty = new EmptyCluster(tracker);
     }
 
-    /** Whether the job would fit if all registered nodes were empty and ready. */
+    /** Returns whether the job would fit if all registered nodes were empty and ready. */
     boolean probeEmptyCluster(PendingJobs.Entry job) {
         return empty.probe(job.gang(tracker).smallest());
     }
 
-    /** Whether the job would fit if the schedulable nodes were empty, and all their devices in service. */
+    /** Returns whether the job would fit if the schedulable nodes were empty, and all their devices in service. */
     boolean probeSchedulableNodes(PendingJobs.Entry job) {
         ClusterState state = tracker.state();
         return empty.probe(
@@ -65,7 +65,7 @@ final class BackfillPlanner {
                         name -> state.node(name).filter(NodeEntry::schedulable).isPresent()));
     }
 
-    /** Whether the job would fit if the schedulable nodes were empty, without their quarantined devices. */
+    /** Returns whether the job would fit if the schedulable nodes were empty, without their quarantined devices. */
     boolean probeUsableHardware(PendingJobs.Entry job) {
         RequestClass requests = job.requests();
         if (usableShownAtInventory != tracker.inventoryChangeCount()) {
@@ -80,7 +80,9 @@ final class BackfillPlanner {
         return requests.fitsUsable;
     }
 
-    /** Excludes the job's suspect nodes, unless it would not fit the others even after their jobs have ended. */
+    /**
+     * Excludes the job's suspect nodes, unless it would not fit on the other nodes even after their jobs have ended.
+     */
     void excludeSuspects(PendingJobs.Entry job, long now) {
         RequestClass requests = job.requests();
         Set<String> suspects = requests.key.suspects();
@@ -98,10 +100,9 @@ final class BackfillPlanner {
     }
 
     /**
-     * The earliest start after the ends of running jobs and advance reservations.
+     * Reserves nodes for the job's earliest start, given when running jobs and advance reservations end.
      *
-     * @param ends earliest first
-     * @param planned allocations that are not committed yet
+     * @param ends the ends of running jobs, earliest first
      */
     Optional<BackfillReservation> timed(
             PendingJobs.Entry job, List<End> ends, List<Allocation> planned, long now, boolean tentative) {
@@ -169,8 +170,8 @@ final class BackfillPlanner {
     }
 
     /**
-     * The least loaded nodes on which the job fits once their jobs have ended. While it lacks cluster-wide resources,
-     * which may take days to return, only those are reserved.
+     * Reserves the least loaded nodes on which the job fits once their jobs have ended. While the job lacks
+     * cluster-wide resources, which may take days to return, only those are reserved.
      */
     Optional<BackfillReservation> openEnded(PendingJobs.Entry job, long now) {
         ClusterState state = tracker.state();
@@ -199,7 +200,10 @@ final class BackfillPlanner {
                 : Optional.empty();
     }
 
-    /** An open-ended reservation must keep its nodes, or they would never drain; but only while the job can start there. */
+    /**
+     * Returns whether the job can still start on the nodes of its open-ended reservation. While it can, it must keep
+     * them, or they would never drain.
+     */
     boolean probeReservedNodes(BackfillReservation reservation, PendingJobs.Entry job, long now) {
         Set<String> nodes = reservation.reserved().nodes();
         return reservation.start().isEmpty()
@@ -221,7 +225,7 @@ final class BackfillPlanner {
                         .isEmpty();
     }
 
-    /** Whether the job's quota suffices once all jobs have ended that will end. */
+    /** Returns whether the tenant's quota suffices once all allocations that will ever end have ended. */
     boolean quotaWillSuffice(String tenant, Quantities request) {
         TenantUsage staying = new TenantUsage(tracker.tree());
         tracker.allocations()
@@ -235,7 +239,9 @@ final class BackfillPlanner {
         return scheduler.probe(gang, scope);
     }
 
-    /** The budgets and fabric pools of which the gang, placed in this view, needs more than is free now. */
+    /**
+     * Places the gang in this view, and returns the budgets and fabric pools of which it needs more than is free now.
+     */
     private List<String> scarce(
             DefaultScheduler scheduler, Supplier<PlacementView> view, PendingGang gang, NodeScope scope) {
         ClusterState state = tracker.state();

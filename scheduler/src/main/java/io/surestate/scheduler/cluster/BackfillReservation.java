@@ -12,23 +12,25 @@ import java.util.TreeSet;
 /**
  * Whole nodes and cluster-wide resources that are reserved for the first job in the queue that does not fit.
  *
- * @param start timestamp by which running jobs free them; empty = unknown, so nothing is backfilled on them
- * @param tentative whether that counts on predicted run times instead of time limits
+ * @param start the timestamp by which running jobs free them; if it is unknown, nothing is backfilled on them
+ * @param tentative whether the start relies on predicted run times instead of time limits
  */
 public record BackfillReservation(Job job, Reserved reserved, OptionalLong start, boolean tentative) {
-    /** The filter for a job that may not use them. */
+    /** Returns the filter that keeps another job off the reservation. */
     public BackfillFilter filterFor(Job other) {
         return new BackfillFilter(JobFacts.nameFor(other, job), reserved.nodes(), reserved.consumables());
     }
 
-    /** Whether a job that starts now may use them meanwhile; never without a time limit. */
+    /**
+     * Returns whether a job that starts now ends in time to use the reservation. A job without a time limit never does.
+     */
     public boolean lendsTo(long limit, long predicted, long now) {
         return start.isPresent()
                 && limit < QueuedJob.UNLIMITED
                 && now + (tentative ? predicted : limit) <= start.getAsLong();
     }
 
-    /** Whether it has all nodes of the other. */
+    /** Returns whether this reservation has all nodes of the other. */
     boolean covers(BackfillReservation other) {
         return reserved.nodes().containsAll(other.reserved.nodes());
     }
@@ -39,7 +41,7 @@ public record BackfillReservation(Job job, Reserved reserved, OptionalLong start
         return new BackfillReservation(job, new Reserved(nodes, reserved.consumables()), start, tentative);
     }
 
-    /** For display: {@code 2 nodes and licenses/ansys}. */
+    /** Describes the reservation for users, as in {@code 2 nodes and licenses/ansys}. */
     public String describe() {
         String names = String.join(", ", reserved.consumables());
         if (reserved.nodes().isEmpty()) {

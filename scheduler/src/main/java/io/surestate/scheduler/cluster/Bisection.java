@@ -8,8 +8,9 @@ public final class Bisection {
     private Bisection() {}
 
     /**
-     * The least number from {@code from} to before {@code end} that passes the test. Steps double from the start, so an
-     * early answer is cheap. The result has passed the test even if that is not monotonic.
+     * Returns the least number from {@code from} up to, but not including, {@code end} that passes the test. The steps
+     * double from the start, so an early answer is cheap. The result has passed the test even if the test is not
+     * monotonic.
      */
     public static OptionalInt first(int from, int end, IntPredicate test) {
         int failed = from - 1;

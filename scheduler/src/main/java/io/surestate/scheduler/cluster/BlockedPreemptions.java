@@ -13,10 +13,10 @@ import java.util.concurrent.ConcurrentHashMap;
  * they go ahead. One thread changes it; any may read it.
  */
 final class BlockedPreemptions {
-    /** In place of a job's uid. */
+    /** This key takes the place of a job's uid for the preemptions of advance reservations. */
     static final String RESERVATIONS = "";
 
-    /** By the uid of the job that waits: how many ready replicas of each service it would preempt. */
+    /** Maps the uid of each waiting job to the number of ready replicas that it would preempt of each service. */
     private final Map<String, Map<String, Integer>> byJob = new ConcurrentHashMap<>();
 
     void set(String uid, Map<String, Integer> shortfalls) {
@@ -31,14 +31,16 @@ final class BlockedPreemptions {
         byJob.remove(uid);
     }
 
-    /** The most that any of them needs, by service. */
+    /** Returns, for each service, the most replicas that any blocked preemption needs. */
     Map<String, Integer> byService() {
         Map<String, Integer> most = new TreeMap<>();
         byJob.values().forEach(shortfalls -> shortfalls.forEach((key, count) -> most.merge(key, count, Math::max)));
         return most;
     }
 
-    /** Empty unless the job is blocked. It names a service only to those who may read it. */
+    /**
+     * Explains why the job's preemption is blocked, if it is. The text names a service only to those who may read it.
+     */
     Optional<String> reason(Job job) {
         return Optional.ofNullable(byJob.get(job.getUid())).map(shortfalls -> {
             String key = shortfalls.keySet().iterator().next();

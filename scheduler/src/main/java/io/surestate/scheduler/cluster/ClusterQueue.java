@@ -43,10 +43,13 @@ import java.util.random.RandomGenerator;
  * cluster time. Not thread-safe, except {@link #reason}, {@link #waitReason} and {@link #predict}.
  */
 public final class ClusterQueue {
-    /** While jobs keep starting, preemption gets a turn this often; it never gets one more often without success. */
+    /**
+     * While jobs keep starting, preemption gets a turn this often. After an attempt without success, it also waits this
+     * long.
+     */
     private static final long PREEMPTION_INTERVAL_MILLIS = 500;
 
-    /** Starts free nothing, but they outdate the reasons of waiting jobs, which are found again this much later. */
+    /** A start frees nothing, but outdates the reasons of waiting jobs. They are computed again this much later. */
     private static final long REASON_REFRESH_MILLIS = 1_000;
 
     /**
@@ -60,7 +63,7 @@ public final class ClusterQueue {
     private final UsageTracker tracker;
     private final PendingJobs pending;
     private final Timers expiries = new Timers();
-    /** Running jobs without a time limit. */
+    /** Holds the uids of the running jobs that have no time limit. */
     private final Set<String> unlimited = new TreeSet<>();
 
     private final Timers delayed = new Timers();
@@ -73,7 +76,10 @@ public final class ClusterQueue {
     private final Preallocator preallocator;
     private final Map<String, String> conflicts = new ConcurrentHashMap<>();
     private volatile Optional<BackfillReservation> head = Optional.empty();
-    /** Why the head did not fit; its class also records the failures of jobs behind it. */
+    /**
+     * Records why the head did not fit. Its request class cannot, because that also records the failures of jobs behind
+     * it.
+     */
     private volatile Optional<RequestClass.Failure> headFailure = Optional.empty();
 
     private long now;
@@ -86,12 +92,12 @@ public final class ClusterQueue {
     private boolean preemptionDue;
     private long nextPreemptionAt;
 
-    /** A queue that knows nothing of the past. The same draws give the same plans. */
+    /** Creates a queue that knows nothing of the past. The same random numbers give the same plans. */
     public ClusterQueue(RandomGenerator random) {
         this(new RunHistory(), true, new DecayedUsage(1), DefaultScheduler.placing(random), true);
     }
 
-    /** A queue that makes the same plans, and does not find out why jobs wait. For replays, in which nobody asks. */
+    /** Returns a queue that makes the same plans but does not explain why jobs wait, which replays do not need. */
     public static ClusterQueue withoutReasons(RandomGenerator random) {
         return new ClusterQueue(new RunHistory(), true, new DecayedUsage(1), DefaultScheduler.placing(random), false);
     }
@@ -119,7 +125,10 @@ public final class ClusterQueue {
         this.preallocator = new Preallocator(tracker, pending);
     }
 
-    /** A queue for simulations that has the snapshot's running jobs and none that are pending. It does not learn. */
+    /**
+     * Returns a queue for simulations that has the snapshot's running jobs and none that are pending. It does not
+     * learn.
+     */
     public static ClusterQueue continuing(QueueSnapshot snapshot) {
         ClusterQueue queue =
                 new ClusterQueue(snapshot.history(), false, snapshot.past().copy(), DefaultScheduler.probing(), true);
@@ -134,7 +143,7 @@ public final class ClusterQueue {
         return queue;
     }
 
-    /** Moves on to a state and a time. */
+    /** Advances the queue to this state and time. */
     public void follow(ClusterState state, long clusterMillis) {
         now = clusterMillis;
         if (!state.equals(tracker.state())) {
@@ -220,22 +229,24 @@ public final class ClusterQueue {
         changed = true;
     }
 
-    /** What it knows of the tenants that opted in to pre-allocation; the caller may add their past runs. Any thread. */
+    /** Returns the detector of recurring jobs, to which the caller may add past runs. Any thread may call this. */
     public RecurringJobs recurringJobs() {
         return preallocator.recurringJobs();
     }
 
-    /** The recurring jobs that are expected, with the nodes kept for them. Any thread. */
+    /**
+     * Returns the recurring jobs that are expected, with the nodes that are kept for them. Any thread may call this.
+     */
     public List<PreallocatedNodes> preallocated() {
         return preallocator.published();
     }
 
-    /** The number of queued jobs. */
+    /** Returns the number of queued jobs. */
     public int size() {
         return pending.queue().size();
     }
 
-    /** When {@link #plan} has work without a further change; {@link Long#MAX_VALUE} = never. */
+    /** Returns when {@link #plan} next has work if nothing changes, or {@link Long#MAX_VALUE} if it never has. */
     public long nextPlanMillis() {
         if (changed || passedAtRelease != tracker.releaseCount()) {
             return now;
@@ -247,7 +258,7 @@ public final class ClusterQueue {
                 preemptionDue ? nextPreemptionAt : Long.MAX_VALUE);
     }
 
-    /** The next plan, if there is any. Its result must reach {@link #planned} before the next call. */
+    /** Computes the next plan, if there is one. Its result must reach {@link #planned} before the next call. */
     public Optional<Plan> plan(NodeSignals signals) {
         if (preallocator.dueAt() <= timestamp()) {
             preallocator.refresh(timestamp());
@@ -355,7 +366,10 @@ public final class ClusterQueue {
         }
     }
 
-    /** Whether a pass would start this version of a job now, without preemption. For simulations. */
+    /**
+     * Queues this version of a job, runs a pass without preemption, and returns whether that placed the job. Only
+     * simulations call this.
+     */
     public boolean probeStart(Job job) {
         Optional<BackfillReservation> before = head;
         pending.put(job, now);
@@ -368,17 +382,17 @@ public final class ClusterQueue {
         return gangs.stream().anyMatch(gang -> gang.getJobUid().equals(job.getUid()));
     }
 
-    /** The maximum quota that a queued job exceeded when its request was last tried. */
+    /** Returns the maximum quota that a queued job exceeded when its request was last tried. */
     public Optional<TenantUsage.Violation> violation(String uid) {
         return pending.named(uid).map(entry -> entry.requests().lastFailure).flatMap(RequestClass.Failure::violation);
     }
 
-    /** The nodes that a queued job waits to avoid, as of when its request was last tried. */
+    /** Returns the nodes that a queued job waits to avoid, as of when its request was last tried. */
     public Set<String> excluded(String uid) {
         return pending.named(uid).map(entry -> entry.requests().excluded).orElse(Set.of());
     }
 
-    /** What a running job that moves must leave to others. */
+    /** Returns the reserved nodes and resources that a running job must not use when it moves. */
     public Reserved reservedAgainst(Job job) {
         Reserved backfill = head.map(BackfillReservation::reserved).orElse(Reserved.NOTHING);
         Set<String> nodes = new TreeSet<>(backfill.nodes());
@@ -388,17 +402,19 @@ public final class ClusterQueue {
         return new Reserved(nodes, backfill.consumables());
     }
 
-    /** By service: how many of its ready replicas a preemption waits for. Any thread. */
+    /** Returns, for each service, how many of its ready replicas a preemption waits for. Any thread may call this. */
     public Map<String, Integer> blockedPreemptions() {
         return preemptor.blocked().byService();
     }
 
-    /** The present backfill reservation. */
+    /** Returns the present backfill reservation. */
     public Optional<BackfillReservation> head() {
         return head;
     }
 
-    /** Why a job did not fit when its request was last tried; empty if it is not queued or was not tried yet. */
+    /**
+     * Returns why a job did not fit when its request was last tried, or empty if it is not queued or was not tried yet.
+     */
     public Optional<String> reason(String uid) {
         return pending.named(uid)
                 .flatMap(entry -> failure(entry)
@@ -416,7 +432,7 @@ public final class ClusterQueue {
                 .or(() -> Optional.ofNullable(conflicts.get(uid)));
     }
 
-    /** The code of {@link #reason}, for a job that is pending and not gated. */
+    /** Returns the code of the {@link #reason} of a job that is pending and not gated. */
     public WaitReason waitReason(Job job) {
         if (preemptor.blocked().reason(job).isPresent()) {
             return WaitReasons.of(WaitCode.WAIT_CODE_MIN_READY);
@@ -436,7 +452,7 @@ public final class ClusterQueue {
                 : Optional.ofNullable(entry.requests().lastFailure);
     }
 
-    /** A job's expected run time in milliseconds; empty = unknown. */
+    /** Returns a job's expected run time in milliseconds, if it is known. */
     public OptionalLong predict(Job job) {
         return predict(history, job);
     }
@@ -455,7 +471,7 @@ public final class ClusterQueue {
                 .build(now, history, head, selected, limit);
     }
 
-    /** As {@link #snapshot}, with a job that is not submitted as the selected one. */
+    /** Takes a {@link #snapshot} in which the only selected job is one that has not been submitted. */
     public QueueSnapshot snapshotWith(Job draft) {
         pending.put(draft.toBuilder().setCreatedMillis(timestamp()).build(), now);
         try {

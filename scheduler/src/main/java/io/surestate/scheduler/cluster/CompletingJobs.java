@@ -5,13 +5,13 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Jobs of which a task has just ended. Nodes report the end of a gang one by one, and backfill on the first of them
- * would delay the job that waits for all. Times are timestamps. Not thread-safe.
+ * Remembers the jobs of which a task has just ended. Nodes report the end of a gang one by one, and backfill on the
+ * first of them would delay the job that waits for all. Times are timestamps. Not thread-safe.
  */
 final class CompletingJobs {
     private static final long WAIT_MILLIS = 5_000;
 
-    /** By uid, earliest first. */
+    /** Maps job uids to their deadlines, earliest first. */
     private final Map<String, Long> deadlines = new LinkedHashMap<>();
 
     void taskEnded(String jobUid, long now) {
@@ -22,7 +22,10 @@ final class CompletingJobs {
         }
     }
 
-    /** Until when its other tasks are expected to end; in the past for a job that is not completing. */
+    /**
+     * Returns by when the job's other tasks are expected to end. That lies in the past for a job that is not
+     * completing.
+     */
     long until(String jobUid) {
         return deadlines.getOrDefault(jobUid, Long.MIN_VALUE);
     }

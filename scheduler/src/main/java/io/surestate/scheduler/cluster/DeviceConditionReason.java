@@ -23,7 +23,10 @@ public record DeviceConditionReason(List<Node> nodes) {
                 .toList());
     }
 
-    /** {@code 2 nodes with devices that are not ready (imex on gpu-1: ...)}; empty = no node keeps the job off. */
+    /**
+     * Returns a text such as {@code 2 nodes with devices that are not ready (imex on gpu-1: ...)}, or an empty one if
+     * no condition affects the job.
+     */
     public String describe(Job job) {
         List<Node> blocked =
                 nodes.stream().filter(node -> blocking(node, job).isPresent()).toList();

@@ -14,8 +14,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Says whether gangs would fit if all nodes were empty and ready. A node that is off is still a node, so the answers
- * outlast the starts and stops of nodes, unless budgets or fabric pools count them. Not thread-safe.
+ * Tests whether gangs would fit if all nodes were empty and ready, and caches the answers. A node that is off still
+ * counts, so the answers outlast the starts and stops of nodes, unless there are budgets or fabric pools. Not
+ * thread-safe.
  */
 final class EmptyCluster {
     private static final int ANSWERS_MAX = 1_024;
@@ -25,7 +26,7 @@ final class EmptyCluster {
     private final UsageTracker tracker;
     private final DefaultScheduler scheduler = DefaultScheduler.probing();
     private final Map<Request, Boolean> answers = new LinkedHashMap<>();
-    /** All that the answers depend on. */
+    /** Holds everything on which the cached answers depend. */
     private List<Object> hardware = List.of();
 
     private long shownAtInventory = -1;

@@ -13,7 +13,10 @@ final class ExceededBudgetReason {
 
     private ExceededBudgetReason() {}
 
-    /** Such as {@code budget hall: exceeded}; empty if there is none that {@code given} does not name already. */
+    /**
+     * Returns a text such as {@code budget hall: exceeded} for the budgets that {@code given} does not name already, or
+     * an empty one.
+     */
     static String of(ClusterState state, Job job, String given) {
         return state.domains().all().stream()
                 .filter(amount -> amount.isBudget() && amount.excess() > 0)

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 public final class GateReason {
     private GateReason() {}
 
-    /** Empty if only the built-in scheduler can tell. */
+    /** Returns the reason, or empty if only the built-in scheduler knows it. */
     public static Optional<String> of(ClusterState state, Job job) {
         List<String> reasons = new ArrayList<>();
         if (job.getSpec().getHeld()) {

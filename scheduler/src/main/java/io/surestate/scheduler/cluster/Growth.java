@@ -35,7 +35,7 @@ final class Growth {
     private final UsageTracker tracker;
     private final DefaultScheduler scheduler;
     private final PlanBackoff backoff;
-    /** The last gang of the turn before; empty = the next turn begins at the first. */
+    /** Holds the last gang of the previous turn. If it is empty, the next turn begins with the first gang. */
     private Optional<PendingJob> cursor = Optional.empty();
 
     private long wakeAt = Long.MAX_VALUE;
@@ -46,7 +46,7 @@ final class Growth {
         this.backoff = backoff;
     }
 
-    /** When to call {@link #grow} again even if nothing changes, as a timestamp. */
+    /** Returns the timestamp at which to call {@link #grow} again even if nothing changes. */
     long wakeAt() {
         return wakeAt;
     }

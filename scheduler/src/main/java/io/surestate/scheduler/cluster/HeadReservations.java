@@ -10,27 +10,30 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides which blocked job gets the backfill reservation: one whose start is known from time limits at once, any other
- * when it has waited for {@code reserveAfter}. Soft state, which a new leader recomputes. Not thread-safe.
+ * Decides which blocked job gets the backfill reservation. A job whose start follows from time limits gets it at once,
+ * and any other after it has waited for {@code reserveAfter}. This is soft state, which a new leader recomputes. Not
+ * thread-safe.
  */
 final class HeadReservations {
-    /** Searches per pass, for jobs that have waited long and for the others. */
+    /**
+     * A pass runs at most this many searches for jobs that have not waited long, and twice as many for those that have.
+     */
     private static final int SEARCHES_MAX = 8;
-    /** Until a job that services or advance reservations block is tried again. */
+    /** A job that services or advance reservations block is tried again after this time. */
     private static final long RETRY_MILLIS = 60_000;
-    /** Until the next pass, if this one could not try all. */
+    /** If a pass could not try all jobs, the next one follows after this time. */
     private static final long CONTINUE_MILLIS = 50;
 
     private final UsageTracker tracker;
     private final BackfillPlanner planner;
     private final Timers expiries;
     private Optional<BackfillReservation> last = Optional.empty();
-    /** The open-ended reservation that {@link #last} is or contains. */
+    /** Holds the open-ended reservation that {@link #last} is or contains. */
     private Optional<BackfillReservation> draining = Optional.empty();
 
     private long lastAtRelease = -1;
     private boolean lastTentative;
-    /** The first predicted end that it counts on. */
+    /** Holds the first predicted end on which {@link #last} relies. */
     private long lastValidUntil = Long.MAX_VALUE;
 
     private int youngSearches;
@@ -50,7 +53,7 @@ final class HeadReservations {
         wakeAt = Long.MAX_VALUE;
     }
 
-    /** When another job may become eligible, as a timestamp. */
+    /** Returns the timestamp at which another job may become eligible. */
     long wakeAt() {
         return wakeAt;
     }
@@ -62,7 +65,11 @@ final class HeadReservations {
         lastAtRelease = -1;
     }
 
-    /** @param started the jobs that this pass has placed ahead of it */
+    /**
+     * Reserves nodes for a blocked job, if it is eligible.
+     *
+     * @param started the jobs that this pass has placed ahead of it
+     */
     Optional<BackfillReservation> reserve(
             PendingJobs.Entry job, List<PlannedGang> started, long now, boolean tentative) {
         Optional<BackfillReservation> own =
@@ -94,7 +101,7 @@ final class HeadReservations {
         return found;
     }
 
-    /** Whether later jobs must leave the quota that this one lacks. */
+    /** Decides whether later jobs must leave the quota that this one lacks. If not, it records when to try again. */
     boolean tryReserveQuota(PendingJobs.Entry job, Quantities request, long now) {
         if (!maySearchOpenEnded(job, now)) {
             wakeWhenEligible(job);

@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The nodes to try first because they have a job's images. A pull takes minutes and a gang may run for weeks, so a gang
- * gets only such nodes as lie in one leaf domain of the fabric. For one pass.
+ * Finds the nodes to try first because they have a job's images. A pull takes minutes and a gang may run for weeks, so
+ * a gang is offered only such nodes that share a leaf domain of the fabric. An instance serves one pass.
  */
 final class ImageLocality {
     private static final int DOMAINS_TRIED_MAX = 3;
@@ -33,7 +33,7 @@ final class ImageLocality {
         this.signals = signals;
     }
 
-    /** Parts of the scope, the best first. */
+    /** Returns the parts of the scope that have the images, best first. */
     List<NodeScope> preferred(JobSpec spec, NodeScope scope) {
         List<String> images = spec.getGroupsList().stream()
                 .flatMap(group -> ImageReference.of(group).stream())

@@ -18,13 +18,13 @@ import java.util.TreeMap;
 
 /** Finds the nodes on which the ledger would refuse a job for want of an IMEX channel. Not thread-safe. */
 public final class ImexShortage {
-    /** By NVLink domain, the fewest channels of a node that can assign some. */
+    /** Maps each NVLink domain to the smallest number of channels among its nodes that can assign any. */
     private final Map<String, Integer> fewestChannels = new TreeMap<>();
 
     private long filterAtRevision = -1;
     private Optional<ImexFilter> filter = Optional.empty();
 
-    /** Valid while the hardware of the nodes is that of this state. */
+    /** Creates an instance that stays valid while the nodes have the hardware of this state. */
     public ImexShortage(ClusterState state) {
         for (NodeEntry entry : state.nodes()) {
             NodeSpec node = entry.node().getSpec();
@@ -38,7 +38,10 @@ public final class ImexShortage {
         return ImexChannels.offers(node.getImexChannels(), ImexChannels.SHARED + 1);
     }
 
-    /** For a job that has no allocations; empty = no node is short of channels, or the job needs none. */
+    /**
+     * Returns the filter for a job that has no allocations, or empty if no node is short of channels or the job needs
+     * none.
+     */
     public Optional<ImexFilter> filterFor(ClusterState state, Job job) {
         if (fewestChannels.isEmpty() || !ImexChannels.areNeededBy(job.getSpec())) {
             return Optional.empty();
@@ -50,12 +53,14 @@ public final class ImexShortage {
         return filter;
     }
 
-    /** The scope without the nodes that are short of channels. */
+    /** Returns the scope without the nodes that are short of channels. */
     NodeScope narrow(ClusterState state, Job job, NodeScope scope) {
         return filterFor(state, job).map(scope::with).orElse(scope);
     }
 
-    /** The same for a running job, whose new tasks must use the channel that it has in their domain. */
+    /**
+     * Narrows the scope for a running job, whose new tasks must use the channel that it already has in their domain.
+     */
     NodeScope narrowForGrowth(ClusterState state, JobEntry entry, NodeScope scope) {
         if (!ImexChannels.areNeededBy(entry.job().getSpec())) {
             return scope;
@@ -74,9 +79,10 @@ public final class ImexShortage {
     }
 
     /**
-     * Whether a plan must end with this gang, which may take the last channel of a domain. The ledger would refuse the next.
+     * Returns whether a plan must end with this gang. It may take the last channel of a domain, and the ledger would
+     * then refuse the next gang.
      *
-     * @param gangs of the plan, this one included
+     * @param gangs the number of gangs in the plan, including this one
      */
     boolean endsPlan(ClusterState state, GangPlacement last, int gangs) {
         return !fewestChannels.isEmpty()

@@ -13,13 +13,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** What the detector of recurring jobs reads from jobs. Pure. */
+/** Converts jobs to the arrivals that the detector of recurring jobs reads. Pure. */
 public final class JobArrivals {
     private JobArrivals() {}
 
     /**
-     * A job that has started, as a run that may recur. Runs of one job have the same user and kind, and
-     * as many tasks and devices. None for services, arrays and jobs that others or their dependencies started.
+     * Describes a job that has started as a run that may recur. The runs of one job have the same user and kind, and as
+     * many tasks and devices. The result is empty for services, arrays, jobs with dependencies and jobs of other
+     * schedulers.
      */
     public static Optional<Arrival> of(Job job) {
         JobSpec spec = job.getSpec();

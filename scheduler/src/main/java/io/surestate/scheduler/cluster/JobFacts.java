@@ -25,12 +25,12 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
-/** What the queue reads from jobs and settings. Times are timestamps in milliseconds. Pure. */
+/** Reads from jobs and settings what the queue needs. Times are timestamps in milliseconds. Pure. */
 public final class JobFacts {
 
     private JobFacts() {}
 
-    /** With the defaults filled in. */
+    /** Returns the queue settings with their defaults filled in. */
     public static QueueSettings settings(ClusterMeta meta) {
         return QueueSettings.newBuilder()
                 .setStarvationLimitMillis(SchedulingLimits.STARVATION_LIMIT_MILLIS_DEFAULT)
@@ -39,25 +39,27 @@ public final class JobFacts {
                 .build();
     }
 
-    /** Whether the built-in scheduler places the job. */
+    /** Returns whether the built-in scheduler places the job. */
     public static boolean isOwn(Job job) {
         return job.getSpec().getScheduler().equals(Names.SCHEDULER_DEFAULT);
     }
 
-    /** {@link QueuedJob#UNLIMITED} = none. */
+    /** Returns the job's time limit, or {@link QueuedJob#UNLIMITED} if it has none. */
     public static long limit(Job job) {
         return job.getSpec().getTimeLimitMillis() == 0
                 ? QueuedJob.UNLIMITED
                 : job.getSpec().getTimeLimitMillis();
     }
 
-    /** When its last attempt got its resources, or else when it first ran; 0 = unknown. */
+    /**
+     * Returns when the job's last attempt got its resources, or else when the job first ran, or 0 if neither is known.
+     */
     public static long startedAt(Job job) {
         JobStatus status = job.getStatus();
         return status.getAllocatedMillis() != 0 ? status.getAllocatedMillis() : status.getStartedMillis();
     }
 
-    /** What placement depends on, without programs and policies. */
+    /** Returns the part of a spec on which placement depends, without programs and policies. */
     public static JobSpec needs(JobSpec spec) {
         JobSpec.Builder needs = JobSpec.newBuilder().setType(spec.getType()).setTopology(spec.getTopology());
         if (JobTypes.effective(spec) != spec.getType()) {
@@ -76,13 +78,16 @@ public final class JobFacts {
         return needs.build();
     }
 
-    /** What the job takes at its minimum size, on the preferred model. */
+    /** Returns what the job takes at its minimum size, on the preferred model. */
     public static Quantities request(ClusterState state, QuotaMeter meter, JobSpec spec) {
         return meter.atLeast(
                 state.accelerators().alternatives(spec).stream().findFirst().orElse(spec));
     }
 
-    /** Size is no part of the {@link JobKind kind}: on real logs it makes predictions worse. */
+    /**
+     * Converts a job for the queue. Its size is not part of its {@link JobKind kind}, because on real logs that makes
+     * predictions worse.
+     */
     public static QueuedJob queued(long id, Job job, Quantities request) {
         int size = QuotaMeter.size(request);
         TaskGroup first = job.getSpec().getGroups(0);
@@ -100,7 +105,10 @@ public final class JobFacts {
                 size);
     }
 
-    /** The run time to learn from a finished job. None if it was cancelled, or restarted: it may have resumed from a checkpoint. */
+    /**
+     * Returns the run time to learn from a finished job. There is none if it was cancelled, or if it restarted and so
+     * may have resumed from a checkpoint.
+     */
     public static OptionalLong runTime(Job finished) {
         JobStatus status = finished.getStatus();
         boolean ranOnce = startedAt(finished) != 0 && status.getAttempt() == 1 && !status.hasArray();
@@ -109,7 +117,7 @@ public final class JobFacts {
                 : OptionalLong.empty();
     }
 
-    /** The bound allocations and spares of a running job. */
+    /** Returns the bound allocations and spares of a running job. */
     public static List<Allocation> allocations(ClusterState state, JobEntry entry) {
         return Stream.concat(
                         entry.tasks().stream()
@@ -119,7 +127,10 @@ public final class JobFacts {
                 .toList();
     }
 
-    /** Where identities are on, what a job's owner reads does not name the jobs of other tenants. */
+    /**
+     * Names another job in a text for the reader's owner. With authentication, the jobs of other tenants stay
+     * anonymous.
+     */
     public static String nameFor(Job reader, Job other) {
         return reader.getPrincipal().equals(Roles.ANONYMOUS)
                         || reader.getTenant().equals(other.getTenant())

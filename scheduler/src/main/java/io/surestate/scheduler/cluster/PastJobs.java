@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Run times and usage, learned from finished jobs. Not thread-safe. */
+/** Learns run times and usage from finished jobs. Not thread-safe. */
 public final class PastJobs {
     private final ClusterState state;
     private final QuotaMeter meter;
@@ -29,7 +29,7 @@ public final class PastJobs {
         this.usage = new DecayedUsage(JobFacts.settings(state.meta()).getHalfLifeMillis());
     }
 
-    /** In any order. Usage counts the minimum request over the last attempt. */
+    /** Adds a finished job, in any order. Its usage is its minimum request for the duration of its last attempt. */
     public void add(Job finished) {
         long started = JobFacts.startedAt(finished);
         if (started == 0

@@ -80,7 +80,7 @@ final class PendingJobs {
         queue.add(JobFacts.queued(id, job, requests.request(tracker)));
     }
 
-    /** Whether it was queued. */
+    /** Removes a job, and returns whether it was queued. */
     boolean remove(String uid) {
         Entry entry = byUid.remove(uid);
         if (entry == null) {

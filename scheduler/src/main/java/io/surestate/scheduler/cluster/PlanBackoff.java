@@ -4,7 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Backoff for jobs whose plans the ledger refuses. A race with another scheduler resolves on the next try, but a
+ * Delays the jobs whose plans the ledger refuses. A race with another scheduler resolves on the next try, but a
  * disagreement between scheduler and ledger would fill the log. Not thread-safe.
  */
 final class PlanBackoff {
@@ -24,7 +24,7 @@ final class PlanBackoff {
         byJob.put(jobUid, new Refused(times, nowMillis + wait));
     }
 
-    /** Cluster time before which the job is not tried again; 0 = it may be now. */
+    /** Returns the cluster time before which the job is not tried again, or 0. */
     long untilMillis(String jobUid) {
         return byJob.containsKey(jobUid) ? byJob.get(jobUid).untilMillis() : 0;
     }

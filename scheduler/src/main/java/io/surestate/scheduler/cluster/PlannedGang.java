@@ -9,7 +9,7 @@ import java.util.List;
 
 /** A job that a pass has placed and that is not committed yet. */
 record PlannedGang(QueuedJob job, GangPlacement placement) {
-    /** With ids that no other allocation has. */
+    /** Returns the allocations that the gang will have, with ids that no other allocation has. */
     List<Allocation> allocations(ClusterState state) {
         return DomainViews.allocations(state, placement);
     }

@@ -27,9 +27,9 @@ import java.util.stream.Collectors;
 
 /** Chooses the nodes that are kept for recurring jobs. Times are timestamps. Not thread-safe. */
 final class PreallocationPlanner {
-    /** Per plan; each takes time in proportion to the nodes. */
+    /** One plan runs at most this many searches, each of which takes time in proportion to the nodes. */
     private static final int SEARCHES_MAX = 4;
-    /** A search for the same run of a job is not repeated sooner. */
+    /** A search for the same run of a job is repeated no sooner than this. */
     private static final long SEARCH_INTERVAL_MILLIS = 60_000;
 
     private static final String NOT_SEARCHED = "its nodes are not chosen yet";
@@ -44,12 +44,12 @@ final class PreallocationPlanner {
         this.tracker = tracker;
     }
 
-    /** Whether the last plan put searches off. */
+    /** Returns whether the last plan postponed some searches. */
     boolean isUnfinished() {
         return searches > SEARCHES_MAX;
     }
 
-    /** One result for each job. A job keeps its nodes while they will be free in time. */
+    /** Returns one result for each expected job. A job keeps its nodes as long as they will be free in time. */
     List<PreallocatedNodes> plan(List<RecurringJob> expected, List<PreallocatedNodes> before, long now) {
         searches = 0;
         searchedAt
@@ -119,7 +119,10 @@ final class PreallocationPlanner {
                 : withinGuarantee(PreallocatedNodes.of(job, nodes), others, own);
     }
 
-    /** Nodes of other tenants' pre-allocations, of its tenant's that overlap its run, and of closed reservations. */
+    /**
+     * Returns the nodes that the job cannot have: those pre-allocated for other tenants or for overlapping runs of its
+     * own, and those of reservations that do not admit it.
+     */
     private Set<String> takenFrom(RecurringJob job, List<PreallocatedNodes> others, long now) {
         Set<String> taken = new TreeSet<>();
         others.stream()
@@ -146,7 +149,10 @@ final class PreallocationPlanner {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** All nodes that are kept for a tenant count whole, beside what it will still run on others. */
+    /**
+     * Returns the pre-allocation if the tenant's guarantee covers it, or else one without nodes. Each kept node counts
+     * in full, in addition to what the tenant will still run elsewhere.
+     */
     private PreallocatedNodes withinGuarantee(
             PreallocatedNodes wanted, List<PreallocatedNodes> others, List<Allocation> own) {
         RecurringJob job = wanted.job();
@@ -175,7 +181,7 @@ final class PreallocationPlanner {
                                 end(allocation) <= kept.job().rhythm().start());
     }
 
-    /** The nodes that time limits free in time, or else soonest. */
+    /** Returns nodes for the job that time limits free in time, or else those that they free soonest. */
     private Set<String> search(RecurringJob job, NodeScope scope, Set<String> preferred) {
         ClusterState state = tracker.state();
         PendingGang gang = new PendingGang(
@@ -210,7 +216,7 @@ final class PreallocationPlanner {
         return probes.getOrDefault(needed.orElse(-1), Set.of());
     }
 
-    /** The pre-allocations of other tenants whose nodes a queued job cannot do without. */
+    /** Returns the pre-allocations of other tenants whose nodes a queued job cannot do without. */
     List<PreallocatedNodes> blocking(PendingJobs.Entry entry, List<PreallocatedNodes> kept, long now) {
         List<String> path = tracker.tree().path(entry.job().getTenant());
         List<PreallocatedNodes> closed = kept.stream()
@@ -237,7 +243,7 @@ final class PreallocationPlanner {
         return BackfillPlanner.nodes(scheduler, view, gang, scope);
     }
 
-    /** By its job's time limit; {@link Long#MAX_VALUE} = it has none. */
+    /** Returns when the job's time limit ends the allocation, or {@link Long#MAX_VALUE} if it has none. */
     private long end(Allocation allocation) {
         ClusterState state = tracker.state();
         if (!UsageTracker.counts(allocation)) {
@@ -250,7 +256,7 @@ final class PreallocationPlanner {
                 .orElse(Long.MAX_VALUE);
     }
 
-    /** Of the kept nodes on which no other tenant runs anything. */
+    /** Returns the capacity of the kept nodes on which no other tenant runs anything. */
     Quantities capacityLeftFree(PreallocatedNodes kept) {
         return capacity(kept.names().stream()
                 .filter(name -> tracker.state().node(name).stream()

@@ -19,15 +19,16 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Keeps nodes free for the recurring jobs of tenants that opted in, as windows in the reservation calendar. Soft state,
- * which a new leader derives again. Times are timestamps. Not thread-safe, except where a method says otherwise.
+ * Keeps nodes free for the recurring jobs of tenants that opted in, as windows in the reservation calendar. This is
+ * soft state, which a new leader derives again. Times are timestamps. Not thread-safe, except where a method says
+ * otherwise.
  */
 final class Preallocator {
     /** Running jobs and nodes change, so the choice of nodes is checked this often. */
     private static final long REFRESH_MILLIS = 60_000;
-    /** News wait for at most this long. */
+    /** A change of the runs or the inventory causes a refresh within this time. */
     private static final long REFRESH_MILLIS_MIN = 1_000;
-    /** Of each tenant and priority, the first jobs are checked for starvation. */
+    /** This many jobs of each tenant and priority are checked for starvation. */
     private static final int OVERDUE_PER_QUEUE = 4;
 
     private static final int OVERDUE_MAX = 16;
@@ -50,17 +51,17 @@ final class Preallocator {
         this.planner = new PreallocationPlanner(tracker);
     }
 
-    /** Any thread. */
+    /** Any thread may call this. */
     RecurringJobs recurringJobs() {
         return recurring;
     }
 
-    /** Any thread. */
+    /** Any thread may call this. */
     List<PreallocatedNodes> published() {
         return published;
     }
 
-    /** Call after the tracker has followed a state. */
+    /** Updates which tenants have opted in. Call it after the tracker has followed a state. */
     void followTenants() {
         if (tree.equals(tracker.tree())) {
             return;
@@ -84,7 +85,7 @@ final class Preallocator {
         }
     }
 
-    /** When {@link #refresh} has work; {@link Long#MAX_VALUE} = never. */
+    /** Returns when {@link #refresh} next has work, or {@link Long#MAX_VALUE} if it never has. */
     long dueAt() {
         boolean news = !tenants.isEmpty()
                 && (refreshedAtRunUpdate != recurring.runUpdateCount()
@@ -158,7 +159,10 @@ final class Preallocator {
         return kept;
     }
 
-    /** While nodes are kept, recurring jobs can start ahead of the overdue one, so at last they are given up wholly. */
+    /**
+     * Lets an overdue job use the nodes, or gives them up wholly. That is the last resort, since recurring jobs can
+     * start ahead of the overdue one as long as the nodes are kept.
+     */
     private static PreallocatedNodes yielding(PreallocatedNodes kept, PendingJobs.Entry overdue, boolean wholly) {
         return wholly
                 ? PreallocatedNodes.none(kept.job(), "an overdue job needs the nodes")
@@ -175,8 +179,8 @@ final class Preallocator {
     }
 
     /**
-     * Adds the time for which the nodes waited to the tenant's past usage, and for a job that did not come its usual
-     * run as well.
+     * Charges the tenant for the time that the nodes stood idle. If the job did not come, it also charges the job's
+     * usual run time.
      */
     private void charge(PreallocatedNodes over, List<RecurringJob> expected, long now) {
         Rhythm rhythm = over.job().rhythm();

@@ -26,7 +26,7 @@ import java.util.TreeMap;
 
 /** Preempts gangs for advance reservations, to reclaim guaranteed quota, and by priority within a tenant. Not thread-safe. */
 final class Preemptor {
-    /** Of each tenant and priority, the jobs that may preempt. */
+    /** This many jobs of each tenant and priority may preempt. */
     private static final int CANDIDATES_PER_QUEUE = 32;
 
     private static final int SEARCHES_MAX = 8;
@@ -48,7 +48,7 @@ final class Preemptor {
         return blocked;
     }
 
-    /** Whether the last call left jobs untried. */
+    /** Returns whether the last call left jobs untried. */
     boolean isUnfinished() {
         return unfinished;
     }
@@ -98,7 +98,7 @@ final class Preemptor {
         return job.getStatus().getExpiresMillis() != 0 && job.getStatus().getExpiresMillis() <= clusterMillis;
     }
 
-    /** The first job that can start by preempting others, with its evictions. */
+    /** Returns the first job that can start by preempting others, with its evictions. */
     Optional<PlannedGang> preempt(ReservationCalendar calendar, Optional<BackfillReservation> head) {
         List<QueuedJob> candidates = candidates(calendar.now());
         unfinished = candidates.size() > SEARCHES_MAX;
@@ -139,7 +139,10 @@ final class Preemptor {
                 .toList();
     }
 
-    /** Searches again without the replicas that services cannot spare, and records the job as blocked if only those would do. */
+    /**
+     * Finds victims that leave every service its {@code minReady}. If only the replicas that a service cannot spare
+     * would make room, it records the job as blocked.
+     */
     private Optional<GangPlacement> withinMinReady(Job job, VictimSearch search, List<Victim> victims) {
         ClusterState state = tracker.state();
         Optional<GangPlacement> cheapest = search.among(victims);
@@ -171,14 +174,20 @@ final class Preemptor {
         return other;
     }
 
-    /** A guarantee overrides the backfill reservation of another tenant only. */
+    /**
+     * Returns whether the job must respect the head's backfill reservation. A guarantee overrides only that of another
+     * tenant.
+     */
     private static boolean yieldsTo(Job job, Job head) {
         return head.getTenant().equals(job.getTenant())
                 && !head.getUid().equals(job.getUid())
                 && head.getSpec().getPriority() >= job.getSpec().getPriority();
     }
 
-    /** One job of each class that did not fit, by priority; if there are too many, those that were tried longest ago. */
+    /**
+     * Returns one job of each class that did not fit, by priority. If there are too many, those that were tried longest
+     * ago come first.
+     */
     private List<QueuedJob> candidates(long now) {
         if (tracker.tree().created().isEmpty()) {
             return List.of();
@@ -205,7 +214,7 @@ final class Preemptor {
                         .toList();
     }
 
-    /** The guarantee levels at which the job might start, deepest first. */
+    /** Returns the guarantee levels at which the job might start, deepest first. */
     private List<Integer> levels(QueuedJob job) {
         List<TenantTree.Member> ancestry = tracker.tree().ancestry(job.tenant());
         boolean byPriority = ancestry.get(ancestry.size() - 1).tenant().getPreemptLowerPriority();

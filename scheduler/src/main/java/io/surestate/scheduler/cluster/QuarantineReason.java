@@ -14,13 +14,16 @@ public final class QuarantineReason {
 
     private QuarantineReason() {}
 
-    /** Whether the job asks for devices. */
+    /** Returns whether the job asks for devices. */
     public static boolean concerns(Job job) {
         return job.getSpec().getGroupsList().stream()
                 .anyMatch(group -> group.getResources().getDevicesCount() > 0);
     }
 
-    /** {@code 1 device quarantined (device 3 of gpu-1: Xid 79)}; empty = none is, on the schedulable nodes. */
+    /**
+     * Returns a text such as {@code 1 device quarantined (device 3 of gpu-1: Xid 79)}, or an empty one if the
+     * schedulable nodes have none.
+     */
     public static String of(ClusterState state) {
         List<Node> nodes = nodes(state);
         long count = nodes.stream()
@@ -38,7 +41,7 @@ public final class QuarantineReason {
                         + ")";
     }
 
-    /** The schedulable nodes that have a quarantined device. */
+    /** Returns the schedulable nodes that have a quarantined device. */
     public static List<Node> nodes(ClusterState state) {
         return state.nodes().stream()
                 .filter(entry -> entry.node().getStatus().getQuarantinedCount() > 0 && entry.schedulable())

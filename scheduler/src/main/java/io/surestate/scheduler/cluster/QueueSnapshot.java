@@ -13,11 +13,11 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * What an estimate needs of a queue, for use on another thread.
+ * A copy of what an estimate needs of a queue, for use on another thread.
  *
  * @param clusterMillis when it was taken
- * @param history shared with the queue; only read
- * @param past a copy of its own
+ * @param history the run times, which are shared with the queue and only read
+ * @param past a private copy of the past usage
  * @param first the first jobs in queue order, at most {@link SchedulingLimits#ESTIMATED_JOBS_MAX}
  * @param selected the first of the jobs that were asked for
  * @param selectedJobs how many such jobs are queued
@@ -36,31 +36,31 @@ public record QueueSnapshot(
     /**
      * A queued job.
      *
-     * @param position from 1
-     * @param workAhead the sum of size times predicted run time of the jobs before it; infinite if one has no prediction, or
-     *     if the job does not fit the empty cluster
+     * @param position its place in the queue, counted from 1
+     * @param workAhead the sum of size times predicted run time of the jobs before it; infinite if one has no
+     *     prediction, or if the job does not fit the empty cluster
      * @param excluded nodes on which it has failed, and that it waits to avoid
      */
     public record Position(Job job, int position, double workAhead, String reason, Set<String> excluded) {}
 
-    /** The same queue on a later state. */
+    /** Returns the same queue on a later state. */
     public QueueSnapshot withState(ClusterState later) {
         return new QueueSnapshot(
                 later, clusterMillis, history, past, head, preallocated, first, selected, selectedJobs, tenants);
     }
 
-    /** The same queue with other jobs selected. */
+    /** Returns the same queue with other jobs selected. */
     public QueueSnapshot withSelected(List<Position> jobs) {
         return new QueueSnapshot(
                 state, clusterMillis, history, past, head, preallocated, first, jobs, jobs.size(), tenants);
     }
 
-    /** As a timestamp. */
+    /** Returns the timestamp at which the snapshot was taken. */
     public long now() {
         return clusterMillis + state.meta().getWallOffsetMillis();
     }
 
-    /** In milliseconds; empty = unknown. */
+    /** Returns a job's expected run time in milliseconds, if it is known. */
     public OptionalLong predict(Job job) {
         return ClusterQueue.predict(history, job);
     }

@@ -19,12 +19,20 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** Places gangs within the maximum quotas of their tenants. An elastic gang shrinks to fit, and spares go first. */
+/**
+ * Places gangs within the maximum quotas of their tenants. An elastic gang shrinks to fit, and gives up its spares
+ * first.
+ */
 final class QuotaPlacer {
     private final DefaultScheduler scheduler;
     private final UsageTracker tracker;
 
-    /** A placement whose resources are taken from the scheduler, or else the maximum that prevents one, if any does. */
+    /**
+     * The result of an attempt.
+     *
+     * @param placement present if the gang fits; the scheduler has then taken its resources
+     * @param violation present if a maximum quota is why the gang was not placed
+     */
     record Result(Optional<GangPlacement> placement, Optional<TenantUsage.Violation> violation) {}
 
     QuotaPlacer(DefaultScheduler scheduler, UsageTracker tracker) {
@@ -33,8 +41,11 @@ final class QuotaPlacer {
     }
 
     /**
-     * Only the placement shows the class of devices that a request leaves open. If that class is over its quota, the
-     * gang is tried at a size that the quota allows, then on nodes without that class.
+     * Places a gang within its tenant's quota.
+     *
+     * <p>A request may leave the class of its devices open, so a quota on that class can be checked only after
+     * placement. If it is exceeded, the gang is tried again at a size that this quota allows, and then on nodes without
+     * that class.
      */
     Result place(PendingGang gang, String tenant, TenantUsage usage, NodeScope scope) {
         if (usage.tree().ancestry(tenant).stream()
@@ -71,7 +82,12 @@ final class QuotaPlacer {
         return Quotas.isDevice(resource) && !Quotas.DEVICE_KINDS.contains(resource);
     }
 
-    /** @param assumed classes that all devices are counted under */
+    /**
+     * Shrinks each alternative to the quota and places the gang. The placement is undone if it exceeds a quota after
+     * all.
+     *
+     * @param assumed the device classes under which every device of the gang is counted
+     */
     private Result attempt(PendingGang gang, String tenant, TenantUsage usage, NodeScope scope, Set<String> assumed) {
         List<JobSpec> variants = new ArrayList<>();
         Optional<TenantUsage.Violation> violation = Optional.empty();

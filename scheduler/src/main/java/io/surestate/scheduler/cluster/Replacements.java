@@ -43,12 +43,14 @@ final class Replacements {
         this.backoff = backoff;
     }
 
-    /** When to call {@link #place} again even if nothing changes, as a timestamp. */
+    /** Returns the timestamp at which to call {@link #place} again even if nothing changes. */
     long wakeAt() {
         return wakeAt;
     }
 
-    /** For one gang at most, since each sees the cluster without its own suspect nominations. */
+    /**
+     * Places the replacements of at most one gang, since each gang needs a view without its own suspect nominations.
+     */
     List<GangPlacement> place(ReservationCalendar calendar, Optional<BackfillReservation> head, NodeSignals signals) {
         ClusterState state = tracker.state();
         wakeAt = Long.MAX_VALUE;
@@ -102,7 +104,7 @@ final class Replacements {
         return placer.place(gang, job.getTenant(), usage, scope).placement();
     }
 
-    /** At its minimum size; further tasks and spares join once it runs. */
+    /** Describes the gang at its minimum size. Further tasks and spares join once it runs. */
     private PendingGang gang(Job job, List<Allocation> kept) {
         Set<String> excluded = new TreeSet<>(SuspectNodes.forGrowth(job));
         excluded.addAll(job.getStatus().getRestart().getSuspectNodesList());
@@ -124,7 +126,10 @@ final class Replacements {
                 .smallest();
     }
 
-    /** Whether an allocation has the devices that this alternative asks for, so that the gang does not mix models. */
+    /**
+     * Returns whether an allocation has the devices that this alternative asks for, so that the gang does not mix
+     * models.
+     */
     private boolean isOf(JobSpec variant, Allocation kept) {
         Set<Integer> ordinals = kept.getClaim().getDevicesList().stream()
                 .map(DeviceShare::getOrdinal)

@@ -13,8 +13,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queued jobs of one tenant with equal requests. They fit or fail alike, so a long queue costs one search per class,
- * and none until something is released. Not thread-safe, except {@link #lastFailure}.
+ * The queued jobs of one tenant with equal requests. They fit or fail alike, so a long queue costs one search per
+ * class, and none until something is released. Not thread-safe, except {@link #lastFailure}.
+ *
+ * <p>Results are cached. A field named {@code …AtInventory} holds the {@link UsageTracker#inventoryChangeCount} at
+ * which a result was found, and one named {@code …AtRelease} the {@link UsageTracker#releaseCount}. The result is valid
+ * while that count is unchanged.
  */
 final class RequestClass {
     private static final int FAILURES_KEPT = 16;
@@ -34,29 +38,29 @@ final class RequestClass {
     /** Classes are numbered as they are created. */
     final long serial;
 
-    /** The {@link UsageTracker#inventoryChangeCount} with which it did not fit the empty cluster. */
+    /** Records when the class did not fit the empty cluster. */
     long infeasibleAtInventory = NEVER;
-    /** The inventory with which that was last checked. */
+    /** Records when it was last checked against the empty cluster. */
     long feasibilityCheckedAtInventory = NEVER;
-    /** The {@link UsageTracker#releaseCount} at which time limits gave it no start time. */
+    /** Records when time limits gave it no start time. */
     long noStartTimeAtRelease = NEVER;
-    /** The inventory with which it got no open-ended reservation. */
+    /** Records when it got no open-ended reservation. */
     long unreservableAtInventory = NEVER;
-    /** The releases at that moment. */
+    /** Records the release count at the same moment. */
     long unreservableAtRelease = NEVER;
-    /** With the same inventory, it is not tried again before this time. */
+    /** Unless the inventory changes, no open-ended reservation is tried before this timestamp. */
     long unreservableUntilMillis;
 
-    /** The inventory with which {@link #fitsUsable} was found. */
+    /** Records when {@link #fitsUsable} was computed. */
     long usableCheckedAtInventory = NEVER;
 
-    /** Whether it fits the hardware that is in service. */
+    /** Tells whether the class fits the hardware that is in service. */
     boolean fitsUsable;
 
-    /** The inventory with which {@link #excluded} was found. */
+    /** Records when {@link #excluded} was computed. */
     long excludedAtInventory = NEVER;
 
-    /** The suspect nodes, if the other nodes can hold it. */
+    /** Holds the suspect nodes if the class fits on the other nodes, and is empty otherwise. */
     Set<String> excluded = Set.of();
 
     volatile @Nullable Failure lastFailure;
@@ -75,12 +79,12 @@ final class RequestClass {
         this.serial = serial;
     }
 
-    /** Whether it fitted the empty cluster when that was last checked, or was placed since. */
+    /** Returns whether it fitted the empty cluster when that was last checked, or was placed since. */
     boolean wasFeasible() {
         return feasibilityCheckedAtInventory != NEVER && infeasibleAtInventory == NEVER;
     }
 
-    /** A placement proves that it fits the empty cluster. */
+    /** Records a placement, which proves that the class fits the empty cluster. */
     void placed(long inventoryChangeCount) {
         feasibilityCheckedAtInventory = inventoryChangeCount;
         infeasibleAtInventory = NEVER;
@@ -110,13 +114,13 @@ final class RequestClass {
         return jobsByLimit.firstKey();
     }
 
-    /** Empty if no model of the accelerator table qualifies. */
+    /** Returns the alternatives of the request. There are none if no model of the accelerator table qualifies. */
     List<JobSpec> variants(UsageTracker tracker) {
         resolve(tracker);
         return variants;
     }
 
-    /** What one job takes at its minimum size. */
+    /** Returns what one job takes at its minimum size. */
     Quantities request(UsageTracker tracker) {
         resolve(tracker);
         return request;
@@ -130,7 +134,7 @@ final class RequestClass {
         }
     }
 
-    /** The failure under these restrictions, if nothing was released since. */
+    /** Returns the failure under these restrictions, if nothing was released since. */
     Optional<Failure> failure(long releaseCount, Object restrictions) {
         return failedAtRelease == releaseCount ? Optional.ofNullable(failures.get(restrictions)) : Optional.empty();
     }
@@ -144,7 +148,7 @@ final class RequestClass {
         lastFailure = failure;
     }
 
-    /** The releases at its last failure; negative if there was none. */
+    /** Returns the release count at the last failure, or a negative number if there was none. */
     long failedAtRelease() {
         return failedAtRelease;
     }

@@ -14,7 +14,7 @@ import java.util.Optional;
 public final class RestartReason {
     private RestartReason() {}
 
-    /** The code for any nominated job. */
+    /** Returns the wait code of any nominated job. */
     public static WaitCode code(Job job) {
         JobStatus status = job.getStatus();
         if (status.getRestart().getMissingTasks() > 0) {
@@ -23,7 +23,7 @@ public final class RestartReason {
         return InPlaceRestart.mayStart(job) ? WaitCode.WAIT_CODE_NOMINATED : WaitCode.WAIT_CODE_RETRY_BACKOFF;
     }
 
-    /** Empty if it waits for neither replacements nor its backoff. */
+    /** Returns the reason, or empty if the job waits for neither replacements nor its backoff. */
     public static Optional<String> of(Job job) {
         if (JobState.of(job) != JobState.NOMINATED_IN_PLACE || InPlaceRestart.mayStart(job)) {
             return Optional.empty();

@@ -35,12 +35,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The nodes of a cluster as the capacity for one pass of the queue. Single use. */
+/** Offers the nodes of a cluster as the capacity for one pass of the queue. Single use. */
 final class SchedulingPass implements Capacity, Reservation {
     private static final int GANGS_PER_PLAN_MAX = 256;
 
     /**
-     * What outlives a pass.
+     * The collaborators that outlive a pass.
      *
      * @param explains whether failures get a reason and a code
      */
@@ -55,10 +55,10 @@ final class SchedulingPass implements Capacity, Reservation {
             boolean explains) {}
 
     /**
-     * What a job may not use, as the key of remembered failures.
+     * What a job may not use. It is the key under which failures are cached.
      *
-     * @param backfill identifies the excluded backfill reservation; 0 = none
-     * @param quota identifies the jobs that quota is reserved for
+     * @param backfill identifies the excluded backfill reservation, or is 0
+     * @param quota identifies the jobs for which quota is reserved
      */
     private record Restrictions(List<String> windows, long backfill, long quota) {}
 
@@ -69,14 +69,14 @@ final class SchedulingPass implements Capacity, Reservation {
     private final ImageLocality imageLocality;
     private final long now;
     private final FairShare shares;
-    /** With this pass's placements and reserved quota. */
+    /** Holds the tenants' usage, including this pass's placements and reserved quota. */
     private final TenantUsage quota;
 
     private final List<PlannedGang> planned = new ArrayList<>();
     private final Map<Restrictions, NodeScope> scopes = new LinkedHashMap<>();
     private final Map<List<Object>, NodeScope> preferredScopes = new LinkedHashMap<>();
     private final Set<String> tenantsWithReservedQuota = new LinkedHashSet<>();
-    /** During backfill: the classes of which a job may still start. */
+    /** During backfill, this holds the classes of which a job may still start. */
     private final Set<RequestClass> open = new LinkedHashSet<>();
 
     private Optional<BackfillReservation> head = Optional.empty();
@@ -122,12 +122,12 @@ final class SchedulingPass implements Capacity, Reservation {
         return headFailure;
     }
 
-    /** Whether nodes or quota were kept for a job, so that the order of the queue decided who starts. */
+    /** Returns whether nodes or quota were kept for a job, so that the order of the queue decided who starts. */
     boolean hasReserved() {
         return head.isPresent() || !tenantsWithReservedQuota.isEmpty();
     }
 
-    /** Whether the pass ended early, because its plan must be committed first. */
+    /** Returns whether the pass ended early, because its plan must be committed first. */
     boolean isFull() {
         return full;
     }
@@ -159,7 +159,10 @@ final class SchedulingPass implements Capacity, Reservation {
         return found.isPresent();
     }
 
-    /** The queue hears of a change a moment after the state has it. */
+    /**
+     * Returns whether the queue has the job's present revision. It is notified of a change a moment after the state has
+     * it.
+     */
     private boolean isCurrent(Job job) {
         return tracker.state()
                 .job(job.getUid())
@@ -167,7 +170,7 @@ final class SchedulingPass implements Capacity, Reservation {
                 .isPresent();
     }
 
-    /** Whether even its shortest job is. */
+    /** Returns whether even the class's job with the shortest time limit is known not to fit. */
     private boolean isBlocked(RequestClass requests) {
         return isBlocked(requests, restrictions(requests, requests.shortestLimit(), 1));
     }
@@ -238,7 +241,10 @@ final class SchedulingPass implements Capacity, Reservation {
         return result.placement();
     }
 
-    /** The nodes of its tenant's pre-allocations that are due. They are within its guarantee, which overrides the backfill reservation of another tenant. */
+    /**
+     * Returns the nodes of the tenant's active pre-allocations. They are within its guarantee, which overrides the
+     * backfill reservation of another tenant.
+     */
     private Optional<NodeScope> preallocated(RequestClass requests, long limit) {
         List<Window> own = calendar.active().stream()
                 .filter(window -> window.preallocated() && window.admits(List.of(requests.tenant())))
@@ -249,7 +255,10 @@ final class SchedulingPass implements Capacity, Reservation {
                         .filter(node -> own.stream().anyMatch(window -> window.hasNode(node))));
     }
 
-    /** Reserved nodes that this job may use and most others may not, so that the others find free nodes. */
+    /**
+     * Returns the reserved nodes that this job may use and most others may not. It tries them first, so that the others
+     * find free nodes.
+     */
     private Optional<NodeScope> preferred(RequestClass requests, Restrictions restrictions, NodeScope scope) {
         List<Window> own = calendar.active().stream()
                 .filter(window -> window.admits(tracker.tree().path(requests.tenant())))
@@ -365,7 +374,10 @@ final class SchedulingPass implements Capacity, Reservation {
                 || tracker.imex().endsPlan(tracker.state(), placement, planned.size());
     }
 
-    /** The head can then get this gang's other nodes instead of free ones, so the next pass reserves anew. */
+    /**
+     * Returns whether the gang backfills reserved nodes and also takes others. The head could then reserve those
+     * instead of free ones, so the pass ends and the next one reserves again.
+     */
     private boolean isPartlyLent(QueuedJob job, GangPlacement placement) {
         return placement.getPlacementsCount() > 1
                 && head.filter(reservation -> reservation.lendsTo(job.requested(), job.predicted(), now))
@@ -387,7 +399,7 @@ final class SchedulingPass implements Capacity, Reservation {
             return Optional.empty();
         }
         if (failure.get().code().getCode() == WaitCode.WAIT_CODE_IMEX_CHANNEL) {
-            // Idle nodes would bring it no channel.
+            // Reserving nodes would not give the job a channel.
             return Optional.empty();
         }
         head = parts.heads().reserve(entry, planned, now, tentative);
@@ -404,7 +416,10 @@ final class SchedulingPass implements Capacity, Reservation {
         return Optional.of(this);
     }
 
-    /** A job over its quota blocks no nodes, but smaller jobs of its tenant must not starve it. */
+    /**
+     * Reserves quota for a job that exceeds its own. Such a job blocks no nodes, but smaller jobs of its tenant must
+     * not starve it.
+     */
     private void overQuota(PendingJobs.Entry entry, TenantUsage.Violation violation) {
         if (tenantsWithReservedQuota.contains(violation.tenant())) {
             return;
@@ -451,6 +466,6 @@ final class SchedulingPass implements Capacity, Reservation {
 
     @Override
     public void spend(QueuedJob job) {
-        // Placing it took the nodes.
+        // The placement has already taken the nodes.
     }
 }

@@ -1,10 +1,10 @@
 package io.surestate.scheduler.cluster;
 
 /**
- * Bounds the failed placement searches of one pass, since the leader also serves heartbeats. Of the classes that can
- * run, the first in the queue are always searched and the rest round-robin. The others are new, or did not fit the
- * cluster before it changed; thousands may be impossible, so they have a small share, and the newest do not wait for
- * the rest. Not thread-safe.
+ * Bounds the failed placement searches of one pass, since the leader also serves heartbeats. Of the classes that are
+ * known to be feasible, the first in the queue are always searched, and the rest in turns. The other classes are new,
+ * or did not fit the cluster before it changed. Thousands of them may be impossible, so they get a small share, and the
+ * newest do not wait for the rest. Not thread-safe.
  */
 final class SearchBudget {
     private static final int FAILURES_PER_SHARE_MAX = 96;
@@ -13,7 +13,10 @@ final class SearchBudget {
 
     private static final int UNKNOWN_FEASIBILITY_MIN = 2;
 
-    /** Failed searches of this pass: at the head of the queue, round-robin behind it, and of unknown feasibility. */
+    /**
+     * These three count the failed searches of this pass: at the head of the queue, in turns behind it, and of unknown
+     * feasibility.
+     */
     private int headFailures;
 
     private int roundRobinFailures;
@@ -23,7 +26,7 @@ final class SearchBudget {
     private long newestSerialMin;
 
     private boolean exceeded;
-    /** The releases at which the present round began. */
+    /** Holds the {@link UsageTracker#releaseCount} at which the present round began. */
     private long roundStartedAtRelease;
 
     void beginPass(long releaseCount, int nodes, long classesCreated) {
@@ -53,7 +56,7 @@ final class SearchBudget {
         exceeded = true;
     }
 
-    /** Call before the class records the failure and its feasibility. */
+    /** Counts a failed search. Call it before the class records the failure and its feasibility. */
     void failed(RequestClass requests) {
         if (!requests.wasFeasible()) {
             unknownFeasibilityFailures++;
@@ -64,7 +67,7 @@ final class SearchBudget {
         }
     }
 
-    /** Whether the pass left out some searches. */
+    /** Returns whether the pass left out some searches. */
     boolean exceeded() {
         return exceeded;
     }

@@ -12,7 +12,10 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Lists a queue in the order in which its jobs would start on a cluster without end. Single use. */
+/**
+ * Builds a {@link QueueSnapshot}, which lists the jobs in the order in which they would start if the cluster had
+ * unlimited capacity. Single use.
+ */
 final class SnapshotBuilder {
     private final UsageTracker tracker;
     private final PendingJobs pending;

@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Nominates a queued replica for what a stopping replica of its service is releasing. On a full cluster, the queue would otherwise take
- * those resources, and each step of a rollout would shrink the service. Not thread-safe.
+ * Nominates a queued replica for the resources that a stopping replica of its service is releasing. On a full cluster,
+ * the queue would otherwise take them, and each step of a rollout would shrink the service. Not thread-safe.
  */
 final class Successors {
     private final UsageTracker tracker;
@@ -28,7 +28,7 @@ final class Successors {
         this.pending = pending;
     }
 
-    /** At most one gang, which leaves the queue. */
+    /** Returns the nomination of at most one replica, and removes that replica from the queue. */
     List<GangPlacement> nominate(ReservationCalendar calendar) {
         for (Service service : ReadyReplicas.services(tracker.state()).values()) {
             Optional<GangPlacement> gang = successor(service).flatMap(entry -> place(entry, calendar));
@@ -40,7 +40,7 @@ final class Successors {
         return List.of();
     }
 
-    /** Each stopping replica lets one other pass the queue. */
+    /** Returns a queued replica that may pass the queue. Each stopping replica allows one. */
     private Optional<PendingJobs.Entry> successor(Service service) {
         List<Replica> replicas = service.getStatus().getReplicasList();
         long vacancies = replicas.stream().filter(this::isReleasing).count()

@@ -10,19 +10,19 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The nodes that seem to be at fault for a job's failures. A node that fails every job is always idle, so a retry must
- * wait for other nodes rather than just prefer them. One crash is too little evidence for that: a large gang would idle
- * its nodes. Pure.
+ * Finds the nodes that seem to be at fault for a job's failures. A node that fails every job is always idle, so a retry
+ * must wait for other nodes rather than just prefer them. One crash is too little evidence for that, since a large gang
+ * would idle its nodes. Pure.
  */
 final class SuspectNodes {
     private SuspectNodes() {}
 
-    /** Those that a pending job waits to avoid at this cluster time. */
+    /** Returns the nodes that a pending job waits to avoid at this cluster time. */
     static Set<String> at(Job job, long clusterMillis) {
         return clusterMillis < untilMillis(job) ? named(job, SuspectNodes::isSuspect) : Set.of();
     }
 
-    /** The cluster time at which that wait ends; 0 = there is none. */
+    /** Returns the cluster time at which the job stops waiting for other nodes, or 0 if it does not wait. */
     static long untilMillis(Job job) {
         JobStatus status = job.getStatus();
         return status.getNotBeforeMillis() != 0
@@ -31,7 +31,7 @@ final class SuspectNodes {
                 : 0;
     }
 
-    /** Those onto which a running gang does not grow, since a failure there would stop all of it. */
+    /** Returns the nodes onto which a running gang does not grow, since a failure there would stop all of it. */
     static Set<String> forGrowth(Job job) {
         return named(job, FailedNode::getLaunchFailed);
     }

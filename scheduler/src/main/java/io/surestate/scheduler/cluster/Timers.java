@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/** At most one time for each job, earliest first. Not thread-safe. */
+/** Keeps at most one timer for each job, earliest first. Not thread-safe. */
 final class Timers {
     record Timer(long time, String uid) {}
 
@@ -32,7 +32,7 @@ final class Timers {
         Optional.ofNullable(byUid.remove(uid)).ifPresent(byTime::remove);
     }
 
-    /** {@link Long#MAX_VALUE} if there is none. */
+    /** Returns the earliest time, or {@link Long#MAX_VALUE} if there is none. */
     long earliest() {
         return byTime.isEmpty() ? Long.MAX_VALUE : byTime.first().time();
     }

@@ -27,8 +27,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Follows the ledger: what tenants hold, and when blocked jobs may have become placeable. Usage is derived from the
- * allocations of changed nodes, never from job events, so it cannot drift. An allocation that is being released no
+ * Follows the ledger to learn what tenants hold, and when blocked jobs may have become placeable. Usage is derived from
+ * the allocations of changed nodes, never from job events, so it cannot drift. An allocation that is being released no
  * longer counts. Not thread-safe.
  */
 final class UsageTracker {
@@ -62,7 +62,7 @@ final class UsageTracker {
         return usage.tree();
     }
 
-    /** Callers change only overlays of it. */
+    /** Returns the tenants' usage. Callers may change only overlays of it. */
     TenantUsage usage() {
         return usage;
     }
@@ -82,7 +82,7 @@ final class UsageTracker {
         }
     }
 
-    /** Advance reservations and pre-allocations at a timestamp. */
+    /** Returns the advance reservations and pre-allocations at a timestamp. */
     ReservationCalendar calendar(long time) {
         return ReservationCalendar.at(state.policy().reservations(), time).with(preallocated);
     }
@@ -91,17 +91,20 @@ final class UsageTracker {
         return completing;
     }
 
-    /** Of the ready nodes. */
+    /** Returns the capacity of the ready nodes. */
     Quantities capacity() {
         return capacity;
     }
 
-    /** Grows whenever a job that did not fit might fit. */
+    /**
+     * Counts the events after which a job that did not fit might fit, such as the release of an allocation or a change
+     * of the inventory.
+     */
     long releaseCount() {
         return releaseCount;
     }
 
-    /** Grows whenever a job that did not fit the empty cluster might fit it. */
+    /** Counts the changes of nodes and settings after which a job that did not fit the empty cluster might fit it. */
     long inventoryChangeCount() {
         return inventoryChangeCount;
     }
@@ -123,7 +126,7 @@ final class UsageTracker {
         releaseCount++;
     }
 
-    /** A new order of the tenants, which takes charges without changing this tracker. */
+    /** Returns a new order of the tenants, which takes charges without changing this tracker. */
     FairShare fairShare(long now) {
         return new FairShare(usage.overlay(), past, capacity, now);
     }
@@ -238,7 +241,7 @@ final class UsageTracker {
         return allocation.getState() != AllocationState.ALLOCATION_STATE_RELEASING;
     }
 
-    /** The allocations that count, oldest first on each node. */
+    /** Returns the allocations that count towards usage, oldest first on each node. */
     Stream<Allocation> allocations() {
         return state.nodes().stream()
                 .flatMap(entry -> entry.allocations().stream())
@@ -255,7 +258,7 @@ final class UsageTracker {
                 .reduce(Quantities.ZERO, Quantities::plus);
     }
 
-    /** The default instance for a node that is gone. */
+    /** Returns the node's spec, or the default instance if the node is gone. */
     NodeSpec spec(String node) {
         NodeEntry entry = nodes.get(node);
         return entry == null ? NodeSpec.getDefaultInstance() : entry.node().getSpec();

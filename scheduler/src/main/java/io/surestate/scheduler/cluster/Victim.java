@@ -32,7 +32,7 @@ import java.util.TreeSet;
  * @param lostWork its size times the time since its last checkpoint or start
  */
 record Victim(Job job, List<Allocation> allocations, Quantities usage, int level, double lostWork) {
-    /** The running gangs of the built-in scheduler that can be stopped now, cheapest first. */
+    /** Returns the running gangs of the built-in scheduler that can be stopped now, cheapest first. */
     static List<Victim> all(UsageTracker tracker, long now) {
         ClusterState state = tracker.state();
         Map<String, Integer> levels = levels(tracker);
@@ -85,7 +85,10 @@ record Victim(Job job, List<Allocation> allocations, Quantities usage, int level
                 entry.job(), allocations, usage, level, (double) Math.max(0, now - since) * QuotaMeter.size(usage));
     }
 
-    /** The slices that an elastic gang can do without, the last one first, and then the rest. Any other gang stays whole. */
+    /**
+     * Splits an elastic gang into the slices that it can do without, the last one first, followed by the rest. Any
+     * other gang stays whole.
+     */
     List<Victim> inParts(UsageTracker tracker) {
         List<Victim> parts = new ArrayList<>();
         Set<String> surplus = new TreeSet<>();

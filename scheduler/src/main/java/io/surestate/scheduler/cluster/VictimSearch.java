@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
  * The ranks of the running gangs therefore only improve, which rules out cycles.
  */
 final class VictimSearch {
-    /** Searches that try to spare single victims. */
+    /** At most this many searches try to spare a single victim. */
     private static final int SPARING_PROBES_MAX = 64;
 
     private final UsageTracker tracker;
@@ -56,7 +56,9 @@ final class VictimSearch {
         this.scope = level == 0 ? scope : onGuaranteedDevices(scope);
     }
 
-    /** Where only some classes of the requested devices are guaranteed, the job must get those. */
+    /**
+     * Narrows the scope to the guaranteed device classes, if only some classes of the requested devices are guaranteed.
+     */
     private NodeScope onGuaranteedDevices(NodeScope all) {
         TenantTree.Member member = tracker.tree().ancestry(tenant).get(level - 1);
         Quantities request = job.requests().request(tracker);
@@ -67,9 +69,10 @@ final class VictimSearch {
     }
 
     /**
-     * The evictions and the placement as one gang of a plan, so that nothing is evicted unless the job gets its resources.
+     * Returns the evictions and the placement as one gang of a plan, so that nothing is evicted unless the job gets its
+     * resources.
      *
-     * @param running cheapest first
+     * @param running the running gangs, cheapest first
      */
     Optional<GangPlacement> among(List<Victim> running) {
         List<Victim> candidates = running.stream().filter(this::outranks).toList();
@@ -116,7 +119,10 @@ final class VictimSearch {
                 .map(placement -> new Solution(victims, placement));
     }
 
-    /** Task by task, as {@link Victim} will compute it. */
+    /**
+     * Returns whether every task of the gang has the guarantee level, computed task by task as {@link Victim} will do
+     * it.
+     */
     private boolean reachesLevel(GangPlacement gang, TenantUsage before) {
         TenantUsage usage = before.overlay();
         for (Placement placement : gang.getPlacementsList()) {

@@ -22,7 +22,7 @@ import java.util.Optional;
  * only if the cluster has such a constraint. Not thread-safe.
  */
 final class WaitClassifier {
-    /** Reservations that are tried one by one. */
+    /** At most this many reservations are tried one by one. */
     private static final int WINDOWS_MAX = 4;
 
     private final UsageTracker tracker;
@@ -42,7 +42,7 @@ final class WaitClassifier {
      *
      * @param closed the reservation windows that do not admit the job
      * @param behindHead whether it may not use the backfill reservation
-     * @param shortage the budget or fabric pool but for which it would fit
+     * @param shortage the budget or fabric pool that alone keeps it from fitting
      */
     WaitReason classify(
             PendingJobs.Entry job, List<Window> closed, boolean behindHead, Optional<DomainAccount.Shortage> shortage) {
@@ -97,7 +97,7 @@ final class WaitClassifier {
                 : Optional.empty();
     }
 
-    /** A window without which the gang would fit, or else the first. */
+    /** Returns a window without which the gang would fit, or else the first window. */
     private Window blocking(PendingGang gang, List<Window> closed) {
         return closed.stream()
                 .limit(WINDOWS_MAX)

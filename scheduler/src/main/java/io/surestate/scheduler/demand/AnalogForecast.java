@@ -13,29 +13,32 @@ public final class AnalogForecast {
     private static final int DAY_HOURS = 24;
     private static final int DAYS_COMPARED = 7;
     private static final int WEEKS_COMPARED = 4;
-    /** The rank of an hour before the history. */
+    /** An hour before the start of the history has this rank. */
     private static final double RANK_UNKNOWN = 0.5;
 
     private static final double HOURLY_DECAY = StrictMath.pow(0.5, 1.0 / (2 * WEEK_HOURS));
-    /** Of the kernel on fitted ranks, in standard errors of the fit. */
+    /** The kernel on fitted ranks has this bandwidth, in standard errors of the fit. */
     private static final double BANDWIDTH = 0.3;
 
     private static final double ERROR_MIN = 1e-3;
-    /** Of the kernel on the rank of the present amount, per hour of the horizon. */
+    /** The kernel on the rank of the present amount has this bandwidth for each hour of the horizon. */
     private static final double LEVEL_BANDWIDTH = 0.01;
-    /** Changes are forecast instead of amounts if they spread at most this much in comparison. */
+    /** Changes are forecast instead of amounts if their spread is at most this fraction of that of the amounts. */
     private static final double CHANGE_SPREAD_MAX = 0.7;
     /** The present amount is unusual beyond this quantile of the analogs' amounts, at either end. */
     private static final double UNUSUAL = 0.1;
 
-    /** In the first hour. Where jobs are long, the few close analogs alone are noisier than the present amount. */
+    /**
+     * The present amount has this weight in the first hour. Where jobs are long, the few close analogs alone are
+     * noisier than it is.
+     */
     private static final double AS_NOW_WEIGHT = 1.0 / 3;
 
     private final UsageHistory history;
     private final int hours;
     private final Sample means;
     private final Sample levels;
-    /** Sums of the ranks of the hours before each. */
+    /** Holds, for each hour, the sum of the ranks of all earlier hours. */
     private final double[] rankSums;
 
     public AnalogForecast(UsageHistory history) {
@@ -50,9 +53,9 @@ public final class AnalogForecast {
     }
 
     /**
-     * The quantile function of the mean amount in one hour.
+     * Returns the quantile function of the mean amount in one hour.
      *
-     * @param horizon 1 = the hour that begins at the origin
+     * @param horizon the hour, where 1 is the one that begins at the origin
      */
     public DoubleUnaryOperator at(int horizon) {
         // Beyond half of the history too few moments have a known outcome.
@@ -84,7 +87,7 @@ public final class AnalogForecast {
         return probability -> Math.max(0, means.quantile(probability, horizon - 1, weights) + shift);
     }
 
-    /** For each past origin whose outcome is known: how recent it is, and how much like the present. */
+    /** Weights each past origin whose outcome is known by how recent it is and how much it resembles the present. */
     private double[] weights(int horizon) {
         int origins = hours - horizon + 1;
         double[] weights = recency(origins);
@@ -118,7 +121,7 @@ public final class AnalogForecast {
         return weights;
     }
 
-    /** What was known at each origin, the present one last. */
+    /** Returns the features that were known at each origin, with the present origin last. */
     private double[][] features(int horizon) {
         return new double[][] {
             column(hours + 1, levels::rank),
@@ -134,7 +137,7 @@ public final class AnalogForecast {
         return count == 0 ? RANK_UNKNOWN : (rankSums[origin] - rankSums[origin - count]) / count;
     }
 
-    /** The mean rank of the forecast's hour in the last periods before the origin. */
+    /** Returns the mean rank of the forecast's hour in the last periods before the origin. */
     private double seasonal(int origin, int horizon, int period, int periods) {
         int hour = origin + horizon - 1 - (horizon + period - 1) / period * period;
         double sum = 0;
@@ -144,7 +147,7 @@ public final class AnalogForecast {
         return sum / periods;
     }
 
-    /** Proportional to the weighted mean absolute deviation. */
+    /** Returns a value that is proportional to the weighted mean absolute deviation. */
     private static double spread(double[] values, double[] weights) {
         double sum = 0;
         double total = 0;

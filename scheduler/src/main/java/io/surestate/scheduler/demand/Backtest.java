@@ -34,7 +34,7 @@ public final class Backtest {
             return losses[method.ordinal()] / samples;
         }
 
-        /** The part of the outcomes that were at most the forecast's high quantile. */
+        /** Returns the fraction of the outcomes that were at most the forecast's high quantile. */
         public double coverage() {
             return (double) covered / samples;
         }
@@ -93,7 +93,7 @@ public final class Backtest {
         at.add(Method.AS_LAST_WEEK_POINT, probability -> Baselines.lastWeek(known, at.horizon), outcome);
     }
 
-    /** Of the horizons that have samples. */
+    /** Returns the errors of the horizons that have samples. */
     public List<Errors> errors() {
         return errors.stream().filter(at -> at.samples > 0).toList();
     }

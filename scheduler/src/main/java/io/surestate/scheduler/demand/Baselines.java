@@ -10,7 +10,7 @@ final class Baselines {
 
     private Baselines() {}
 
-    /** The present amount, with quantiles from the past errors of that rule. */
+    /** Returns the present amount, with quantiles from the past errors of that rule. */
     static DoubleUnaryOperator asNow(UsageHistory history, int horizon) {
         return withErrors(
                 history.now(),
@@ -18,7 +18,7 @@ final class Baselines {
                 origin -> history.means[origin + horizon - 1] - history.levels[origin]);
     }
 
-    /** The amount of a week before, with quantiles from the past errors of that rule. */
+    /** Returns the amount of a week before, with quantiles from the past errors of that rule. */
     static DoubleUnaryOperator asLastWeek(UsageHistory history, int horizon) {
         return withErrors(
                 lastWeek(history, horizon),

@@ -20,13 +20,13 @@ import java.util.function.Supplier;
  */
 public final class DemandModel implements JobModel<List<Holding>> {
     private static final long HOUR = HourlyUsage.HOUR_MILLIS;
-    /** The present hour is not part of the history yet. */
+    /** The model keeps more hours than the history has, because the present hour is not part of it yet. */
     private static final int KEPT_HOURS = DemandLimits.HISTORY_HOURS + 2;
 
     private final Supplier<QuotaMeter> meter;
-    /** The least recently changed first. */
+    /** The series that changed least recently comes first. */
     private final Map<Series, HourlyUsage> ofTenants = new LinkedHashMap<>();
-    /** Apart, so that the totals stay complete when a tenant's series is dropped. */
+    /** The cluster's series are kept separately, so that the totals stay complete when a tenant's series is dropped. */
     private final Map<Series, HourlyUsage> ofCluster = new LinkedHashMap<>();
 
     /** @param meter knows the present classes of devices */
@@ -34,7 +34,7 @@ public final class DemandModel implements JobModel<List<Holding>> {
         this.meter = meter;
     }
 
-    /** The full hour nearest to a timestamp, in hours since the epoch. */
+    /** Returns the full hour nearest to a timestamp, in hours since the epoch. */
     public static long origin(long now) {
         return (now + HOUR / 2) / HOUR;
     }
@@ -62,7 +62,7 @@ public final class DemandModel implements JobModel<List<Holding>> {
         }
     }
 
-    /** Whether it remembers a finished job of this tenant. */
+    /** Returns whether it remembers a finished job of this tenant. */
     public synchronized boolean knows(String tenant) {
         return ofTenants.keySet().stream().anyMatch(series -> series.tenant().equals(tenant));
     }
@@ -77,8 +77,8 @@ public final class DemandModel implements JobModel<List<Holding>> {
     }
 
     /**
-     * The histories up to the {@link #origin}, of finished and live jobs together. Those in which nothing was held are
-     * left out, and so are those beyond {@link DemandLimits#TENANT_SERIES_MAX}.
+     * Returns the histories up to the {@link #origin}, of finished and live jobs together. Those in which nothing was
+     * held are left out, and so are those beyond {@link DemandLimits#TENANT_SERIES_MAX}.
      *
      * @param byTenant whether {@code grouping} gets the series of each tenant, or those of the cluster
      * @param grouping names the history that a series of one type and resource counts for, if any
@@ -117,10 +117,10 @@ public final class DemandModel implements JobModel<List<Holding>> {
     }
 
     /**
-     * A quantile of the amount of a resource that the whole cluster will hold, as the mean of the hour in which {@code
-     * now + ahead} falls. It takes some milliseconds, plus time in proportion to the live jobs.
+     * Returns a quantile of the amount of a resource that the whole cluster will hold, as the mean of the hour in which
+     * {@code now + ahead} falls. It takes some milliseconds, plus time in proportion to the live jobs.
      *
-     * @param ahead cut to {@link DemandLimits#HORIZON_HOURS_MAX}
+     * @param ahead is limited to {@link DemandLimits#HORIZON_HOURS_MAX}
      * @return bytes of memory, or thousandths of cores or devices
      */
     public long clusterQuantile(String resource, double probability, Duration ahead, List<Holding> live, long now) {

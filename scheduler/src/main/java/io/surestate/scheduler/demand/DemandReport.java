@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /** Answers a request for forecasts. Pure. */
 public final class DemandReport {
     private static final int TESTED_HOURS = 336;
-    /** Has no common divisor with a day, so that all its hours are tested. */
+    /** The step has no common divisor with a day, so that every hour of the day is tested. */
     private static final int TEST_STEP_HOURS = 11;
     /** Forecasts from less history are not tested. */
     private static final int UNTESTED_HOURS = 24;
@@ -28,7 +28,7 @@ public final class DemandReport {
 
     private DemandReport() {}
 
-    /** Answers a valid request that has its hours, and the tenant that the caller is bound to. */
+    /** Answers a request that has been validated, and in which the hours and the caller's tenant are filled in. */
     public static GetForecastResponse.Builder of(
             DemandModel model, GetForecastRequest request, List<Holding> live, long now) {
         String tenant = request.getTenant();

@@ -17,15 +17,18 @@ import java.util.stream.Collectors;
 /**
  * Resources that some tasks of a job held together.
  *
- * @param from a timestamp
- * @param to a timestamp; {@link #RUNNING} = they still hold them
- * @param tasks how many
+ * @param from the timestamp of the start
+ * @param to the timestamp of the end, or {@link #RUNNING} if they still hold them
+ * @param tasks the number of tasks
  * @param each what one of them requests
  */
 public record Holding(String tenant, JobType type, long from, long to, int tasks, Quantities each) {
     public static final long RUNNING = Long.MAX_VALUE;
 
-    /** What the tasks of a job have held: for each group, its ended and its running tasks with their mean times. */
+    /**
+     * Returns what the tasks of a job have held. Each group has one holding for its ended tasks and one for its running
+     * tasks, with their mean times.
+     */
     public static List<Holding> of(Job job, Collection<Task> tasks, QuotaMeter meter) {
         Map<String, List<Task>> byGroup = new LinkedHashMap<>();
         tasks.stream()

@@ -5,7 +5,7 @@ public final class HourlyUsage {
     public static final long HOUR_MILLIS = 3_600_000;
 
     private final float[] means;
-    /** At the start of each hour. */
+    /** Holds the amount at the start of each hour. */
     private final float[] levels;
 
     private long newest;

@@ -4,7 +4,7 @@ import java.util.Arrays;
 
 /** Weighted least squares with a penalty on the coefficients. Pure. */
 final class RidgeRegression {
-    /** As a part of the target's variance. */
+    /** The penalty is this fraction of the target's variance. */
     private static final double PENALTY = 0.2;
 
     private static final double VARIANCE_MIN = 1e-9;
@@ -12,7 +12,7 @@ final class RidgeRegression {
     private RidgeRegression() {}
 
     /**
-     * The fitted value of every row.
+     * Returns the fitted value of every row.
      *
      * @param features columns, which may have rows beyond those with a target
      * @param weights one for each target, with the sum 1
@@ -46,7 +46,7 @@ final class RidgeRegression {
         return fitted;
     }
 
-    /** Gauss-Jordan; the matrix is positive definite, so it needs no pivoting. */
+    /** Solves the system by Gauss-Jordan elimination. The matrix is positive definite, so it needs no pivoting. */
     private static void eliminate(double[][] system) {
         for (int pivot = 0; pivot < system.length; pivot++) {
             for (int row = 0; row < system.length; row++) {

@@ -5,9 +5,9 @@ import java.util.Arrays;
 /** Values in ascending order, for ranks and weighted quantiles. Immutable. */
 final class Sample {
     private final double[] values;
-    /** The positions of the values, least first. */
+    /** Holds the positions of the values in ascending order of the values. */
     private final int[] order;
-    /** From 0 to 1; equal values share the middle of their ranks. */
+    /** Holds the rank of each value, from 0 to 1. Equal values share the middle of their ranks. */
     private final double[] ranks;
 
     Sample(double[] values) {
@@ -40,12 +40,12 @@ final class Sample {
         return ranks[position];
     }
 
-    /** The quantile of all values, of which there is at least one. */
+    /** Returns the quantile of all values, of which there is at least one. */
     double quantile(double probability) {
         return values[order[Math.min(values.length - 1, (int) (probability * values.length))]];
     }
 
-    /** The quantile of the values from position {@code first} on, with these positive weights. */
+    /** Returns the quantile of the values from position {@code first} on, with these positive weights. */
     double quantile(double probability, int first, double[] weights) {
         double missing = 0;
         for (double weight : weights) {

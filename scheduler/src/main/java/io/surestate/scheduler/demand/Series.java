@@ -5,11 +5,11 @@ import io.surestate.api.v1.JobType;
 /**
  * Names one resource of some jobs.
  *
- * @param tenant empty = all
- * @param type unspecified = all
+ * @param tenant empty for all tenants
+ * @param type unspecified for all types
  */
 public record Series(String tenant, JobType type, String resource) {
-    /** Of all jobs. */
+    /** Returns the series of all jobs. */
     public static Series ofCluster(String resource) {
         return new Series("", JobType.JOB_TYPE_UNSPECIFIED, resource);
     }

@@ -5,12 +5,12 @@ import java.util.Arrays;
 
 /** What was held in consecutive hours up to an origin, and what is held at that origin. Not thread-safe. */
 public final class UsageHistory {
-    /** The mean of each hour. */
+    /** Holds the mean of each hour. */
     final double[] means;
-    /** The amount at the start of each hour, and then at the origin. */
+    /** Holds the amount at the start of each hour, followed by that at the origin. */
     final double[] levels;
 
-    /** Hours in which nothing was held. */
+    /** Creates a history of this many hours in which nothing was held. */
     public UsageHistory(int hours) {
         this(new double[hours], new double[hours + 1]);
     }
@@ -33,24 +33,24 @@ public final class UsageHistory {
         return means.length;
     }
 
-    /** The mean of an hour; 0 = the oldest. */
+    /** Returns the mean of an hour, where 0 is the oldest. */
     public double mean(int hour) {
         return means[hour];
     }
 
-    /** Held at the origin. */
+    /** Returns the amount that is held at the origin. */
     public double now() {
         return levels[means.length];
     }
 
-    /** Amount times hours, counting the present amount for one hour. */
+    /** Returns the sum of amount times hours, counting the present amount for one hour. */
     public double area() {
         return Arrays.stream(means).sum() + now();
     }
 
     /**
-     * What a forecast could know at the start of an hour: at most {@link DemandLimits#HISTORY_HOURS}, from the first in
-     * which anything was held.
+     * Returns the history that a forecast could know at the start of an hour. It has at most
+     * {@link DemandLimits#HISTORY_HOURS}, and begins with the first in which anything was held.
      */
     public UsageHistory knownAt(int hour) {
         int first = Math.max(0, hour - DemandLimits.HISTORY_HOURS);

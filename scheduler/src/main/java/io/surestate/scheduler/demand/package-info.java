@@ -1,4 +1,4 @@
-/** Forecasts of the resources that jobs will hold. Pure. */
+/** Forecasts the resources that jobs will hold. Pure. */
 @NullMarked
 package io.surestate.scheduler.demand;
 

@@ -58,12 +58,12 @@ final class ConstraintEffects {
         return view.nodes().stream().map(offer -> offer.row().get()).toList();
     }
 
-    /** The registered nodes. */
+    /** Returns the number of registered nodes. */
     int nodes() {
         return empty.size();
     }
 
-    /** @param filters those of the whole job */
+    /** @param filters the filters that apply to the whole job */
     List<ConstraintEffect> of(Job job, List<NodeFilter> filters) {
         if (free.size() < empty.size()) {
             add("nodeState", "", "ready and not cordoned", empty.size() - free.size());
@@ -84,12 +84,12 @@ final class ConstraintEffects {
         return effects;
     }
 
-    /** Whether the job fits on what is free in the scope, whatever else waits. */
+    /** Returns whether the job fits on what is free in the scope, whatever else waits. */
     boolean fits(Job job, NodeScope scope) {
         return fits(job, view, scope);
     }
 
-    /** Whether the job would fit the empty schedulable nodes, but only with their quarantined devices. */
+    /** Returns whether the job would fit the empty schedulable nodes, but only with their quarantined devices. */
     boolean needsQuarantined(Job job) {
         return QuarantineReason.concerns(job)
                 && !QuarantineReason.nodes(state).isEmpty()
@@ -101,7 +101,7 @@ final class ConstraintEffects {
                                 state.node(node).filter(NodeEntry::schedulable).isPresent()));
     }
 
-    /** Whether the job fits a view, in the scope. */
+    /** Returns whether the job fits a view, in the scope. */
     boolean fits(Job job, PlacementView nodes, NodeScope scope) {
         DefaultScheduler scheduler = DefaultScheduler.probing();
         scheduler.show(nodes);
@@ -110,12 +110,12 @@ final class ConstraintEffects {
                 .isPresent();
     }
 
-    /** The budget or fabric pool but for which the job would fit now, or once the cluster is empty. */
+    /** Returns the budget or fabric pool that alone keeps the job from fitting now, or once the cluster is empty. */
     Optional<DomainAccount.Shortage> shortage(Job job) {
         return shortage(job, view).or(() -> lastingShortage(job));
     }
 
-    /** The one that would not suffice even in the empty cluster. */
+    /** Returns the budget or fabric pool that would not suffice even in the empty cluster. */
     Optional<DomainAccount.Shortage> lastingShortage(Job job) {
         return state.domains().isEmpty() ? Optional.empty() : shortage(job, PlacementViews.usable(state));
     }

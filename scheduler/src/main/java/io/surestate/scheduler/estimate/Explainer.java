@@ -51,7 +51,7 @@ import java.util.stream.Stream;
 /** Explains why a job waits, what would help and when it is expected to start. Single use. */
 public final class Explainer {
     private static final int AWAITED_MAX = 10;
-    /** Constraints that no count of nodes shows. */
+    /** These constraints do not show in a count of excluded nodes. */
     private static final Set<String> OF_SEVERAL_NODES = Set.of("topology", "numaAligned", "deviceLink");
 
     private final QueueSnapshot snapshot;
@@ -146,7 +146,7 @@ public final class Explainer {
         return job.getStatus().getDeferred() ? "notBefore" : "retry";
     }
 
-    /** When each dependency is expected to be satisfied. */
+    /** Returns when each dependency is expected to be satisfied. */
     private List<OptionalLong> ends(List<Dependency> dependencies) {
         StartEstimates estimates = new StartEstimates(snapshot);
         estimates.run(dependencies.stream()

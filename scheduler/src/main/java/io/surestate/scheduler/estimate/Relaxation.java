@@ -27,7 +27,7 @@ import java.util.function.ObjLongConsumer;
  * One way to change a job, in steps from 1, the smallest change, to {@code steps}.
  *
  * @param constraint what it relaxes
- * @param size how large a change is, from 0 to 1
+ * @param size gives how large the change of a step is, from 0 to 1
  */
 record Relaxation(
         String constraint, int steps, IntFunction<Job> job, IntFunction<String> text, IntToDoubleFunction size) {
@@ -39,10 +39,10 @@ record Relaxation(
     private static final long GIBI = 1L << 30;
     private static final long SMALL_MEMORY_STEP = 64L << 20;
     private static final long MINUTE_MILLIS = 60_000;
-    /** The longest time limit that is suggested to a job without one. */
+    /** A job without a time limit is advised to set at most this one. */
     private static final long LIMIT_MINUTES_MAX = 30 * 24 * 60;
 
-    /** The changes that the job's owner can make. */
+    /** Returns the changes that the job's owner can make. */
     static List<Relaxation> of(ClusterState state, Job job, Optional<BackfillReservation> head) {
         List<Relaxation> all = new ArrayList<>();
         JobSpec spec = job.getSpec();
@@ -157,7 +157,7 @@ record Relaxation(
                                     .clearDeviceClass()
                                     .clearVendor()
                                     .clearMemoryBytes()));
-            // Of equal suggestions the first is made.
+            // The order matters, because of several equal suggestions the first is made.
             List<TaskFilter> filters = NodeFilters.of(group());
             filters.stream().filter(TaskFilter::isStatic).forEach(this::drop);
             drop("topology", "drop topology", changed -> changed.setTopology(Topology.getDefaultInstance()));

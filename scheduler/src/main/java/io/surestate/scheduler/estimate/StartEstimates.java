@@ -29,8 +29,8 @@ import java.util.PriorityQueue;
 import java.util.Set;
 
 /**
- * Expected starts: runs the queue forward with predicted run times, assuming that no job arrives and no node changes.
- * Times are timestamps. Single use.
+ * Estimates start times by running the queue forward with predicted run times. It assumes that no job arrives and no
+ * node changes. Times are timestamps. Single use.
  */
 public final class StartEstimates {
     /** A step costs time in proportion to the nodes. */
@@ -40,13 +40,13 @@ public final class StartEstimates {
     private static final int STEPS_MAX = 1_000;
     private static final int ENDED_TASKS_MAX = 20_000;
     private static final int AWAITED_MAX = 10;
-    /** A week of a daily window's starts and ends, and some to spare. */
+    /** This covers the starts and ends of a daily window for a week, with some to spare. */
     private static final int IDLE_TIMERS_MAX = 16;
 
     /**
      * An expected start.
      *
-     * @param time 0 = unknown
+     * @param time its timestamp, or 0 if it is unknown
      * @param after the ends that it waits for, the last first
      */
     public record Start(long time, StartBasis basis, List<End> after) {
@@ -64,17 +64,17 @@ public final class StartEstimates {
     private final PriorityQueue<End> ends = new PriorityQueue<>(
             Comparator.comparingLong(End::time).thenComparing(end -> end.job().getUid()));
     private final Map<String, Start> starts = new LinkedHashMap<>();
-    /** The last jobs to leave each node. */
+    /** Maps each node to the last jobs that left it. */
     private final Map<String, List<End>> endedOn = new LinkedHashMap<>();
 
     private List<End> lastEnded = List.of();
     private double runningSize;
     private double runningWork;
     private int endedTasks;
-    /** Timers that fired since a job last started or ended. */
+    /** Counts the timers that have fired since a job last started or ended. */
     private int idleTimers;
 
-    /** Whether nothing more would happen. */
+    /** Tells whether nothing more would happen. */
     private boolean complete;
 
     public StartEstimates(QueueSnapshot snapshot) {
@@ -135,7 +135,10 @@ public final class StartEstimates {
         }
     }
 
-    /** A job that has outlived its prediction runs to its limit, or without one for as long again. */
+    /**
+     * Returns when a running job is expected to end. One that has outlived its prediction runs to its time limit, or
+     * for as long again if it has none.
+     */
     static OptionalLong expectedEnd(QueueSnapshot snapshot, Job job) {
         JobStatus status = job.getStatus();
         long now = snapshot.now();
@@ -235,12 +238,15 @@ public final class StartEstimates {
         }
     }
 
-    /** The simulated start of a job, if it had one. */
+    /** Returns the simulated start of a job, if it had one. */
     Start simulated(String uid) {
         return starts.getOrDefault(uid, Start.UNKNOWN);
     }
 
-    /** The expected start of a queued job; beyond the horizon, by the work ahead of it at the present throughput. */
+    /**
+     * Returns the expected start of a queued job. Beyond the simulated period, it extrapolates from the work ahead of
+     * the job and the present throughput.
+     */
     public Start startOf(String uid, QueueSnapshot.Position position) {
         Start simulated = simulated(uid);
         boolean inSample = position.position() <= SchedulingLimits.ESTIMATED_JOBS_MAX

@@ -13,9 +13,9 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 
-/** Tries whether versions of a job would start now, by passes of the queue on a copy. Not thread-safe. */
+/** Tests whether variants of a job would start now, by running passes on a copy of the queue. Not thread-safe. */
 public final class StartTrials {
-    /** Of the other jobs only the first matter: one of them holds the backfill reservation. */
+    /** Only this many of the other jobs are queued, since one of the first holds the backfill reservation. */
     private static final int OTHERS_MAX = 16;
 
     private final QueueSnapshot snapshot;
@@ -35,12 +35,15 @@ public final class StartTrials {
         return queue.probeStart(job);
     }
 
-    /** The queue after the last trial. */
+    /** Returns the queue after the last trial. */
     ClusterQueue queue() {
         return queue;
     }
 
-    /** The smallest change that starts a job; a higher quota only if its owner can do nothing. */
+    /**
+     * Returns the smallest change that starts the job. It suggests a higher quota only if the job's owner can do
+     * nothing.
+     */
     public Optional<Suggestion> smallestChange(Job job) {
         if (probeStart(job)) {
             return Optional.empty();

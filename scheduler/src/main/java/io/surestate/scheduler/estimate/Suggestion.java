@@ -7,7 +7,7 @@ import java.util.Optional;
 /**
  * A single change that starts a job now.
  *
- * @param job as changed
- * @param tenant as changed, if the change is to a quota
+ * @param job the job after the change
+ * @param tenant the tenant after the change, if that is to a quota
  */
 public record Suggestion(String constraint, String text, Job job, Optional<Tenant> tenant) {}

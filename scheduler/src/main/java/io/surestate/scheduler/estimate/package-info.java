@@ -1,4 +1,4 @@
-/** Expected starts and explanations, found by running the queue on a copy of the state. Pure. */
+/** Estimates starts and explains waits by running the queue on a copy of the state. Pure. */
 @NullMarked
 package io.surestate.scheduler.estimate;
 

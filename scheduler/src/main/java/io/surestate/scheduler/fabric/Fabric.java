@@ -12,20 +12,20 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * The topology tree over node indices. Levels are those that the nodes declare, to any depth; a node may lack some.
- * Immutable; invalid once indices change.
+ * The topology tree over node indices. It has the levels that the nodes declare, to any depth, and a node may lack
+ * some. It is invalid once indices change. Immutable.
  */
 public final class Fabric {
-    /** A level for {@code spread} that needs no declaration: each node is a domain of it. */
+    /** This level for {@code spread} needs no declaration, and has one domain for each node. */
     public static final String NODE = "node";
 
     private final int nodes;
     private final List<String> levels;
-    /** By depth. */
+    /** Holds the domains of each level, outermost first. */
     private final List<List<FabricDomain>> domains = new ArrayList<>();
-    /** By depth: the domain of each node, by position in that level's list; -1 = none. */
+    /** Holds, for each level and node, the position of the node's domain in that level's list, or -1 if it has none. */
     private final List<int[]> domainOf = new ArrayList<>();
-    /** Each node's position when sorted by path. */
+    /** Holds each node's position in the order of paths. */
     private final int[] rank;
 
     private Fabric(List<List<Domain>> paths) {
@@ -47,7 +47,7 @@ public final class Fabric {
         return new Fabric(paths);
     }
 
-    /** A level is inside another if some node lists it later; unordered levels sort by name. */
+    /** Orders the levels. One is inside another if some node lists it later, and levels of equal depth sort by name. */
     private static List<String> levels(List<List<Domain>> paths) {
         Map<String, Integer> depth = new TreeMap<>();
         for (List<Domain> path : paths) {
@@ -94,7 +94,7 @@ public final class Fabric {
                         .toList());
     }
 
-    /** Outermost first. */
+    /** Returns the levels, outermost first. */
     public List<String> levels() {
         return levels;
     }
@@ -103,7 +103,7 @@ public final class Fabric {
         return levels.contains(level);
     }
 
-    /** The domains of a level by path; none of an unknown level. */
+    /** Returns the domains of a level in the order of their paths. An unknown level has none. */
     public List<FabricDomain> domains(String level) {
         if (has(level)) {
             return domains.get(levels.indexOf(level));
@@ -113,7 +113,7 @@ public final class Fabric {
                 .toList();
     }
 
-    /** The domains of a level, cut down to the nodes in a scope. */
+    /** Returns the domains of a level, cut down to the nodes in a scope. */
     public List<FabricDomain> domains(String level, NodeSet scope) {
         if (scope.size() == nodes) {
             return domains(level);
@@ -130,7 +130,7 @@ public final class Fabric {
                 .toList();
     }
 
-    /** The position in {@link #domains(String)} of the node's domain; -1 if it has none. */
+    /** Returns the position of the node's domain in {@link #domains(String)}, or -1 if it has none. */
     public int domainOf(String level, int node) {
         if (has(level)) {
             return domainOf.get(levels.indexOf(level))[node];
@@ -138,19 +138,25 @@ public final class Fabric {
         return level.equals(NODE) ? node : -1;
     }
 
-    /** Levels from that one outwards, itself first. */
+    /** Returns this level, followed by those outside it. */
     public List<String> outwards(String level) {
         List<String> outer = new ArrayList<>(levels.subList(0, levels.indexOf(level) + 1));
         Collections.reverse(outer);
         return outer;
     }
 
-    /** Sorts nodes so that neighbours in rank are neighbours in the fabric: by path, then by index. */
+    /**
+     * Returns the node's position in the order of paths and then indices, so that adjacent ranks are near each other in
+     * the fabric.
+     */
     public int rank(int node) {
         return rank[node];
     }
 
-    /** Steps up the tree until both nodes are in one domain: 0 = the same node, 1 = one innermost domain, levels + 1 = nothing in common. */
+    /**
+     * Counts the steps up the tree until both nodes are in one domain. That is 0 for the same node, 1 within an
+     * innermost domain, and one more than the number of levels if they share none.
+     */
     public int distance(int one, int other) {
         if (one == other) {
             return 0;

@@ -8,9 +8,9 @@ import java.util.Set;
 /**
  * A job stays off what is reserved for the first job in the queue that does not fit.
  *
- * @param holder that job, in the words that the filtered job's owner may read
- * @param reserved its nodes
- * @param withheld its cluster-wide resources
+ * @param holder names that job in words that the filtered job's owner may read
+ * @param reserved the reserved nodes
+ * @param withheld the reserved cluster-wide resources
  */
 public record BackfillFilter(String holder, Set<String> reserved, Set<String> withheld) implements NodeFilter {
     public static final String NAME = "backfillReservation";

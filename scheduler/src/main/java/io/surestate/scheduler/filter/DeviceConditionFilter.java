@@ -11,8 +11,8 @@ import java.util.Optional;
 /**
  * A task with accelerators needs a node on which it can use them.
  *
- * @param conditions those that keep it off a node
- * @param image whether it has one
+ * @param conditions the conditions that keep the task off a node
+ * @param image whether the task has an image
  */
 public record DeviceConditionFilter(List<DeviceCondition> conditions, boolean image) implements TaskFilter {
     public static final String NAME = "deviceCondition";
@@ -42,7 +42,7 @@ public record DeviceConditionFilter(List<DeviceCondition> conditions, boolean im
         return node.deviceConditions().isEmpty() || Collections.disjoint(conditions, node.deviceConditions());
     }
 
-    /** Only the conditions that some node has. */
+    /** Lists only the conditions that some node has. */
     @Override
     public List<Exclusion> explain(List<NodeRow> nodes) {
         return conditions.stream()
@@ -72,11 +72,11 @@ public record DeviceConditionFilter(List<DeviceCondition> conditions, boolean im
         }
     }
 
-    /** It follows from the task's devices, and cannot be dropped. */
+    /** The filter follows from the task's devices, and cannot be dropped. */
     @Override
     public void removeFrom(TaskGroup.Builder group) {}
 
-    /** By name, so that hash tables have the same order in every run. */
+    /** Hashes the conditions by name, so that hash tables have the same order in every run. */
     @Override
     public int hashCode() {
         return 2

@@ -12,7 +12,7 @@ import java.util.SortedMap;
  * @param domains the NVLink domain of each such node, by the node's name
  */
 public record ImexFilter(SortedMap<String, String> domains) implements NodeFilter {
-    /** The name of one of the domains. */
+    /** Returns the name of the domain that sorts first. */
     public String firstDomain() {
         return Collections.min(domains.values());
     }

@@ -13,7 +13,7 @@ import java.util.Set;
 public final class NodeFilters {
     private NodeFilters() {}
 
-    /** The filters that a task group sets. */
+    /** Returns the filters that a task group sets. */
     public static List<TaskFilter> of(TaskGroup group) {
         List<TaskFilter> filters = new ArrayList<>();
         PoolFilter.of(group).ifPresent(filters::add);
@@ -25,7 +25,8 @@ public final class NodeFilters {
     }
 
     /**
-     * The filters that the state of the cluster puts on a whole job. An explanation blames the first that leaves too few nodes.
+     * Returns the filters that the state of the cluster puts on a whole job. An explanation blames the first that
+     * leaves too few nodes.
      *
      * @param closed the reservation windows that do not admit it
      * @param failed the nodes that it waits to avoid
@@ -43,7 +44,7 @@ public final class NodeFilters {
         return filters;
     }
 
-    /** A group with only the fields that this group's filters read. */
+    /** Returns a group with only the fields that this group's filters read. */
     public static TaskGroup.Builder fieldsOf(TaskGroup group) {
         TaskGroup.Builder fields = TaskGroup.newBuilder();
         of(group).forEach(filter -> filter.addTo(fields));

@@ -13,7 +13,7 @@ import java.util.List;
 public record ReservationFilter(List<Window> closed) implements NodeFilter {
     public static final String NAME = "reservation";
 
-    /** Its name if all windows are pre-allocations. */
+    /** The filter has this name if all its windows are pre-allocations. */
     public static final String PREALLOCATION = "preallocation";
 
     private static final int LISTED_MAX = 4;

@@ -1,4 +1,7 @@
-/** Node filters: one class for each constraint on the nodes that a job may use. {@link io.surestate.scheduler.filter.NodeFilters} lists them. */
+/**
+ * Has one class for each constraint on the nodes that a job may use. {@link io.surestate.scheduler.filter.NodeFilters}
+ * lists them.
+ */
 @NullMarked
 package io.surestate.scheduler.filter;
 

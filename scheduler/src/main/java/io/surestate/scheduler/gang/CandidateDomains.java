@@ -10,7 +10,7 @@ import java.util.List;
 
 /** Enumerates the domains that a topology constraint allows, best first: innermost level, then tightest fit. */
 final class CandidateDomains {
-    /** Bounds the search: each failed candidate was filled almost completely. */
+    /** The search tries at most this many candidates, since each one that fails was filled almost completely. */
     private static final int CANDIDATES_MAX = 32;
 
     private final Fabric fabric;

@@ -49,7 +49,7 @@ final class Explanation {
                 .orElseGet(() -> together(gang));
     }
 
-    /** Each group fits alone but not with the others: names the first that is left out. */
+    /** Names the first group that is left out when each fits alone, but not together with the others. */
     private String together(GangRequest gang) {
         List<ScoredPlacement> taken = new ArrayList<>();
         String why = gang.groups().size() == 1
@@ -78,7 +78,7 @@ final class Explanation {
                 .or(() -> insufficientCapacity(group, ofGang));
     }
 
-    /** No device on any node matches one of the device requests. */
+    /** Describes a device request that no device of any node matches, if there is one. */
     private Optional<String> unserved(GroupRequest group) {
         return group.shape().devices().stream()
                 .filter(request -> !nearest.serves(request))
@@ -112,7 +112,7 @@ final class Explanation {
                         + (fabric.levels().isEmpty() ? "none" : String.join(", ", fabric.levels())));
     }
 
-    /** Insufficient capacity: overall, in the required domain, or under spread or slice constraints. */
+    /** Describes a lack of capacity: overall, in the required domain, or under spread or slice constraints. */
     private Optional<String> insufficientCapacity(GroupRequest group, Topology ofGang) {
         TaskCapacity count = new TaskCapacity(capacity, group.shape(), all);
         Optional<FabricDomain> mostFree = mostFree(group, ofGang, count);
@@ -127,7 +127,7 @@ final class Explanation {
                 .or(() -> pieces(group));
     }
 
-    /** The candidate domain with the most capacity; empty if the level does not exist. */
+    /** Returns the candidate domain with the most capacity, or empty if the level does not exist. */
     private Optional<FabricDomain> mostFree(GroupRequest group, Topology ofGang, TaskCapacity count) {
         return binding(group.topology(), ofGang)
                 .flatMap(level -> fabric.domains(level).stream()
@@ -139,7 +139,7 @@ final class Explanation {
                 .orElse("");
     }
 
-    /** The innermost level of which one domain must hold all. */
+    /** Returns the innermost level of which a single domain must hold all tasks. */
     private Optional<String> binding(Topology one, Topology other) {
         return Stream.of(one, other)
                 .flatMap(topology -> Stream.of(topology.getWithin(), topology.getRequired() ? topology.getPack() : ""))
@@ -184,7 +184,7 @@ final class Explanation {
                 + group.topology().getSliceLevel());
     }
 
-    /** Enough capacity in total, but fragmented. */
+    /** Describes the case that the capacity suffices in total, but is fragmented. */
     private Optional<String> pieces(GroupRequest group) {
         List<ScoredPlacement> placements = placer.placeUpTo(group.shape(), group.count(), all);
         Optional<String> why = placements.size() == group.count()

@@ -10,16 +10,16 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /**
- * A placement request for a gang: at least the minimum of every group, or nothing. Immutable.
+ * A placement request for a gang, which gets at least the minimum of every group, or nothing. Immutable.
  *
- * @param topology of all groups together; slices and spread do not apply
+ * @param topology the constraints on all groups together, to which slices and spread do not apply
  */
 public record GangRequest(List<GroupRequest> groups, Topology topology, Arrangement arrangement) {
     public GangRequest {
         groups = List.copyOf(groups);
     }
 
-    /** Its total use of cluster-wide resources, by name. */
+    /** Returns the gang's total use of each cluster-wide resource. */
     SortedMap<String, Long> ofCluster() {
         TreeMap<String, Long> sums = new TreeMap<>();
         for (GroupRequest group : groups) {

@@ -12,9 +12,9 @@ public sealed interface GangResult {
     }
 
     /**
-     * Nothing is taken.
+     * The gang does not fit, and nothing is taken.
      *
-     * @param reason for display: the constraint that holds it back and the smallest change that would help
+     * @param reason tells users the constraint that holds it back and the smallest change that would help
      */
     record Waits(String reason) implements GangResult {}
 }

@@ -14,11 +14,11 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Searches placements for whole gangs. Adjacent ranks are placed close in the topology tree. Confined to the capacity's
- * thread; invalid once its indices change.
+ * Searches placements for whole gangs, and puts adjacent ranks close together in the topology tree. It belongs to the
+ * capacity's thread, and is invalid once the indices change.
  */
 public final class GangSearch {
-    /** Counting the room on so many nodes costs about as much as placing one task and giving it back. */
+    /** Counting the room on this many nodes costs about as much as placing one task and releasing it. */
     private static final int NODES_COUNTED_PER_TASK = 64;
 
     private final ClusterCapacity capacity;
@@ -50,14 +50,14 @@ public final class GangSearch {
                 .orElseGet(() -> new GangResult.Waits(reason(gang, scope, consumables)));
     }
 
-    /** As {@link #place}, without the cost of a reason. */
+    /** Works like {@link #place}, but does not spend time on a reason. */
     public Optional<List<TaskPlacement>> find(GangRequest gang, NodeSet scope, ClusterConsumables consumables) {
         return whole(gang, scope, consumables)
                 .or(() -> gang.hasSpares() ? whole(gang.withoutSpares(), scope, consumables) : Optional.empty())
                 .or(() -> gang.elastic() ? part(gang, scope, consumables) : Optional.empty());
     }
 
-    /** Why a gang does not fit at its minimum size. */
+    /** Returns why a gang does not fit at its minimum size. */
     public String reason(GangRequest request, NodeSet scope, ClusterConsumables consumables) {
         GangRequest gang = request.smallest();
         String lacking = lacking(gang, consumables);
@@ -75,7 +75,7 @@ public final class GangSearch {
                 .collect(Collectors.joining("; "));
     }
 
-    /** Maximizes one group after another. */
+    /** Places as much of an elastic gang as fits, maximizing one group after another. */
     private Optional<List<TaskPlacement>> part(GangRequest gang, NodeSet scope, ClusterConsumables consumables) {
         GangRequest sized = gang.smallest();
         if (!probe(sized, scope, consumables)) {
@@ -157,7 +157,7 @@ public final class GangSearch {
         return new GroupSearch(capacity, placer, fabric, group, scope, gang.arrangement()).in(scope);
     }
 
-    /** Fast path without topology: only the policy's order matters. */
+    /** Places a group without topology constraints, for which only the policy's order matters. */
     private Optional<List<ScoredPlacement>> anywhere(GroupRequest group) {
         List<ScoredPlacement> placements = placer.placeUpTo(group.shape(), group.places());
         if (placements.size() < group.places()) {

@@ -41,7 +41,7 @@ final class GroupSearch {
         this.arrangement = arrangement;
     }
 
-    /** All placements of the group, or none. */
+    /** Places all tasks and spares of the group in the scope, or none. */
     Optional<List<ScoredPlacement>> in(NodeSet scope) {
         for (NodeSet narrower : new CandidateDomains(fabric, count).of(group.topology(), scope, group.places())) {
             List<ScoredPlacement> placements = fill(narrower);
@@ -67,7 +67,7 @@ final class GroupSearch {
         return arrangement == Arrangement.APART ? apart(scope) : take(scope, group.places());
     }
 
-    /** By the policy's order. */
+    /** Places tasks in the policy's order. */
     private List<ScoredPlacement> take(NodeSet scope, int tasks) {
         return scope.size() < capacity.size()
                 ? placer.placeUpTo(group.shape(), tasks, scope)
@@ -97,12 +97,12 @@ final class GroupSearch {
             int rest = tasks - placements.size();
             placements.addAll(near(domain.nodes(), depth + 1, (int) Math.min(rest, count.in(domain.nodes()))));
         }
-        // Nodes that are in no domain of this level.
+        // The rest goes to nodes that are in no domain of this level.
         placements.addAll(take(scope, tasks - placements.size()));
         return placements;
     }
 
-    /** The fewest domains that fit this many tasks: largest first, then the tightest fit for the rest. */
+    /** Returns the fewest domains that fit this many tasks: largest first, then the tightest fit for the rest. */
     private List<FabricDomain> fewest(List<FabricDomain> mostFreeFirst, long tasks) {
         List<FabricDomain> left = new ArrayList<>(mostFreeFirst);
         List<FabricDomain> chosen = new ArrayList<>();
@@ -159,7 +159,7 @@ final class GroupSearch {
         return placements;
     }
 
-    /** Round-robin over domains, up to the maximum per domain. */
+    /** Places tasks round-robin over the domains, up to the maximum per domain. */
     private List<ScoredPlacement> spread(NodeSet scope, Topology topology) {
         List<FabricDomain> domains = mostFreeFirst(topology.getSpread(), scope);
         List<ScoredPlacement> placements = new ArrayList<>();
@@ -171,7 +171,10 @@ final class GroupSearch {
         return placements;
     }
 
-    /** Round-robin over the innermost domains, emptiest first; over nodes if there is at most one domain. */
+    /**
+     * Places tasks round-robin over the innermost domains, emptiest first, or over the nodes if there is at most one
+     * domain.
+     */
     private List<ScoredPlacement> apart(NodeSet scope) {
         List<NodeSet> parts = fabric.levels().stream()
                 .map(level -> mostFreeFirst(level, scope))
@@ -187,7 +190,7 @@ final class GroupSearch {
                 placements.addAll(take(part, Math.min(1, group.places() - placements.size())));
             }
         }
-        // Nodes that are in no domain of this level.
+        // The rest goes to nodes that are in no domain of this level.
         placements.addAll(take(scope, group.places() - placements.size()));
         return placements;
     }

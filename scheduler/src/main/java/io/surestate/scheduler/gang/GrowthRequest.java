@@ -10,11 +10,11 @@ import java.util.TreeMap;
 /**
  * A request to grow a group of a running gang. Immutable.
  *
- * @param open indexes of the tasks that are wanted and not allocated, ascending
- * @param joined node of each allocated task, by index
- * @param gangNodes where anything of the gang runs
- * @param topology of the group
- * @param gangTopology of all groups together
+ * @param open the indexes of the tasks that are wanted and not allocated, ascending
+ * @param joined the node of each allocated task, by index
+ * @param gangNodes the nodes on which any part of the gang runs
+ * @param topology the constraints on the group
+ * @param gangTopology the constraints on all groups together
  */
 public record GrowthRequest(
         String name,
@@ -29,7 +29,7 @@ public record GrowthRequest(
         joined = new TreeMap<>(joined);
     }
 
-    /** The same request limited to this many tasks, in whole slices if the group is sliced. */
+    /** Returns a copy that is limited to this many tasks, in whole slices if the group is sliced. */
     public GrowthRequest upTo(long tasks) {
         int size = Math.max(1, topology.getSliceTasks());
         int count = (int) Math.min(tasks, open.size());

@@ -18,7 +18,8 @@ import java.util.stream.Stream;
 
 /**
  * Places as many additional tasks of a running gang as fit, within its topology constraints and close to its other
- * tasks. A slice is completed whole or not at all. Confined to the capacity's thread; invalid once its indices change.
+ * tasks. A slice is completed whole or not at all. It belongs to the capacity's thread, and is invalid once the indices
+ * change.
  */
 public final class GrowthSearch {
     private final ClusterCapacity capacity;
@@ -32,7 +33,7 @@ public final class GrowthSearch {
     }
 
     /**
-     * Takes their resources from the capacity.
+     * Places the tasks, and takes their resources from the capacity.
      *
      * @param allowed the nodes that may be taken
      */
@@ -63,7 +64,7 @@ public final class GrowthSearch {
         return NodeSet.of(scope.stream().filter(node -> !filled.contains(node)).toArray());
     }
 
-    /** The nodes that the topologies of group and gang leave, given where the gang runs. */
+    /** Returns the nodes that the topology constraints of group and gang allow, given where the gang runs. */
     private NodeSet bound(GrowthRequest request, NodeSet allowed) {
         NodeSet ofGang = bound(allowed, request.gangTopology(), request.gangNodes());
         NodeSet ofGroup = NodeSet.of(
@@ -77,7 +78,7 @@ public final class GrowthSearch {
                 .reduce(scope, (left, level) -> intersection(left, around(level, present)), GrowthSearch::intersection);
     }
 
-    /** All nodes of the domains of a level that these nodes lie in. */
+    /** Returns all nodes of the domains of a level that these nodes lie in. */
     private NodeSet around(String level, NodeSet present) {
         List<FabricDomain> domains = fabric.domains(level);
         return NodeSet.of(present.stream()

@@ -27,7 +27,7 @@ final class NearestFit {
         this.capacity = capacity;
     }
 
-    /** Nodes with any capacity; unschedulable ones have none. */
+    /** Returns the rows that have any capacity. Those of unschedulable nodes have none. */
     private Stream<NodeRow> rows(NodeSet nodes) {
         return nodes.stream().mapToObj(capacity::node).filter(NodeRow::hasAnything);
     }
@@ -40,12 +40,12 @@ final class NearestFit {
         return rows(nodes).findAny().isPresent();
     }
 
-    /** In words: the smallest change by which one of these nodes would take one task more. */
+    /** Describes the smallest change by which one of these nodes would take one more task. */
     String next(Shape shape, NodeSet nodes) {
         return next(shape, nodes, row -> Shortage.ofNext(row, shape));
     }
 
-    /** The same where no node takes another one as it is. */
+    /** Describes that change when the nodes are already filled, so that none takes another task. */
     String nextAsItIs(Shape shape, NodeSet nodes) {
         return next(shape, nodes, row -> Shortage.ofOne(row, shape));
     }
@@ -72,7 +72,7 @@ final class NearestFit {
                         .orElse("no node of it is ready");
     }
 
-    /** Whether the node could fit one task if it were empty, ignoring consumables. */
+    /** Returns whether the node could fit one task if it were empty, ignoring consumables. */
     private static boolean couldHold(NodeRow row, Shape shape) {
         return row.cpuCapacityMilli() >= shape.cpuMilli()
                 && row.memoryCapacityBytes() >= shape.memoryBytes()
@@ -94,19 +94,19 @@ final class NearestFit {
         return shape.others().filters().stream().filter(TaskFilter::isStatic);
     }
 
-    /** A filter that no node passes, whatever ends on it. */
+    /** Returns a filter that no node passes, even when it is empty. */
     Optional<TaskFilter> excludingAll(Shape shape) {
         return staticFilters(shape)
                 .filter(filter -> rows().noneMatch(filter::allows))
                 .findFirst();
     }
 
-    /** Whether any device, free or not, matches the request. */
+    /** Returns whether any device, free or not, matches the request. */
     boolean serves(DeviceRequirement request) {
         return rows().anyMatch(row -> row.deviceClasses().stream().anyMatch(request::accepts));
     }
 
-    /** In words: the models of one kind, some of them. */
+    /** Names some of the device models of one kind. */
     String devicesOf(DeviceKind kind) {
         List<String> models = rows().flatMap(row -> row.deviceClasses().stream())
                 .filter(type -> type.kind() == kind)

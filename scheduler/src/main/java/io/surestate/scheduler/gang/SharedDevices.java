@@ -7,8 +7,8 @@ import java.util.function.LongBinaryOperator;
 import java.util.stream.IntStream;
 
 /**
- * Capacity check for device requests that compete for the same devices, such as 5 and 4 on a node of 8. Checks every
- * subset of requests, or only the full set if there are many. Pure.
+ * Checks the capacity for device requests that compete for the same devices, such as 5 and 4 on a node of 8. It checks
+ * every subset of the requests, or only the full set if there are many. Pure.
  */
 final class SharedDevices {
     private static final int LINES_MAX = 6;
@@ -21,12 +21,12 @@ final class SharedDevices {
         this.lines = lines;
     }
 
-    /** Upper bound on the tasks whose device requests all fit. */
+    /** Returns an upper bound on the tasks whose device requests all fit. */
     long tasksThatFit() {
         return -most((needed, free) -> -(free / needed));
     }
 
-    /** How many devices are missing for so many tasks. */
+    /** Returns how many devices are missing for so many tasks. */
     long missing(long tasks) {
         return Math.max(
                 0,
@@ -34,7 +34,12 @@ final class SharedDevices {
                         (tasks * needed - free + DeviceRequirement.WHOLE_MILLI - 1) / DeviceRequirement.WHOLE_MILLI));
     }
 
-    /** @param figure of what some lines need for one task, and what is free of the devices that serve any of them, in thousandths */
+    /**
+     * Returns the maximum of a figure over the subsets of the requests.
+     *
+     * @param figure takes what a subset needs for one task, and what is free of the devices that serve it, in
+     *     thousandths
+     */
     private long most(LongBinaryOperator figure) {
         int all = (1 << Math.min(lines.size(), 30)) - 1;
         IntStream choices = lines.size() <= LINES_MAX ? IntStream.rangeClosed(1, all) : IntStream.of(all);

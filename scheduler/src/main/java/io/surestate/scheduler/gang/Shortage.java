@@ -9,10 +9,10 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * What one node lacks to take one task more: millicores, bytes and devices, each 0 if enough.
+ * What one node lacks for one more task: millicores, bytes and devices, each of which is 0 if it has enough.
  *
- * @param named network, storage or consumable resources that are missing, in words
- * @param linkBits what each two of the devices must be joined by, where nothing else is missing; 0 = they are, or it is not asked for
+ * @param named describes the missing network, storage or consumable resources
+ * @param linkBits the bandwidth that must link each pair of devices if only that is missing, or else 0
  */
 record Shortage(String node, long cpuMilli, long memoryBytes, long devices, List<String> named, long linkBits)
         implements Comparable<Shortage> {
@@ -21,12 +21,12 @@ record Shortage(String node, long cpuMilli, long memoryBytes, long devices, List
             .thenComparingLong(Shortage::cpuMilli)
             .thenComparingLong(Shortage::memoryBytes);
 
-    /** For one more task than fits there. */
+    /** Returns the shortage for one more task than fits on the node. */
     static Shortage ofNext(NodeRow row, Shape shape) {
         return of(row, shape, TaskCapacity.on(row, shape) + 1L);
     }
 
-    /** For one task, where none fits although each amount may suffice. */
+    /** Returns the shortage for one task on a node where none fits, although each amount may suffice. */
     static Shortage ofOne(NodeRow row, Shape shape) {
         Shortage shortage = of(row, shape, 1);
         if (shortage.kinds() == 0 && shape.others().deviceLinkBits() > 0 && shape.deviceCount() > 1) {
@@ -43,7 +43,7 @@ record Shortage(String node, long cpuMilli, long memoryBytes, long devices, List
         long cpu = Math.max(0, tasks * shape.cpuMilli() - row.cpuFreeMilli());
         List<String> named = row.missingNamed(shape, tasks);
         if (cpu == 0 && memory == 0 && named.isEmpty() && !row.fitsBesideDevices(shape)) {
-            // Enough in total but fragmented: one more whole core fits any fraction.
+            // The CPU suffices in total but is fragmented, and one more whole core fits any fraction.
             cpu = DeviceRequirement.WHOLE_MILLI;
         }
         long devices = 0;
@@ -56,7 +56,10 @@ record Shortage(String node, long cpuMilli, long memoryBytes, long devices, List
         return new Shortage(row.name(), cpu, memory, devices, named, 0);
     }
 
-    /** Nearest to fitting first: fewest kinds missing, then devices, cores, memory. */
+    /**
+     * Sorts the node that is nearest to fitting first: by the number of missing kinds, then by devices, cores and
+     * memory.
+     */
     @Override
     public int compareTo(Shortage other) {
         return NEAREST.compare(this, other);
@@ -66,7 +69,7 @@ record Shortage(String node, long cpuMilli, long memoryBytes, long devices, List
         return (cpuMilli > 0 ? 1 : 0) + (memoryBytes > 0 ? 1 : 0) + (devices > 0 ? 1 : 0) + named.size();
     }
 
-    /** For display: {@code 500m cpu and 128Mi memory more on n1}. */
+    /** Describes the shortage for users, as in {@code 500m cpu and 128Mi memory more on n1}. */
     String describe() {
         if (linkBits > 0) {
             return "devices on " + node + " that are all joined by " + Words.bitRate(linkBits);

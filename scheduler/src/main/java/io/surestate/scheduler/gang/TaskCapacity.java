@@ -20,7 +20,7 @@ public final class TaskCapacity {
         this(capacity, shape, nodes, UNLIMITED);
     }
 
-    /** Also counts the limit per node of a group with slices. */
+    /** Creates bounds that also respect the limit per node of a group with slices. */
     TaskCapacity(ClusterCapacity capacity, GroupRequest group, NodeSet nodes) {
         this(capacity, group.shape(), nodes, group.slicedTasksPerNode().orElse(UNLIMITED));
     }
@@ -32,7 +32,7 @@ public final class TaskCapacity {
         }
     }
 
-    /** False only if so many tasks cannot fit on these nodes. It stops counting when it has enough. */
+    /** Returns false only if this many tasks cannot fit on these nodes. It stops counting when it has enough. */
     static boolean mayHold(ClusterCapacity capacity, Shape shape, NodeSet nodes, int tasks) {
         long sum = 0;
         for (int i = 0; i < nodes.size() && sum < tasks; i++) {
@@ -41,7 +41,7 @@ public final class TaskCapacity {
         return sum >= tasks;
     }
 
-    /** Upper bound on the tasks that fit on the node together. */
+    /** Returns an upper bound on the tasks that fit on the node together. */
     public static int on(NodeRow row, Shape shape) {
         if (!row.fitsBesideDevices(shape)) {
             return 0;
@@ -62,7 +62,7 @@ public final class TaskCapacity {
         return (int) tasks;
     }
 
-    /** Of such devices, how many shares of the asked size are free. */
+    /** Counts the free shares of the requested size on the devices that match the request. */
     static long pieces(NodeRow row, DeviceRequirement request) {
         long pieces = 0;
         for (int position = 0; position < row.deviceCount(); position++) {

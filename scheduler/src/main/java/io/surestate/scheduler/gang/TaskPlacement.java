@@ -5,6 +5,6 @@ import io.surestate.scheduler.placer.ScoredPlacement;
 /**
  * The placement of one task.
  *
- * @param index the task's rank in its group; from the group's count on: its spares, slice after slice
+ * @param index the task's rank in its group; the spares follow from the group's count on, slice after slice
  */
 public record TaskPlacement(String group, int index, ScoredPlacement place) {}

@@ -18,7 +18,7 @@ public record JobKind(String tenant, long fingerprint) {
     public static final String LABEL = "surestate.io/kind";
 
     private static final String SLURM_NAME = "slurm/job-name";
-    /** What sbatch calls a job without a file. */
+    /** These are the names that sbatch gives to a job without a script file. */
     private static final Set<String> NO_NAME = Set.of("wrap", "sbatch");
 
     private static final Set<String> SHELLS = Set.of("sh", "bash", "dash", "zsh");
@@ -45,12 +45,12 @@ public record JobKind(String tenant, long fingerprint) {
         return new JobKind(job.getTenant(), hash);
     }
 
-    /** Whether sbatch or srun submitted the job. */
+    /** Returns whether sbatch or srun submitted the job. */
     public static boolean isSlurm(Job job) {
         return value(job.getSpec().getAnnotationsList(), SLURM_NAME).isPresent();
     }
 
-    /** The kind of jobs with this value of the label. */
+    /** Returns the kind of jobs with this value of the label. */
     public static JobKind named(String tenant, String name) {
         long hash = FNV_OFFSET;
         for (int i = 0; i < name.length(); i++) {

@@ -18,6 +18,6 @@ public interface JobModel<O> {
      */
     Optional<O> observe(Job finished, List<Task> tasks);
 
-    /** Observations come in the order in which their jobs finished. */
+    /** Learns from one job. Observations come in the order in which their jobs finished. */
     void learn(O observation);
 }

@@ -1,4 +1,4 @@
-/** What all predictors share: how they learn from finished jobs, and which jobs are of one kind. Pure. */
+/** Defines what all predictors share: how they learn from finished jobs, and which jobs are of one kind. Pure. */
 @NullMarked
 package io.surestate.scheduler.learning;
 

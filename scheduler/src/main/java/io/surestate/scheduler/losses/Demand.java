@@ -10,14 +10,14 @@ import java.util.Optional;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.LongStream;
 
-/** When jobs waited for devices, and which had waited longest. Immutable. */
+/** Records when jobs waited for devices, and which of them had waited longest. Immutable. */
 public final class Demand {
-    /** The bounds of the periods in which the same job had waited longest, or none waited. */
+    /** Holds the bounds of the periods in which the same job had waited longest, or none waited. */
     private final long[] times;
 
     private final List<Optional<Owner>> longest = new ArrayList<>();
 
-    /** For each bound, the time before it in which any job waited. */
+    /** Holds, for each bound, the total time before it in which any job waited. */
     private final long[] waitedBefore;
 
     /** One job's wait. */
@@ -46,7 +46,7 @@ public final class Demand {
         }
     }
 
-    /** The period that has this time; -1 = it is before all. */
+    /** Returns the period that contains this time, or -1 if it is before all. */
     private int periodOf(long time) {
         int found = Arrays.binarySearch(times, time);
         return found >= 0 ? found : -found - 2;
@@ -57,7 +57,7 @@ public final class Demand {
         return at < 0 ? 0 : waitedBefore[at] + (longest.get(at).isPresent() ? time - times[at] : 0);
     }
 
-    /** For how much of this period any job waited. */
+    /** Returns for how much of this period any job waited. */
     long waited(long from, long to) {
         return waitedUntil(to) - waitedUntil(from);
     }

@@ -15,15 +15,15 @@ import java.util.TreeMap;
 /**
  * What a job's devices were used for at each time, and when it waited for any. Immutable.
  *
- * @param causes from each time on
+ * @param causes the cause that applies from each time on
  * @param waits pairs of start and end
  */
 public record JobTimeline(NavigableMap<Long, LossCause> causes, List<long[]> waits) {
     /**
-     * Derives it from a job's events.
+     * Derives the timeline from a job's events.
      *
      * @param eligibleMillis when its dependencies and earliest start allowed it to run
-     * @param stalledMillis of a stall that lasts until now
+     * @param stalledMillis the duration of a stall that lasts until now, or 0
      */
     public static JobTimeline of(
             Job job, List<JobEvent> events, long eligibleMillis, long stalledMillis, long nowMillis) {

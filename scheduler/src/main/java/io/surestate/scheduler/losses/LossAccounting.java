@@ -7,15 +7,15 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Divides the capacity of nodes among the causes. What is held has the cause of its holder. Of the rest, the first of these
- * applies: switched off, down, held back, free while jobs waited, no demand. Single use.
+ * Divides the capacity of nodes among the causes. A device that is held has the cause of its holder. A free one has the
+ * first of these that applies: switched off, down, held back, free while jobs waited, no demand. Single use.
  */
 public final class LossAccounting {
     private final LossTally tally = new LossTally();
     private final Demand demand;
     private final String tenant;
 
-    /** By time, how many more devices are free from then on. */
+    /** Maps each time to the change in the number of free devices. */
     private final NavigableMap<Long, Long> freeChanges = new TreeMap<>();
 
     private LossAccounting(Demand demand, String tenant) {
@@ -23,7 +23,7 @@ public final class LossAccounting {
         this.tenant = tenant;
     }
 
-    /** Counts only what the tenant held, or everything if that is empty. */
+    /** Counts what the tenant held, or all capacity if no tenant is given. */
     public static LossTally of(Map<String, NodeTimeline> nodes, Demand demand, long start, long end, String tenant) {
         LossAccounting accounting = new LossAccounting(demand, tenant);
         nodes.forEach((name, node) -> node.forEachPeriod(start, end, period -> accounting.add(name, period)));
@@ -65,7 +65,10 @@ public final class LossAccounting {
         }
     }
 
-    /** Once for the cluster, since doing it for each node would take nodes times waits. */
+    /**
+     * Attributes the free time to waiting jobs. This runs once for the cluster, since doing it for each node would cost
+     * nodes times waits.
+     */
     private void attributeFreeTime() {
         long free = 0;
         long since = 0;

@@ -15,22 +15,25 @@ import java.util.function.Function;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** What happened to the devices of one node, in any order. Not thread-safe. */
+/** Collects what happened to the devices of one node, in any order. Not thread-safe. */
 public final class NodeTimeline {
     private final NavigableMap<Long, NodeCapacity> capacities = new TreeMap<>();
     private final List<Use> uses = new ArrayList<>();
 
-    /** By time, how many more reservations and budgets hold the node back from then on. */
+    /** Maps each time to the change in the number of reservations and budgets that hold the node back. */
     private final NavigableMap<Long, Integer> holdBacks = new TreeMap<>();
 
     /**
      * Devices that an owner held.
      *
-     * @param nominated they may still have been another's, which then counts
+     * @param nominated whether they were only nominated, in which case another owner's use takes precedence
      */
     public record Use(long from, long to, long milli, LossCause cause, Owner owner, boolean nominated) {}
 
-    /** From this time on. Before the first, it has none. Of two for one time, the one that is set first counts. */
+    /**
+     * Sets the capacity from this time on. The node has none before the first such time. If it is set twice for one
+     * time, the first call counts.
+     */
     public void setCapacity(long from, NodeCapacity capacity) {
         capacities.putIfAbsent(from, capacity);
     }

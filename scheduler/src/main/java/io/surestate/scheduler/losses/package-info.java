@@ -1,4 +1,6 @@
-/** Gives each hour of each device one cause. Pure; times are timestamps, and amounts thousandths of a device. */
+/**
+ * Assigns one cause to each hour of each device. Times are timestamps, and amounts are thousandths of a device. Pure.
+ */
 @NullMarked
 package io.surestate.scheduler.losses;
 

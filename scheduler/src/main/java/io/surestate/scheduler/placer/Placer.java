@@ -13,11 +13,11 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Finds the best placement of a shape under a policy. Scores are cached by shape and kept current from the capacity's
- * changes, so it is kept across scheduling passes together with its capacity; one thread, the capacity's.
+ * Finds the best placement of a shape under a policy. It caches scores by shape and updates them from the capacity's
+ * changes, so it is kept across scheduling passes together with its capacity, and belongs to the same thread.
  *
- * <p>{@link #best} looks and changes nothing; {@link #placeUpTo} takes. A gang search places group after group within a
- * {@link NodeSet}, and gives all back by {@link #undo} if a later group does not fit.
+ * <p>{@link #best} takes no resources, but {@link #placeUpTo} does. A gang search places group after group within a
+ * {@link NodeSet}, and calls {@link #undo} if a later group does not fit.
  */
 public final class Placer {
     private final ClusterCapacity capacity;
@@ -25,7 +25,7 @@ public final class Placer {
     private final Scorer scorer;
     private final Rankings rankings;
 
-    /** Over one cluster; several placers, one for each policy, may share it. */
+    /** Creates a placer. Several, one for each policy, may share a capacity. */
     public Placer(ClusterCapacity capacity, Policy policy) {
         this.capacity = capacity;
         this.policy = policy;
@@ -33,14 +33,14 @@ public final class Placer {
         this.rankings = new Rankings(capacity, policy, scorer);
     }
 
-    /** The best placement among all nodes, or empty if the shape fits nowhere now. */
+    /** Returns the best placement among all nodes, or empty if the shape fits nowhere now. */
     public Optional<ScoredPlacement> best(Shape shape) {
         return policy.cacheable()
                 ? at(shape, rankings.of(shape).best())
                 : scan(shape, NodeSet.range(0, capacity.size()));
     }
 
-    /** The best placement among those nodes, or empty if the shape fits on none of them now. */
+    /** Returns the best placement among those nodes, or empty if the shape fits on none of them now. */
     public Optional<ScoredPlacement> best(Shape shape, NodeSet within) {
         return policy.cacheable() ? at(shape, rankings.of(shape).best(within)) : scan(shape, within);
     }
@@ -49,7 +49,10 @@ public final class Placer {
         return node < 0 ? Optional.empty() : on(shape, node);
     }
 
-    /** Looks at every node of the set, in its order, each once: the policy may draw or count. */
+    /**
+     * Scores every node of the set exactly once and in order, since the policy may draw random numbers or count its
+     * calls.
+     */
     private Optional<ScoredPlacement> scan(Shape shape, NodeSet within) {
         double highest = Scorer.UNFIT;
         int penalty = Integer.MAX_VALUE;
@@ -70,7 +73,7 @@ public final class Placer {
         return best;
     }
 
-    /** The best placement on that node, or empty if the shape does not fit there now. */
+    /** Returns the best placement on that node, or empty if the shape does not fit there now. */
     public Optional<ScoredPlacement> on(Shape shape, int node) {
         NodeRow row = capacity.node(node);
         double score = scorer.score(shape, row);
@@ -86,14 +89,17 @@ public final class Placer {
                 : take(count, () -> best(shape));
     }
 
-    /** As the other, among those nodes. */
+    /** Takes the best placements for up to {@code count} tasks among these nodes. */
     public List<ScoredPlacement> placeUpTo(Shape shape, int count, NodeSet within) {
         return capacity.domains().limits(shape)
                 ? takeWithinDomains(shape, count, within)
                 : take(count, () -> best(shape, within));
     }
 
-    /** When a shared amount runs short, the nodes for which it does not suffice are left out. */
+    /**
+     * Places tasks within budgets and fabric pools. When one runs short, the nodes for which it does not suffice are
+     * left out.
+     */
     private List<ScoredPlacement> takeWithinDomains(Shape shape, int count, NodeSet within) {
         List<ScoredPlacement> placements = new ArrayList<>();
         DomainAccount domains = capacity.domains();

@@ -6,8 +6,9 @@ import io.surestate.scheduler.capacity.NodeSet;
 import io.surestate.scheduler.capacity.Shape;
 
 /**
- * One shape's scores of all nodes of a cluster, brought up to date from the capacity's changes when asked: a decision costs what changed since the
- * last one for this shape, not the number of nodes. Not thread-safe.
+ * Holds one shape's scores for all nodes, and updates them from the capacity's change log on demand. A decision
+ * therefore costs time in proportion to the changes since the last one for this shape, not to the nodes. Not
+ * thread-safe.
  */
 final class Ranking {
     private final ClusterCapacity capacity;
@@ -40,12 +41,12 @@ final class Ranking {
         this.tournament = new Tournament(scores, node -> capacity.node(node).penalty(shape));
     }
 
-    /** Whether indices and the policy's generation are those it was made for. */
+    /** Returns whether the node indices and the policy's training are still those for which the ranking was made. */
     boolean isCurrent(long trainingCount) {
         return builtAtReindex == capacity.reindexCount() && builtAtTraining == trainingCount;
     }
 
-    /** The best node, or -1. */
+    /** Returns the best node, or -1. */
     int best() {
         refresh();
         return tournament.size() == 0 || tournament.score(tournament.winner()) == Scorer.UNFIT
@@ -53,7 +54,7 @@ final class Ranking {
                 : tournament.winner();
     }
 
-    /** The best of those nodes, or -1. */
+    /** Returns the best of those nodes, or -1. */
     int best(NodeSet within) {
         refresh();
         int chosen = -1;

@@ -9,7 +9,7 @@ import java.util.Map;
 
 /** An LRU cache of rankings by shape, bounded by the number of scores. Not thread-safe. */
 final class Rankings {
-    /** Scores held in all, about 20 bytes each. */
+    /** The cache holds at most this many scores, of about 20 bytes each. */
     private static final int SCORES_MAX = 8 << 20;
 
     private static final int SHAPES_MIN = 16;
@@ -26,7 +26,7 @@ final class Rankings {
         this.scorer = scorer;
     }
 
-    /** The ranking of that shape, rebuilt if missing or stale. */
+    /** Returns the ranking of a shape, and rebuilds it if it is missing or stale. */
     Ranking of(Shape shape) {
         Ranking known = byShape.get(shape);
         if (known != null && known.isCurrent(policy.trainingCount())) {

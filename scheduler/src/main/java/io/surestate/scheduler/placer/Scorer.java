@@ -6,9 +6,12 @@ import io.surestate.scheduler.capacity.NodeRow;
 import io.surestate.scheduler.capacity.Shape;
 import io.surestate.scheduler.policy.Policy;
 
-/** The best choice of devices for a shape on one node under a policy. Reused between calls; one thread. */
+/**
+ * Finds the best choice of devices for a shape on one node under a policy. An instance is reused between calls. Not
+ * thread-safe.
+ */
 final class Scorer {
-    /** The score of a node on which the shape does not fit. */
+    /** A node on which the shape does not fit has this score. */
     static final double UNFIT = Double.NEGATIVE_INFINITY;
 
     private final Policy policy;
@@ -19,7 +22,7 @@ final class Scorer {
         this.policy = policy;
     }
 
-    /** The score of the best choice, or {@link #UNFIT}; leaves the choice in {@link #choice}. */
+    /** Returns the score of the best choice, or {@link #UNFIT}, and keeps that choice for {@link #choice}. */
     double score(Shape shape, NodeRow node) {
         if (!node.fitsBesideDevices(shape)) {
             return UNFIT;
@@ -40,7 +43,7 @@ final class Scorer {
         return highest;
     }
 
-    /** The choice of the last call that did not end in {@link #UNFIT}. */
+    /** Returns the choice of the last call that did not end in {@link #UNFIT}. */
     DeviceChoice choice() {
         return best;
     }

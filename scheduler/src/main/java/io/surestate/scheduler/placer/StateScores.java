@@ -20,7 +20,7 @@ final class StateScores {
         Arrays.fill(slots, EMPTY);
     }
 
-    /** An earlier node of the same state, or -1, in which case this one is remembered. */
+    /** Returns an earlier node with the same state. If there is none, it remembers this node and returns -1. */
     int twin(int node) {
         NodeRow row = capacity.node(node);
         int slot = (int) row.stateHash() & (slots.length - 1);

@@ -13,9 +13,9 @@ final class Tournament {
     private final int leaves;
 
     /**
-     * All scores are as given; the array is not copied and changed through {@link #set} only.
+     * Takes the scores without copying the array, which from then on changes only through {@link #set}.
      *
-     * @param penalty by index; where it changes, {@link #set} is called
+     * @param penalty gives the penalty of an index; call {@link #set} when it changes
      */
     Tournament(double[] scores, IntUnaryOperator penalty) {
         this.scores = scores;
@@ -33,7 +33,7 @@ final class Tournament {
         winners[inner] = right >= scores.length || !beats(right, left) ? left : right;
     }
 
-    /** Whether one is strictly better than the other. */
+    /** Returns whether one is strictly better than the other. */
     boolean beats(int one, int other) {
         if (scores[one] == Scorer.UNFIT || scores[other] == Scorer.UNFIT) {
             return scores[one] > scores[other];
@@ -62,7 +62,7 @@ final class Tournament {
         return scores.length;
     }
 
-    /** The index that wins; only of at least one score. */
+    /** Returns the index that wins. There must be at least one score. */
     int winner() {
         return leaves == 1 ? 0 : winners[1];
     }

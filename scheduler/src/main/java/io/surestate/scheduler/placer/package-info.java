@@ -1,4 +1,7 @@
-/** The search for the best node of one task: scores by a policy, cached per shape. Start at {@link io.surestate.scheduler.placer.Placer}. */
+/**
+ * Searches for the best node of one task, with a policy's scores, which are cached per shape. Start at
+ * {@link io.surestate.scheduler.placer.Placer}.
+ */
 @NullMarked
 package io.surestate.scheduler.placer;
 

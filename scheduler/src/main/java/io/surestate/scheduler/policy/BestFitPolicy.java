@@ -9,9 +9,9 @@ import io.surestate.scheduler.capacity.Shape;
  * published experiment.
  */
 public final class BestFitPolicy implements Policy {
-    /** Millicores of the largest node. */
+    /** The largest node has this many millicores. */
     static final double CPU_MILLI_SCALE = 128_000;
-    /** Device thousandths of the largest node. */
+    /** The largest node has this many thousandths of devices. */
     static final double DEVICE_MILLI_SCALE = 8_000;
 
     private static final int SCORE_MAX = 100;

@@ -5,7 +5,10 @@ import io.surestate.scheduler.capacity.DeviceChoice;
 import io.surestate.scheduler.capacity.NodeRow;
 import io.surestate.scheduler.capacity.Shape;
 
-/** Tasks of one device-count class together: nodes that hold only this class, then those that hold it too, idle ones, others last. */
+/**
+ * Keeps tasks of one {@link Demand} class together. It prefers nodes that hold only this class, then those that also
+ * hold others, then idle ones, and then the rest.
+ */
 public final class ClusteringPolicy implements Policy {
     private static final double CLASS_STEP = 100_000;
 

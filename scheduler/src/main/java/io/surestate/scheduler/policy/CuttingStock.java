@@ -14,13 +14,14 @@ import org.hipparchus.optim.linear.SimplexSolver;
 import org.hipparchus.optim.nonlinear.scalar.GoalType;
 
 /**
- * What a share of each size costs in devices when the demand of all sizes is covered by as few devices as possible: the dual prices of the
- * cutting-stock program, found by generating the patterns that matter. Patterns found once serve later solutions, too. Not thread-safe.
+ * Computes what a share of each size costs in devices when as few devices as possible cover the demand of all sizes.
+ * These are the dual prices of the cutting-stock program, which it solves by column generation. Patterns that were
+ * found once also serve later solutions. Not thread-safe.
  */
 final class CuttingStock {
     private static final int DEVICE_MILLI = 1000;
     private static final int ITERATIONS_MAX = 10_000;
-    /** Patterns of one program; at the bound the prices are slightly too high and still usable. */
+    /** One program has at most this many patterns. At the bound, the prices are slightly too high but still usable. */
     private static final int PATTERNS_MAX = 96;
 
     private static final double TOLERANCE = 1e-7;
@@ -28,7 +29,7 @@ final class CuttingStock {
     private final int[] sizes;
     private final List<double[]> patterns = new ArrayList<>();
 
-    /** @param sizes distinct, 1-1000 */
+    /** @param sizes distinct share sizes, from 1 to 1000 */
     CuttingStock(int[] sizes) {
         this.sizes = sizes.clone();
         for (int i = 0; i < sizes.length; i++) {
@@ -39,7 +40,7 @@ final class CuttingStock {
         }
     }
 
-    /** The price of each size, in devices. */
+    /** Returns the price of each size, in devices. */
     double[] prices(double[] demand) {
         double[] prices = solve(demand);
         while (patterns.size() < PATTERNS_MAX && addBestPattern(prices)) {

@@ -10,7 +10,7 @@ import java.util.List;
  * prices.
  */
 final class DeviceValueTable {
-    /** Granularity of free shares in thousandths; rounded down. */
+    /** Free shares are rounded down to a multiple of this many thousandths. */
     static final int STEP_MILLI = 10;
 
     private static final int STEPS = 1000 / STEP_MILLI;
@@ -23,12 +23,12 @@ final class DeviceValueTable {
     /**
      * A single-device task type that arrives often enough to leave capacity for.
      *
-     * @param worth of such a task, in thousandths of a device
+     * @param worth the value of such a task, in thousandths of a device
      */
     record FrequentTask(long cpuMilli, long memoryBytes, int milli, double worth) {}
 
     private final double[][] table = new double[STEPS + 1][];
-    /** Per millicore and per byte, by column. */
+    /** These two hold each column's price of a millicore and of a byte. */
     private final double[] cpuPrice;
 
     private final double[] memoryPrice;
@@ -70,7 +70,7 @@ final class DeviceValueTable {
         return cpuPrice.length;
     }
 
-    /** The value of that free share where CPU and memory are plentiful. */
+    /** Returns the value of that free share where CPU and memory are plentiful. */
     double unconstrained(int freeMilli) {
         return table[freeMilli / STEP_MILLI][0];
     }
@@ -86,7 +86,7 @@ final class DeviceValueTable {
         }
     }
 
-    /** The value of a node with these device sums and this much free CPU and memory. */
+    /** Returns the value of a node with these device sums and this much free CPU and memory. */
     double worth(double[] sums, long cpuMilli, long memoryBytes) {
         double cpu = (double) cpuMilli;
         double memory = (double) memoryBytes;

@@ -4,7 +4,10 @@ import io.surestate.scheduler.capacity.DeviceChoice;
 import io.surestate.scheduler.capacity.NodeRow;
 import io.surestate.scheduler.capacity.Shape;
 
-/** The node whose free amounts and the task's request have the smallest dot product: little of what is asked is left there. */
+/**
+ * Prefers the node whose free amounts have the smallest dot product with the task's request, so that little of what the
+ * task asks for is left there.
+ */
 public final class DotProductPolicy implements Policy {
     private static final int SCORE_MAX = 100;
 

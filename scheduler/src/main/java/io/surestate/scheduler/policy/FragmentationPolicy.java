@@ -8,9 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Fragmentation gradient descent: where the idle devices that typical tasks cannot use grow least. Typical are the most
- * frequent requests (CPU and devices; memory is not looked at) that cover 95 % of all. What is typical is learned from
- * arrivals, or, as in the published experiment, given in advance.
+ * Implements fragmentation gradient descent: it prefers the node where the idle devices that typical tasks cannot use
+ * grow least. The typical tasks are the most frequent requests for CPU and devices that cover 95 % of all, whatever
+ * their memory. They are learned from arrivals or, as in the published experiment, given in advance.
  */
 public final class FragmentationPolicy implements Policy {
     private static final double COVERED = 0.95;
@@ -85,7 +85,7 @@ public final class FragmentationPolicy implements Policy {
         return (int) (SCORE_MAX / (1 + Math.exp((after - before) / GRADIENT_SCALE_MILLI)));
     }
 
-    /** Idle thousandths that a typical task cannot use, on average. */
+    /** Returns the idle thousandths that a typical task cannot use, on average. */
     private double fragments(NodeRow node, long cpuFreeMilli) {
         long idle = 0;
         for (int position = 0; position < node.deviceCount(); position++) {

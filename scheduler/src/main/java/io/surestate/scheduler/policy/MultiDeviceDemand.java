@@ -7,10 +7,10 @@ import java.util.List;
 
 /** The demand of tasks that need several whole devices on one node. Immutable. */
 final class MultiDeviceDemand {
-    /** Task types considered, most frequent first. */
+    /** Only this many of the most frequent task types are considered. */
     private static final int TASKS_MAX = 64;
 
-    /** @param part of the device demand that is of this type, 0-1 */
+    /** @param part the fraction of the device demand that is of this type */
     private record Task(int devices, long cpuMilli, long memoryBytes, double part) {}
 
     private final Task[] tasks;
@@ -38,12 +38,15 @@ final class MultiDeviceDemand {
         return new Task(shape.deviceCount(), shape.cpuMilli(), shape.memoryBytes(), part);
     }
 
-    /** Their part of all device demand, 0-1. */
+    /** Returns these tasks' fraction of all device demand. */
     double part() {
         return partOfDemand;
     }
 
-    /** The thousandths of a device that the task types fitting these free amounts ask for, each weighted by its part of the demand. */
+    /**
+     * Returns the thousandths of a device that the task types fitting these free amounts ask for, each weighted by its
+     * part of the demand.
+     */
     double fitting(int wholeDevices, long cpuMilli, long memoryBytes) {
         if (wholeDevices < 2) {
             return 0;

@@ -5,7 +5,7 @@ import io.surestate.scheduler.capacity.DeviceRequirement;
 import io.surestate.scheduler.capacity.NodeRow;
 import io.surestate.scheduler.capacity.Shape;
 
-/** A device in use first, then a free device on a node in use, and an idle node last. */
+/** Prefers a device that is in use, then a free device on a node that is in use, and an idle node last. */
 public final class PackingPolicy implements Policy {
     private static final double SHARED_DEVICE = 200_000;
     private static final double USED_NODE = 100_000;

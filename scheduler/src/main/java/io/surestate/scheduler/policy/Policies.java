@@ -19,12 +19,12 @@ public final class Policies {
         byName.put("surestate", SurestatePolicy::new);
     }
 
-    /** Ascending. */
+    /** Returns the names in ascending order. */
     public List<String> names() {
         return List.copyOf(byName.keySet());
     }
 
-    /** What makes the policy of that name, or empty. */
+    /** Returns the factory of the policy with that name, if there is one. */
     public Optional<PolicyFactory> named(String name) {
         return Optional.ofNullable(byName.get(name));
     }

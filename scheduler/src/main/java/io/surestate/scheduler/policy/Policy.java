@@ -5,29 +5,31 @@ import io.surestate.scheduler.capacity.NodeRow;
 import io.surestate.scheduler.capacity.Shape;
 
 /**
- * The score of putting a task on a node with a given choice of devices: the highest wins, equal ones go to the lowest node name, then to
- * the tightest choice. Only called for what fits. Not thread-safe.
+ * Scores the placement of a task on a node with a given choice of devices, and is called only for what fits. The
+ * highest score wins. Ties go to the lowest node name, and then to the tightest choice. Not thread-safe.
  *
- * <p>A score depends on nothing but the shape, the free amounts and held tasks of the row, the choice and the policy's {@link #trainingCount},
- * because scores are cached per shape and node until one of these changes; a policy that cannot promise that says so by {@link #cacheable}.
- * Where rounding of sums could decide between equals, round the score.
+ * <p>Scores are cached per shape and node. A score may therefore depend only on the shape, the row's free amounts and
+ * held tasks, the choice and the policy's {@link #trainingCount}. A policy that cannot promise that overrides
+ * {@link #cacheable}. Round the score if rounding errors could decide between equal nodes.
  */
 public interface Policy {
-    /** As users write it. */
+    /** Returns the name that users write. */
     String name();
 
-    /** Higher is better; finite. */
+    /** Returns a finite score, of which higher is better. */
     double score(Shape shape, NodeRow node, DeviceChoice choice);
 
-    /** A task of that shape arrived, whether it fits or not: all that a policy ever learns from. */
+    /**
+     * Notifies the policy that a task of this shape arrived, whether it fits or not. A policy learns from nothing else.
+     */
     default void observe(Shape shape) {}
 
-    /** Increases whenever scores of unchanged nodes may have changed. */
+    /** Counts how often the policy has been trained, after which the scores of unchanged nodes may differ. */
     default long trainingCount() {
         return 0;
     }
 
-    /** Whether scores may be kept; otherwise every decision looks at every node. */
+    /** Returns whether scores may be cached. If not, every decision scores every node. */
     default boolean cacheable() {
         return true;
     }

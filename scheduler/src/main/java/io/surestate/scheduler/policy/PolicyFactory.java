@@ -7,10 +7,10 @@ import java.util.random.RandomGenerator;
 @FunctionalInterface
 public interface PolicyFactory {
     /**
-     * Makes one.
+     * Creates a policy.
      *
-     * @param capacity what the policy will place on; the policy only reads it
-     * @param random for policies that draw
+     * @param capacity the nodes on which it will place, which it only reads
+     * @param random the source for randomized policies
      */
     Policy create(ClusterCapacity capacity, RandomGenerator random);
 }

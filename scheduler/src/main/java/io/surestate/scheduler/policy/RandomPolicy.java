@@ -5,7 +5,7 @@ import io.surestate.scheduler.capacity.NodeRow;
 import io.surestate.scheduler.capacity.Shape;
 import java.util.random.RandomGenerator;
 
-/** Any node on which the task fits, each with the same chance. */
+/** Chooses any node on which the task fits, each with the same probability. */
 public final class RandomPolicy implements Policy {
     private final RandomGenerator random;
 
@@ -18,7 +18,10 @@ public final class RandomPolicy implements Policy {
         return "random";
     }
 
-    /** The greatest of n draws to the n-th power is spread like one draw: a node with many choices gets no more chances than others. */
+    /**
+     * The greatest of n draws, raised to the n-th power, is distributed like one draw. A node with many choices is
+     * therefore no more likely than others.
+     */
     @Override
     public double score(Shape shape, NodeRow node, DeviceChoice choice) {
         return Math.pow(random.nextDouble(), choice.alternatives());

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Frequencies of recently requested shapes, with decay: all counts are halved when their sum reaches a bound, and the
+ * Counts the recently requested shapes, with decay: all counts are halved when their sum reaches a bound, and the
  * rarest shapes are evicted. Not thread-safe.
  *
- * <p>Also decides when to retrain: often at first, later only when the distribution has drifted, because retraining
- * invalidates all cached scores.
+ * <p>It also decides when to retrain. That is often at first, but later only when the distribution has drifted, because
+ * retraining invalidates all cached scores.
  */
 final class ShapeFrequencies {
     private static final int ARRIVALS_KEPT = 16_384;
@@ -21,15 +21,15 @@ final class ShapeFrequencies {
     private static final int EARLY_MAX = 8_192;
 
     private static final int EARLY_PART = 4;
-    /** Arrivals between drift checks. */
+    /** The drift is checked once in this many arrivals. */
     private static final int DRIFT_CHECK_EVERY = 1_024;
-    /** The fraction of arrivals that must have shifted since the last training. */
+    /** Retraining needs this fraction of the arrivals to have shifted since the last training. */
     private static final double CHANGED_PART = 0.1;
 
     /**
-     * One shape's part of the arrivals.
+     * One shape's fraction of the arrivals.
      *
-     * @param weight 0-1
+     * @param weight from 0 to 1
      */
     record Part(Shape shape, double weight) {}
 
@@ -74,7 +74,7 @@ final class ShapeFrequencies {
         total = counts.values().stream().mapToInt(Integer::intValue).sum();
     }
 
-    /** How far the distribution has drifted since the last training. */
+    /** Returns how far the distribution has drifted since the last training. */
     private double changedPart() {
         double missing = 0;
         for (Part part : learned) {
@@ -84,12 +84,15 @@ final class ShapeFrequencies {
         return missing;
     }
 
-    /** Arrivals that the parts were counted from. */
+    /** Returns the number of arrivals from which the frequencies were counted. */
     int total() {
         return total;
     }
 
-    /** The training set: all shapes with their frequencies, most frequent first, ties by first arrival. */
+    /**
+     * Returns all shapes with their frequencies, most frequent first and then by first arrival, and keeps them as the
+     * baseline for the drift.
+     */
     List<Part> trainingSet() {
         List<Part> parts = new ArrayList<>(counts.size());
         counts.forEach((shape, count) -> parts.add(new Part(shape, (double) count / total)));

@@ -5,21 +5,21 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * Prices of device shares, in thousandths of a device, by what they cost where all demand is covered by few devices.
- * One program's prices jump with small changes of demand, so they are averaged over several with perturbed demand; and
- * mixed with the plain size, which is what counts once the cluster is full and gaps are only filled. Immutable once made.
+ * Prices device shares, in thousandths of a device, by what they cost when few devices cover all demand. The prices of
+ * one program jump with small changes of demand, so they are averaged over several with perturbed demand. They are then
+ * mixed with the plain size, which is what counts once the cluster is full and only gaps are filled. Immutable.
  */
 final class SizePrices {
     private static final int WHOLE_MILLI = 1000;
     private static final int PROGRAMS = 20;
     private static final double PERTURBATIONS = 0.1;
     private static final double PRICE_PART = 0.6;
-    /** Sizes looked at, the ones most asked for. */
+    /** Only this many of the most requested sizes get a price. */
     private static final int SIZES_MAX = 24;
 
     private final SortedMap<Integer, Double> worth = new TreeMap<>();
 
-    /** @param demand devices asked for by share, 1-999 */
+    /** @param demand the number of requests for each share size from 1 to 999 */
     SizePrices(SortedMap<Integer, Double> demand, RandomGenerator random) {
         int[] sizes = demand.entrySet().stream()
                 .sorted((left, right) -> Double.compare(right.getValue(), left.getValue()))
@@ -47,7 +47,10 @@ final class SizePrices {
         }
     }
 
-    /** The worth of a share, 0-1000; a whole device is worth 1000, a size that was not looked at its size. */
+    /**
+     * Returns the value of a share in thousandths. A whole device is worth 1000, and a size without a price is worth
+     * that size.
+     */
     double worth(int milli) {
         return milli == WHOLE_MILLI ? WHOLE_MILLI : worth.getOrDefault(milli, (double) milli);
     }

@@ -18,9 +18,12 @@ import java.util.List;
  */
 final class StrandingCost {
     private static final double STRANDED_WEIGHT = 0.1;
-    /** Where all demand is for several devices; it falls with their part, to leave more freedom where they are rare. */
+    /**
+     * This weight applies if all demand is for several devices. It falls with their fraction, to leave more freedom
+     * where they are rare.
+     */
     private static final double MULTI_DEVICE_WEIGHT = 0.25;
-    /** Task types considered for stranding, most frequent first. */
+    /** Only this many of the most frequent task types are considered for stranding. */
     private static final int TASKS_MAX = 256;
 
     private final DeviceKind kind;
@@ -59,7 +62,10 @@ final class StrandingCost {
         return new StrandingTable.Task(part.shape().cpuMilli(), deviceMilli, part.weight());
     }
 
-    /** Sized for the largest node with such devices. All CPU of those nodes counts as much as all their devices. */
+    /**
+     * Builds the table for the largest node with such devices. All CPU of those nodes counts as much as all their
+     * devices.
+     */
     private static StrandingTable table(DeviceKind kind, List<StrandingTable.Task> tasks, ClusterCapacity capacity) {
         long cpu = 0;
         long devices = 0;
@@ -81,7 +87,9 @@ final class StrandingCost {
         return new StrandingTable(tasks, cpuMax, devicesMax, cpu == 0 ? 0 : (double) devices / cpu);
     }
 
-    /** Negative if the placement improves the balance; 0 on a node without such devices. */
+    /**
+     * Returns the cost, which is negative if the placement improves the balance, and 0 on a node without such devices.
+     */
     double of(Shape shape, NodeRow node, DeviceChoice choice) {
         boolean present = false;
         double usable = 0;

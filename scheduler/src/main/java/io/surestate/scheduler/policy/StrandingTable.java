@@ -12,9 +12,12 @@ import java.util.TreeMap;
 final class StrandingTable {
     private static final int CPU_STEPS = 128;
     private static final int DEVICE_STEPS = 64;
-    /** The weight of the outcome that a node gets no further task, beside the frequencies of the tasks that fit. */
+    /** The outcome that a node gets no further task has this weight, beside the frequencies of those that fit. */
     private static final double STOP_WEIGHT = 0.01;
-    /** Softmin temperature: a scheduler has a choice of nodes, so outcomes that strand less are more likely. */
+    /**
+     * This is the temperature of a softmin: a scheduler has a choice of nodes, so outcomes that strand less are more
+     * likely.
+     */
     private static final double TEMPERATURE_MILLI = 3_300;
     /** Keeps the weights of very large nodes from underflowing. */
     private static final double EXPONENT_MAX = 500;
@@ -35,9 +38,9 @@ final class StrandingTable {
     private final double[][] stranded = new double[DEVICE_STEPS + 1][CPU_STEPS + 1];
 
     /**
-     * For nodes up to the given size; a larger one counts as that size.
+     * Builds the table for nodes up to the given size. A larger node counts as that size.
      *
-     * @param cpuPrice what a stranded millicore counts, in thousandths of a device
+     * @param cpuPrice the value of a stranded millicore, in thousandths of a device
      */
     StrandingTable(List<Task> tasks, long cpuMilliMax, long deviceMilliMax, double cpuPrice) {
         cpuStep = (double) Math.max(1, cpuMilliMax) / CPU_STEPS;
@@ -66,7 +69,7 @@ final class StrandingTable {
         }
     }
 
-    /** The frequencies of the tasks on the grid, fewest devices first. */
+    /** Returns the frequencies of the tasks on the grid, fewest devices first. */
     private Map<Move, Double> moves(List<Task> tasks) {
         Map<Move, Double> moves =
                 new TreeMap<>(Comparator.comparingInt(Move::devices).thenComparingInt(Move::cpu));
@@ -80,12 +83,12 @@ final class StrandingTable {
         return moves;
     }
 
-    /** Strict, so that placements are the same on every machine. */
+    /** Uses {@link StrictMath}, so that placements are the same on every machine. */
     private static double preference(double strandedMilli) {
         return StrictMath.exp(-Math.min(EXPONENT_MAX, strandedMilli / TEMPERATURE_MILLI));
     }
 
-    /** What is expected to be stranded of that much free CPU and devices. */
+    /** Returns what is expected to be stranded of that much free CPU and devices. */
     double stranded(long cpuMilli, double deviceMilli) {
         double cpu = Math.max(0, Math.min(CPU_STEPS, cpuMilli / cpuStep));
         double devices = Math.max(0, Math.min(DEVICE_STEPS, deviceMilli / deviceStep));

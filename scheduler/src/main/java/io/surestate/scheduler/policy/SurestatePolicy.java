@@ -29,18 +29,18 @@ public final class SurestatePolicy implements Policy {
     private static final double MODEL_WEIGHT = 0.1;
     private static final double IDLE_DEVICE_WEIGHT = 0.001;
     private static final double IDLE_CPU_WEIGHT = 0.03 / 1000;
-    /** Scores closer than that are equal. */
+    /** Scores are rounded to this many steps per unit, so that closer ones are equal. */
     private static final double SCORE_STEPS = 1e6;
-    /** The frequency at which a task type gets most of its weight; a tenth of it gets none. */
+    /** A task type of this frequency gets most of its weight, and one of a tenth of it gets none. */
     private static final double FREQUENT = 0.004;
-    /** Prior: pseudo-count of arrivals with other shapes. */
+    /** The prior counts this many arrivals with other shapes. */
     private static final double UNSEEN = 100;
-    /** Prior: pseudo-count of arrivals without a model constraint. */
+    /** The prior counts this many arrivals without a model constraint. */
     private static final double UNCONSTRAINED_PRIOR = 500;
 
     /** Task types below this weight are ignored. */
     private static final double WEIGHT_MIN = 0.01;
-    /** Task types considered, most frequent first. */
+    /** Only this many of the most frequent task types are considered. */
     private static final int FREQUENT_TASKS_MAX = 256;
 
     private final ClusterCapacity capacity;
@@ -54,10 +54,10 @@ public final class SurestatePolicy implements Policy {
     private long trainingCount;
 
     /**
-     * Has learned nothing yet.
+     * Creates a policy that has learned nothing yet.
      *
      * @param capacity is only read
-     * @param random perturbs demands; the same generator, the same decisions
+     * @param random perturbs demands; the same random numbers give the same decisions
      */
     public SurestatePolicy(ClusterCapacity capacity, RandomGenerator random) {
         this.capacity = capacity;
@@ -112,7 +112,7 @@ public final class SurestatePolicy implements Policy {
         return new SizePrices(shared, random);
     }
 
-    /** The value table for devices of that kind. */
+    /** Returns the value table for devices of that kind. */
     private DeviceValueTable worth(DeviceKind kind, List<ShapeFrequencies.Part> parts, SizePrices prices) {
         List<ShapeFrequencies.Part> single = parts.stream()
                 .filter(part -> part.shape().deviceCount() == 1
@@ -131,7 +131,10 @@ public final class SurestatePolicy implements Policy {
         return new DeviceValueTable(frequentTasks);
     }
 
-    /** The part of arrivals that fill a gap of that shape as well as the shape itself: the same share, no more CPU or memory. */
+    /**
+     * Returns the fraction of arrivals that fill a gap of this shape as well as the shape itself does: they have the
+     * same share, and no more CPU or memory.
+     */
     private static double fittingFrequency(List<ShapeFrequencies.Part> single, Shape gap) {
         double sum = 0;
         for (ShapeFrequencies.Part part : single) {
@@ -151,7 +154,10 @@ public final class SurestatePolicy implements Policy {
         return 1 - Math.exp(-ratio * ratio);
     }
 
-    /** Of each model: devices asked for by tasks that name it, per device that exists, if all that is asked filled the cluster just so. */
+    /**
+     * Returns the load of each model: the devices that tasks request by naming it, per device that exists, with all
+     * demand scaled to fill the cluster exactly.
+     */
     private SortedMap<String, Double> modelLoad(List<ShapeFrequencies.Part> parts) {
         SortedMap<String, Double> devicesByModel = new TreeMap<>();
         for (int node = 0; node < capacity.size(); node++) {

@@ -1,6 +1,6 @@
 /**
- * Scoring policies for placements: small classes behind one interface. They compute from rows, learn only from what was
- * seen, and hold no thread, clock or randomness of their own. Start at {@link io.surestate.scheduler.policy.Policy}.
+ * Has the policies that score placements. They compute from rows, learn only from arrivals, and have no thread, clock
+ * or randomness of their own. Start at {@link io.surestate.scheduler.policy.Policy}.
  */
 @NullMarked
 package io.surestate.scheduler.policy;

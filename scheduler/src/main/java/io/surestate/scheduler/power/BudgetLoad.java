@@ -40,7 +40,7 @@ final class BudgetLoad {
                 + tasks.stream().mapToLong(task -> task.wattsAt(level)).sum();
     }
 
-    /** The highest level that leaves these watts free, else the lowest. */
+    /** Returns the highest level that leaves these watts free, or else the lowest. */
     int level(long freeWatts) {
         int fits = 0;
         int tooHigh = CappedTask.LEVELS + 1;
@@ -55,7 +55,7 @@ final class BudgetLoad {
         return fits;
     }
 
-    /** The movable jobs that have to leave although all caps are at their floors, the youngest first. */
+    /** Returns the movable jobs that have to leave although all caps are at their floors, the youngest first. */
     List<String> jobsToMove(ClusterState state, StopPermits permits) {
         long excess = wattsAt(0) - budget.allocatable();
         if (excess <= 0) {

@@ -22,7 +22,7 @@ record CappedTask(
         long ceiling,
         long charged,
         boolean silent) {
-    /** The number of steps from the floor to the ceiling. */
+    /** There are this many steps from the floor to the ceiling. */
     static final int LEVELS = 40;
 
     long capAt(int level) {
@@ -33,7 +33,7 @@ record CappedTask(
         return draw.watts(silent ? charged : capAt(level));
     }
 
-    /** What the ledger charges it now. */
+    /** Returns what the ledger charges for the task now. */
     long wattsNow() {
         return draw.watts(allocation.hasPowerCap() ? allocation.getPowerCap().getChargedWatts() : Long.MAX_VALUE);
     }

@@ -38,29 +38,29 @@ import java.util.TreeMap;
  * that fits beside the pending jobs that could start. Caps fall at once and rise only after a hold-down. Not thread-safe.
  */
 public final class PowerPlanner {
-    /** How long a higher level must have fitted. */
+    /** Caps rise only after the higher level has fitted for this long. */
     public static final long HOLD_DOWN_MILLIS = 30_000;
 
-    /** How long a running task may lack a reading, as under a new leader. */
+    /** A running task may lack a reading for this long, as it does under a new leader. */
     public static final long SILENCE_MILLIS = 15_000;
 
     private static final int PENDING_MAX = 64;
 
-    /** What agents report. */
+    /** Tells which power caps the agents report as enforced. */
     public interface Readings {
-        /** The revision of the cap that is enforced; empty = none, or the agent is silent. */
+        /** Returns the revision of the cap that is enforced, or empty if there is none or the agent is silent. */
         OptionalLong enforcedCap(String node, String allocationId);
     }
 
     private final DefaultScheduler probe = DefaultScheduler.probing();
 
-    /** By budget: when each level was last the highest that fitted. */
+    /** Holds, for each budget, when each level was last the highest that fitted. */
     private final Map<String, NavigableMap<Integer, Long>> levels = new TreeMap<>();
 
     private Map<String, Long> silentSince = new TreeMap<>();
     private volatile Map<String, Integer> blockedMoves = Collections.emptyMap();
 
-    /** Empty if nothing is to change. */
+    /** Returns the command that adjusts caps and moves jobs. It is empty if nothing has to change. */
     public AdjustPower plan(ClusterState state, Readings readings, long nowMillis) {
         List<CappedTask> tasks = tasks(state, readings, nowMillis);
         Map<String, List<CappedTask>> members = new TreeMap<>();
@@ -90,12 +90,15 @@ public final class PowerPlanner {
         return plan.addAllCaps(changes(tasks)).build();
     }
 
-    /** By service: how many of its ready replicas a budget waits for, as of the last plan. Any thread. */
+    /**
+     * Returns, for each service, how many of its ready replicas a budget waited for in the last plan. Any thread may
+     * call this.
+     */
     public Map<String, Integer> blockedMoves() {
         return blockedMoves;
     }
 
-    /** Counts only the replicas that would have to go, not all that refused. */
+    /** Counts only the replicas that would have to move, not all whose move was refused. */
     private static Map<String, Integer> blockedMoves(
             ClusterState state, Collection<BudgetLoad> loads, DisruptionBudgets refused) {
         DisruptionBudgets needed = new DisruptionBudgets(state);
@@ -154,7 +157,7 @@ public final class PowerPlanner {
         return enforced.equals(OptionalLong.of(cap.getRevision())) ? cap.getWatts() : cap.getChargedWatts();
     }
 
-    /** What the first pending jobs need that would start if all caps were at their floors. */
+    /** Returns what each budget needs for the first pending jobs that would start if all caps were at their floors. */
     private Map<String, Long> wanted(ClusterState state, Map<String, BudgetLoad> loads) {
         if (state.pending().isEmpty()
                 || loads.values().stream().allMatch(load -> load.wattsAt(0) == load.wattsAt(CappedTask.LEVELS))) {
@@ -185,7 +188,7 @@ public final class PowerPlanner {
                                 .toList());
     }
 
-    /** Lower caps and confirmations first, then the higher caps for which watts are free already. */
+    /** Returns the lower caps and confirmations, followed by the higher caps for which watts are already free. */
     private List<CapChange> changes(List<CappedTask> tasks) {
         List<CapChange> changes = new ArrayList<>();
         List<CapChange> raises = new ArrayList<>();

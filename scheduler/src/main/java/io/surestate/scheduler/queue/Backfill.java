@@ -2,7 +2,7 @@ package io.surestate.scheduler.queue;
 
 /** The backfill rule: which jobs may start while the head of the queue does not fit. */
 public enum Backfill {
-    /** Nothing. Once the head does not fit it stays the head until it does, whatever comes. */
+    /** No job is backfilled. A head that does not fit stays the head until it starts. */
     NONE("none", true, Prediction.NONE) {
         @Override
         double key(QueueOrder order, QueuedJob job) {
@@ -15,7 +15,8 @@ public enum Backfill {
         }
     },
     /**
-     * Jobs that end before the head's start, in arrival order. The head and its reservation stay fixed once computed.
+     * Jobs that end before the head's start are backfilled in arrival order. The head and its reservation stay fixed
+     * once computed.
      */
     STRICT("strict", true, Prediction.NONE) {
         @Override
@@ -28,21 +29,27 @@ public enum Backfill {
             return now + job.requested() < reservation.at();
         }
     },
-    /** Jobs that do not delay the head, in queue order. The head and its reservation are recomputed each pass. */
+    /**
+     * Jobs that do not delay the head are backfilled in queue order. The head and its reservation are recomputed in
+     * each pass.
+     */
     EASY("easy", false, Prediction.NONE) {
         @Override
         double key(QueueOrder order, QueuedJob job) {
             return order.key(job);
         }
     },
-    /** As {@link #EASY}, the shortest first. */
+    /** This works like {@link #EASY}, but backfills the shortest job first. */
     EASY_SJBF("easy-sjbf", false, Prediction.NONE) {
         @Override
         double key(QueueOrder order, QueuedJob job) {
             return (double) job.predicted();
         }
     },
-    /** As {@link #EASY_SJBF} by predicted run times, which also tell when running jobs end; the request corrects a wrong one. */
+    /**
+     * This works like {@link #EASY_SJBF} with predicted run times, which also tell when running jobs end. A job that
+     * outlives its prediction is expected to run for its requested time.
+     */
     EASY_PLUS("easy++", false, Prediction.LAST_TWO) {
         @Override
         double key(QueueOrder order, QueuedJob job) {
@@ -60,30 +67,30 @@ public enum Backfill {
         this.prediction = prediction;
     }
 
-    /** The name shown to users. */
+    /** Returns the name shown to users. */
     public String label() {
         return label;
     }
 
-    /** The run-time predictor, if the order has none. */
+    /** Returns the run-time predictor that is used if the order has none. */
     public Prediction prediction() {
         return prediction;
     }
 
-    /** Whether a head that does not fit stays the head, and its reservation as it was. */
+    /** Returns whether a head that does not fit stays the head, with an unchanged reservation. */
     boolean headStays() {
         return headStays;
     }
 
-    /** Whether a job may run on beside the head. */
+    /** Returns whether a backfilled job may keep running after the head has started. */
     boolean usesSpare() {
         return !headStays;
     }
 
-    /** The backfill sort key; lowest first. */
+    /** Returns the sort key for backfill, of which the lowest goes first. */
     abstract double key(QueueOrder order, QueuedJob job);
 
-    /** Whether a job that fits may start before the head. */
+    /** Returns whether a job that fits may start before the head. */
     boolean admits(QueuedJob job, long now, Reservation reservation) {
         return reservation.endOf(job, now) <= reservation.at() || reservation.spares(job);
     }

@@ -7,24 +7,31 @@ import java.util.Optional;
  * thread-safe.
  */
 public interface Capacity {
-    /** Whether the job could start now. If so, it is taken next. */
+    /**
+     * Looks for room for the job, and returns whether there is any. If so, the capacity may already hold it for the
+     * job, and the caller must call {@link #take} next.
+     */
     boolean tryPlace(QueuedJob job);
 
-    /** No job of more processors fits now; {@link Integer#MAX_VALUE} where that is not cheap to know. */
+    /**
+     * Returns an upper bound on the processors of a job that fits now, or {@link Integer#MAX_VALUE} if none is cheap to
+     * compute.
+     */
     int freeAtMost();
 
     /** Starts a job that fits. */
     void take(QueuedJob job, long now);
 
     /**
-     * Computes a blocked job's earliest start and the capacity left over then; empty = the job is passed over.
+     * Computes a blocked job's earliest start and the capacity that is left over then. If the result is empty, the job
+     * is passed over.
      *
-     * @param tentative count on predicted run times. The head then keeps all that is free and lends it only to jobs that
-     *     are predicted to end before its start
+     * @param tentative whether to rely on predicted run times. The head then keeps all that is free, and lends it only
+     *     to jobs that are predicted to end before its start
      */
     Optional<Reservation> reserve(QueuedJob head, long now, boolean tentative);
 
-    /** False ends the pass. */
+    /** Returns false to end the pass. */
     default boolean acceptsMore() {
         return true;
     }

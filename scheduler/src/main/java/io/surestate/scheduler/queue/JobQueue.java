@@ -23,7 +23,7 @@ public final class JobQueue {
     private static final Comparator<String> EQUAL_SHARES = Comparator.comparingInt(tenant -> 0);
     /** Small jobs may pass overdue ones for this fraction of the starvation limit after an overdue job started. */
     private static final long PASSING_DIVISOR = 36;
-    /** Of one user's jobs, so many are predicted anew per pass, in turns. */
+    /** One pass predicts at most this many of a user's jobs again. They take turns. */
     private static final int REPREDICTED_MAX = 1_024;
 
     private final QueueOrder order;
@@ -34,7 +34,7 @@ public final class JobQueue {
     private final TreeMap<Integer, Map<String, TenantQueue>> byPriority = new TreeMap<>(Comparator.reverseOrder());
     private final Map<Long, SortedJob> byId = new LinkedHashMap<>();
     private final WaitingSizes sizes = new WaitingSizes();
-    /** The jobs whose position depends on their user's history. */
+    /** Holds, for each user, the jobs whose position depends on that user's history. */
     private final Map<Integer, Set<SortedJob>> byUser = new LinkedHashMap<>();
 
     private final Set<Integer> usersWithNewHistory = new LinkedHashSet<>();
@@ -57,12 +57,12 @@ public final class JobQueue {
         this.starvationLimit = order.guardSeconds();
     }
 
-    /** Jobs that waited longer are overdue: they go first, oldest first. */
+    /** Sets the wait after which a job is overdue. Overdue jobs go first, oldest first. */
     public void setStarvationLimit(long limit) {
         starvationLimit = limit;
     }
 
-    /** Whether a capacity for this queue should believe predicted run times. */
+    /** Returns whether a capacity for this queue should believe predicted run times. */
     public boolean predictsEnds() {
         return backfill.prediction() != Prediction.NONE;
     }
@@ -118,18 +118,18 @@ public final class JobQueue {
         }
     }
 
-    /** Call after the history was changed from outside. */
+    /** Has all jobs predicted again. Call it after changing the history from outside. */
     public void historyChanged() {
         usersWithNewHistory.addAll(byUser.keySet());
     }
 
-    /** A pass without fair share. */
+    /** Runs a pass without fair share. */
     public List<QueuedJob> pass(long now, Capacity capacity) {
         return pass(now, capacity, EQUAL_SHARES);
     }
 
     /**
-     * Starts what may start now, in the order of the result; each was taken from {@code capacity}.
+     * Starts the jobs that may start now, and returns them in that order. Each has been taken from {@code capacity}.
      *
      * @param fairShare orders tenants; it may change with each job that is taken
      */
@@ -227,7 +227,7 @@ public final class JobQueue {
     /**
      * Visits the jobs in queue order.
      *
-     * @param reordered for so many jobs the visitor may change the shares
+     * @param reordered the number of first jobs for which the visitor may change the shares
      */
     public void visit(long now, Comparator<String> fairShare, int reordered, Consumer<QueuedJob> visitor) {
         QueueCursor cursor = QueueCursor.inOrder(
@@ -241,7 +241,7 @@ public final class JobQueue {
         }
     }
 
-    /** The first jobs of each of these tenants at each priority, highest priority first. */
+    /** Returns the first jobs of each of these tenants at each priority, highest priority first. */
     public List<QueuedJob> firstOf(Predicate<String> tenants, int each, long now) {
         List<QueuedJob> first = new ArrayList<>();
         byPriority.values().stream()

@@ -2,10 +2,10 @@ package io.surestate.scheduler.queue;
 
 /** The run-time predictor. */
 public enum Prediction {
-    /** The request. */
+    /** The prediction is the requested time. */
     NONE,
-    /** The requested time, scaled by the median of what jobs of this kind used of theirs. */
+    /** The prediction is the requested time, scaled by the median fraction of it that jobs of this kind have used. */
     MEDIAN_RATIO,
-    /** The mean of the user's last two run times. */
+    /** The prediction is the mean of the user's last two run times. */
     LAST_TWO
 }

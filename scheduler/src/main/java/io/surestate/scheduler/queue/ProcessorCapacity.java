@@ -61,7 +61,7 @@ public final class ProcessorCapacity implements Capacity {
         free -= job.processors();
     }
 
-    /** A running job ended. */
+    /** Frees the processors of a running job that has ended. */
     public void release(long id) {
         Running ended = running.remove(id);
         if (ended == null) {
@@ -83,7 +83,7 @@ public final class ProcessorCapacity implements Capacity {
         long available = free;
         long at = now;
         for (Running job : predicted ? byPredictedEnd : byRequestedEnd) {
-            // Whatever ends at the same moment is there for the head too.
+            // Jobs that end at the same moment also free their processors for the head.
             if (available >= head.processors() && job.end != at) {
                 break;
             }
@@ -93,7 +93,7 @@ public final class ProcessorCapacity implements Capacity {
         return Optional.of(new Spare(at, tentative ? 0 : available - head.processors(), predicted));
     }
 
-    /** A running job that outlived its prediction will take what it asked for. */
+    /** Expects each running job that has outlived its prediction to run for its requested time. */
     private void correct(long now) {
         while (!byPredictedEnd.isEmpty()
                 && byPredictedEnd.first().end <= now

@@ -38,7 +38,7 @@ final class QueueCursor {
     }
 
     /**
-     * In queue order.
+     * Returns a cursor in queue order.
      *
      * @param priorities the queues by tenant, highest priority first
      * @param jobs the order within a tenant
@@ -61,7 +61,7 @@ final class QueueCursor {
         return since < overdueBefore ? since : Long.MAX_VALUE;
     }
 
-    /** Null at the end. */
+    /** Returns the next job, or null at the end. */
     @Nullable
     SortedJob next() {
         while (positions.isEmpty() && priorities.hasNext()) {
@@ -81,7 +81,7 @@ final class QueueCursor {
         }
     }
 
-    /** Call after the shares changed. */
+    /** Sorts the tenants again. Call it after the shares have changed. */
     void reorder() {
         if (positions.size() > 1) {
             List<Position> all = List.copyOf(positions);

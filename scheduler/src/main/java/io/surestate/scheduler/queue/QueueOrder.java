@@ -1,22 +1,25 @@
 package io.surestate.scheduler.queue;
 
-/** Which waiting job is next: the least key first, then the earlier submitted, then the earlier arrived. */
+/**
+ * Decides which waiting job is next: that with the least key, then the one submitted earlier, then the one that arrived
+ * earlier.
+ */
 public enum QueueOrder {
-    /** First come, first served. */
+    /** Jobs start in the order of submission. */
     FCFS("fcfs") {
         @Override
         double key(QueuedJob job) {
             return 0;
         }
     },
-    /** The shortest request first. */
+    /** The job with the shortest requested time starts first. */
     SJF("sjf") {
         @Override
         double key(QueuedJob job) {
             return (double) job.requested();
         }
     },
-    /** The published learned formula F1: few processors and short, and old. */
+    /** The published learned formula F1 prefers jobs that are small, short and old. */
     F1("f1") {
         @Override
         double key(QueuedJob job) {
@@ -24,14 +27,20 @@ public enum QueueOrder {
                     + F1_AGE_WEIGHT * Math.log10((double) Math.max(1, job.submitted()));
         }
     },
-    /** The smallest area of processors and requested time first; what waited for a day comes before all else. */
+    /**
+     * The job with the smallest product of processors and requested time starts first. One that has waited for a day
+     * precedes all others.
+     */
     AREA("area", Prediction.NONE, 24) {
         @Override
         double key(QueuedJob job) {
             return area(job);
         }
     },
-    /** The smallest area of processors and expected time first; what waited for a day and a half comes before all else. */
+    /**
+     * The job with the smallest product of processors and predicted time starts first. One that has waited for a day
+     * and a half precedes all others.
+     */
     AREA_LEARNED("area-learned", Prediction.MEDIAN_RATIO, 36) {
         @Override
         double key(QueuedJob job) {
@@ -58,22 +67,22 @@ public enum QueueOrder {
         this.guardSeconds = guardHours * HOUR_SECONDS;
     }
 
-    /** The name shown to users. */
+    /** Returns the name shown to users. */
     public String label() {
         return label;
     }
 
-    /** The run-time predictor. */
+    /** Returns the run-time predictor. */
     public Prediction prediction() {
         return prediction;
     }
 
-    /** Starvation guard: jobs that waited longer go first, oldest first. */
+    /** Returns the starvation limit. Jobs that have waited longer go first, oldest first. */
     public long guardSeconds() {
         return guardSeconds;
     }
 
-    /** The sort key; lowest first. */
+    /** Returns the sort key, of which the lowest goes first. */
     abstract double key(QueuedJob job);
 
     /** Jobs without a time limit follow all others, in order of arrival. */

@@ -3,14 +3,14 @@ package io.surestate.scheduler.queue;
 import io.surestate.api.Names;
 
 /**
- * A job that waits, as the rules of queues see it. Immutable. Times are in the queue's unit.
+ * A waiting job, as the queue's rules see it. Times are in the queue's unit. Immutable.
  *
- * @param id in order of arrival; unique among the jobs of one queue
- * @param user whose job it is; {@link #USER_UNKNOWN} if nobody knows
+ * @param id unique within a queue, and ascending in order of arrival
+ * @param user its owner, or {@link #USER_UNKNOWN}
  * @param kind equal for jobs of a user that are likely to run equally long
- * @param submitted when it came
- * @param requested its time limit, 0 to {@link #UNLIMITED}
- * @param predicted its expected run time; {@link #UNLIMITED} = unknown
+ * @param submitted when it was submitted
+ * @param requested its time limit, from 0 to {@link #UNLIMITED}
+ * @param predicted its expected run time, or {@link #UNLIMITED} if that is unknown
  * @param processors its size, at least 1
  */
 public record QueuedJob(
@@ -24,7 +24,7 @@ public record QueuedJob(
         long predicted,
         int processors) {
     public static final int USER_UNKNOWN = -1;
-    /** Longer than any time limit, and small enough to add to a time. */
+    /** This is longer than any time limit, and small enough to add to a time. */
     public static final long UNLIMITED = 1L << 50;
 
     public QueuedJob {
@@ -33,7 +33,7 @@ public record QueuedJob(
         require(processors > 0, "processors", processors, "at least 1");
     }
 
-    /** A job of a log, which has no tenants, priorities or kinds. */
+    /** Creates a job of a workload log, which has no tenants, priorities or kinds. */
     public static QueuedJob requesting(long id, int user, long submitted, long requested, int processors) {
         return new QueuedJob(id, "", 0, user, 0, submitted, requested, requested, processors);
     }

@@ -2,16 +2,19 @@ package io.surestate.scheduler.queue;
 
 /** The backfill reservation for the head of a queue; valid for one pass. */
 public interface Reservation {
-    /** When the head starts at the latest. */
+    /** Returns when the head starts at the latest. */
     long at();
 
-    /** When the job would end if it started now, by what this capacity believes of run times. */
+    /** Returns when the job would end if it started now, by the run times on which this reservation relies. */
     long endOf(QueuedJob job, long now);
 
-    /** Whether the job can run beyond {@link #at} without delaying the head. */
+    /** Returns whether the job can run beyond {@link #at} without delaying the head. */
     boolean spares(QueuedJob job);
 
-    /** Upper bound on the processors of such a job; {@link Integer#MAX_VALUE} if not cheap to compute. */
+    /**
+     * Returns an upper bound on the processors of a job that {@link #spares} accepts, or {@link Integer#MAX_VALUE} if
+     * none is cheap to compute.
+     */
     long spareAtMost();
 
     /** Accounts for a backfilled job that runs beyond {@link #at}. */

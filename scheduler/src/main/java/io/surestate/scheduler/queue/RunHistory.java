@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The ratios of actual to requested run time by tenant, user, kind of job and request, newest {@value #KEPT} of each.
- * The keys that were not seen for longest are forgotten beyond {@link SchedulingLimits#RUN_KINDS_MAX}. Thread-safe.
+ * Keeps the newest {@value #KEPT} ratios of actual to requested run time for each tenant, user, kind of job and
+ * request. Beyond {@link SchedulingLimits#RUN_KINDS_MAX} keys, it forgets the least recently used. Thread-safe.
  */
 public final class RunHistory {
     private static final int KEPT = 16;
-    /** The minimum sample size. */
+    /** A key is used for predictions once it has this many samples. */
     private static final int ENOUGH = 3;
 
     private static final long ANY = Long.MIN_VALUE;
@@ -33,7 +33,9 @@ public final class RunHistory {
         }
     }
 
-    /** Most specific first. A job without a limit says nothing about how its user sets limits. */
+    /**
+     * Returns the job's keys, most specific first. A job without a limit says nothing about how its user sets limits.
+     */
     private static List<Key> keys(QueuedJob job) {
         List<Key> keys = new ArrayList<>();
         if (job.hasUser()) {
@@ -47,7 +49,7 @@ public final class RunHistory {
         return keys;
     }
 
-    /** The requested time where nothing better is known. */
+    /** Predicts a job's run time, and falls back to its requested time. */
     public synchronized long predict(Prediction prediction, QueuedJob job) {
         return switch (prediction) {
             case NONE -> job.requested();
@@ -56,7 +58,7 @@ public final class RunHistory {
         };
     }
 
-    /** Replaces what it knows with what another one knows, which is not used afterwards. */
+    /** Replaces this history with another, which must not be used afterwards. */
     public synchronized void replaceWith(RunHistory other) {
         ratios.rings.clear();
         ratios.rings.putAll(other.ratios.rings);
@@ -85,7 +87,7 @@ public final class RunHistory {
         return Math.min(requested, Math.max(1, (long) Math.floor(time)));
     }
 
-    /** Rings by key, the one that was pushed to longest ago first. */
+    /** Keeps a ring buffer for each key, with the least recently updated first. */
     private static final class Rings<K> {
         private final Map<K, Ring> rings = new LinkedHashMap<>();
 

@@ -14,9 +14,9 @@ final class SortedJob {
     QueuedJob job;
     double orderKey;
     double backfillKey;
-    /** Started in the running pass, which removes it at its end. */
+    /** Tells whether the present pass has started the job. The pass removes it at its end. */
     boolean started;
-    /** The number of the pass that offers it ahead of overdue jobs, where it gets no reservation. */
+    /** Holds the number of the pass that offers the job ahead of overdue ones. It gets no reservation there. */
     long passingIn;
 
     SortedJob(QueuedJob job) {

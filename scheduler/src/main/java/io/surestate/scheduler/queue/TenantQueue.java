@@ -7,13 +7,13 @@ import java.util.stream.Stream;
 
 /** The jobs of one tenant at one priority. Not thread-safe. */
 final class TenantQueue {
-    /** After each overdue job, so many small ones may go before the next. */
+    /** After each overdue job, this many small ones may start before the next. */
     private static final int PASSES_MAX = 8;
-    /** Small is this fraction of the next overdue job's sort key. */
+    /** A job is small if its sort key is below this fraction of the next overdue job's. */
     private static final double SMALL = 0.1;
 
     final String tenant;
-    /** When an overdue job of it last started. */
+    /** Records when one of its overdue jobs last started. */
     long overdueStart = Long.MIN_VALUE;
 
     private int passesLeft;
@@ -44,7 +44,7 @@ final class TenantQueue {
         return byArrival.isEmpty();
     }
 
-    /** Jobs submitted before {@code overdueBefore}, oldest first, then the others in queue order. */
+    /** Returns the jobs submitted before {@code overdueBefore}, oldest first, followed by the others in queue order. */
     Iterator<SortedJob> inOrder(long overdueBefore) {
         return byArrival.first().job.submitted() >= overdueBefore
                 ? byOrder.iterator()
@@ -58,10 +58,11 @@ final class TenantQueue {
     }
 
     /**
-     * As {@link #inOrder}, after the small jobs that may pass the overdue ones; those are marked and come again in their
-     * place. Without them a backlog of overdue jobs would make short jobs wait for days.
+     * Returns the small jobs that may pass the overdue ones, followed by {@link #inOrder}. It marks the small jobs,
+     * which appear again in their own place. Without this, a backlog of overdue jobs would make short jobs wait for
+     * days.
      *
-     * @param passingSince they may pass only if an overdue job started since then
+     * @param passingSince small jobs may pass only if an overdue job has started since then
      */
     Iterator<SortedJob> withPassing(long overdueBefore, long passingSince, long pass) {
         SortedJob oldest = byArrival.first();

@@ -5,7 +5,7 @@ import java.util.TreeMap;
 
 /** An index of pending jobs by width and length, to check quickly whether any could start. Not thread-safe. */
 final class WaitingSizes {
-    /** By processors, then by believed seconds: how many. */
+    /** Counts the jobs by their processors, and then by their predicted run time. */
     private final TreeMap<Integer, TreeMap<Long, Integer>> counts = new TreeMap<>();
 
     void add(int processors, long seconds) {
@@ -20,7 +20,10 @@ final class WaitingSizes {
         }
     }
 
-    /** Whether there is a job of at most {@code free} processors that takes at most {@code seconds} or has at most {@code spare}. */
+    /**
+     * Returns whether any job has at most {@code free} processors, and either ends within {@code seconds} or has at
+     * most {@code spare} processors.
+     */
     boolean any(int free, long seconds, long spare) {
         for (Map.Entry<Integer, TreeMap<Long, Integer>> ofWidth :
                 counts.headMap(free, true).entrySet()) {

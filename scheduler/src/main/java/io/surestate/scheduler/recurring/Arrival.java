@@ -7,7 +7,7 @@ import io.surestate.api.v1.JobSpec;
  *
  * @param kind equal for the runs of one job of a tenant
  * @param time the timestamp from which it could start
- * @param ran how long it ran; {@link #RUNNING} = it still does
+ * @param ran how long it ran, or {@link #RUNNING} if it still does
  * @param needs what its placement depends on
  * @param limit its time limit
  */

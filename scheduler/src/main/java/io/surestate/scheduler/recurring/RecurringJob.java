@@ -11,12 +11,12 @@ public record RecurringJob(Arrival latest, Rhythm rhythm, long runTime) {
         return latest.tenant();
     }
 
-    /** The time for which others can count on its nodes between two runs. */
+    /** Returns the time for which others can count on its nodes between two runs. */
     public long gap() {
         return rhythm.period() - 2 * rhythm.margin() - runTime;
     }
 
-    /** Whether both are about the same job, whatever is expected of it. */
+    /** Returns whether both describe the same job, even if with different expectations. */
     public boolean isSameJob(RecurringJob other) {
         return tenant().equals(other.tenant()) && latest.kind() == other.latest.kind();
     }

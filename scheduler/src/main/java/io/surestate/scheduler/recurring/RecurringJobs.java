@@ -28,7 +28,7 @@ public final class RecurringJobs {
         tenants.forEach(tenant -> byTenant.putIfAbsent(tenant, new LinkedHashMap<>()));
     }
 
-    /** Grows whenever it begins to watch a tenant, whose past runs it then lacks. */
+    /** Counts how often it has begun to watch further tenants, whose past runs it then lacks. */
     public long tenantAdditionCount() {
         return tenantAdditionCount.get();
     }
@@ -37,7 +37,7 @@ public final class RecurringJobs {
         return byTenant.containsKey(tenant);
     }
 
-    /** Grows with each run that was news. */
+    /** Counts the runs that were added or updated. */
     public long runUpdateCount() {
         return runUpdateCount.get();
     }
@@ -55,7 +55,10 @@ public final class RecurringJobs {
         }
     }
 
-    /** Jobs that ran once displace each other, as long as they have half of the room. */
+    /**
+     * Forgets the kind whose latest run is oldest. While jobs that ran only once fill more than half of the room, it
+     * chooses among those.
+     */
     private static void evict(Map<Integer, RunLog> kinds) {
         List<RunLog> once = kinds.values().stream().filter(RunLog::ranOnce).toList();
         RunLog oldest = Collections.min(
@@ -64,7 +67,10 @@ public final class RecurringJobs {
         kinds.remove(oldest.latest().kind());
     }
 
-    /** The jobs whose next arrival is still to come, earliest first. One that missed its time is not expected again until it arrives on time. */
+    /**
+     * Returns the jobs whose next arrival is still to come, earliest first. One that missed its time is not expected
+     * again until it arrives on time.
+     */
     public synchronized List<RecurringJob> expected(long now) {
         return byTenant.values().stream()
                 .flatMap(kinds -> kinds.values().stream())

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
  * @param margin the next arrival is expected within this time before or after {@code next}
  */
 public record Rhythm(long period, long next, long margin) {
-    /** So many arrivals on time make a rhythm. */
+    /** A rhythm needs this many arrivals on time. */
     public static final int ARRIVALS_MIN = 5;
 
     private static final long DAY = 86_400_000;
@@ -22,18 +22,21 @@ public record Rhythm(long period, long next, long margin) {
     private static final long PERIOD_MIN = 5_000;
     private static final long PERIOD_MAX = 8 * DAY;
     private static final long MARGIN_MIN = 1_000;
-    /** An arrival is on time within this part of the period. */
+    /** An arrival is on time if it deviates by at most this fraction of the period. */
     private static final double TOLERANCE = 0.1;
-    /** Of the arrivals so many must be on time, and of the periods so many must have one. */
+    /** This fraction of the arrivals must be on time, and this fraction of the periods must have one. */
     private static final double REGULAR = 0.7;
-    /** The margin in mean deviations of the past arrivals. */
+    /** The margin is this many mean deviations of the past arrivals. */
     private static final double MARGIN_DEVIATIONS = 4;
-    /** The least margin, as a part of the period. */
+    /** The margin is at least this fraction of the period. */
     private static final double MARGIN_PART_MIN = 0.005;
-    /** The latest arrivals of which one must be on time. */
+    /** One of this many latest arrivals must be on time. */
     private static final int ANCHORS = 3;
 
-    /** The rhythm of all these ascending times, or else of the latest, which follow a changed schedule. */
+    /**
+     * Returns the rhythm of all these ascending times, or else that of the latest ones, in case the schedule has
+     * changed.
+     */
     public static Optional<Rhythm> of(long[] times) {
         if (times.length < ARRIVALS_MIN) {
             return Optional.empty();
@@ -62,7 +65,7 @@ public record Rhythm(long period, long next, long margin) {
         return regular ? Optional.of(through(onTime)) : Optional.empty();
     }
 
-    /** The mean of the gaps near the median, in which the jitter of consecutive arrivals cancels. */
+    /** Returns the mean of the gaps near the median, in which the jitter of consecutive arrivals cancels. */
     private static double usualGap(long[] ascending) {
         long median = ascending[(ascending.length - 1) / 2];
         return Arrays.stream(ascending)
@@ -71,7 +74,7 @@ public record Rhythm(long period, long next, long margin) {
                 .orElseThrow();
     }
 
-    /** The first arrival that is on time in each period, by the number of periods from the anchor. */
+    /** Returns the first arrival that is on time in each period, by the number of periods from the anchor. */
     private static NavigableMap<Long, Long> onTime(long[] times, long anchor, double period) {
         NavigableMap<Long, Long> found = new TreeMap<>();
         for (long time : times) {
@@ -83,7 +86,7 @@ public record Rhythm(long period, long next, long margin) {
         return found;
     }
 
-    /** The least-squares line through the arrivals. */
+    /** Returns the least-squares line through the arrivals. */
     private static Rhythm through(NavigableMap<Long, Long> onTime) {
         long last = onTime.lastEntry().getValue();
         double meanNumber =
@@ -113,7 +116,7 @@ public record Rhythm(long period, long next, long margin) {
         return new Rhythm(Math.round(period), expected.applyAsLong(next), Math.max(MARGIN_MIN, Math.round(margin)));
     }
 
-    /** Whether a daily job left out this weekday in both of the last two weeks. */
+    /** Returns whether a daily job left out this weekday in both of the last two weeks. */
     private static boolean isDayOff(NavigableMap<Long, Long> onTime, long day) {
         return onTime.firstKey() < day - 2 * WEEK_DAYS
                 && !onTime.containsKey(day - WEEK_DAYS)

@@ -5,10 +5,10 @@ import java.util.Optional;
 
 /** The latest runs of one kind of job. Not thread-safe. */
 final class RunLog {
-    /** More than three weeks of a daily job. */
+    /** This covers more than three weeks of a daily job. */
     private static final int RUNS_MAX = 24;
 
-    /** Ascending. */
+    /** Holds the arrival times in ascending order. */
     private final long[] times = new long[RUNS_MAX];
 
     private final long[] runTimes = new long[RUNS_MAX];
@@ -21,7 +21,7 @@ final class RunLog {
         latest = first;
     }
 
-    /** Takes runs in any order and repeatedly. Returns whether this one was news. */
+    /** Adds a run, in any order and possibly again. Returns whether that changed the log. */
     boolean add(Arrival run) {
         int at = Arrays.binarySearch(times, 0, size, run.time());
         if (at >= 0 ? run.ran() <= runTimes[at] : (at == -1 && size == RUNS_MAX)) {

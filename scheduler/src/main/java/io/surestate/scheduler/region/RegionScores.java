@@ -14,7 +14,7 @@ import java.util.Map;
 
 /** Weighs expected start, data, latency and price against each other, all as time. Pure. */
 public final class RegionScores {
-    /** Stands for a start that a region cannot foresee; longer waits count the same. */
+    /** This wait stands for a start that a region cannot predict. Longer waits count the same. */
     private static final long WAIT_MILLIS_MAX = 30L * 86_400_000;
 
     private static final int ROUND_TRIPS = 1_000;
@@ -27,7 +27,7 @@ public final class RegionScores {
 
     private RegionScores() {}
 
-    /** The wait that a region's own explanation of a job amounts to. */
+    /** Returns the wait that follows from a region's own explanation of a job. */
     public static long waitMillis(JobExplanation explanation, long nowMillis) {
         if (explanation.getStartBasis() == StartBasis.START_BASIS_NOW) {
             return 0;
@@ -37,7 +37,7 @@ public final class RegionScores {
                 : Math.max(0, explanation.getExpectedStartMillis() - nowMillis);
     }
 
-    /** Best first; refusals last. Among equals the local region wins. */
+    /** Returns the offers, best first and refusals last. Among equals, the local region wins. */
     public static List<RegionOffer> compare(JobSpec job, List<Estimate> estimates, Map<String, Region> regions) {
         List<Estimate> willing = estimates.stream()
                 .filter(each -> each.answer().getRefusal().isEmpty())
@@ -57,7 +57,7 @@ public final class RegionScores {
                 .toList();
     }
 
-    /** Whether a job that waits should give up its place in a queue. */
+    /** Returns whether a job that waits should give up its place in a queue. */
     public static boolean isWorthMoving(RegionOffer present, RegionOffer other) {
         return present.getRefusal().isEmpty()
                 && other.getRefusal().isEmpty()

@@ -29,12 +29,12 @@ public enum Rule {
     POWER("avoid nodes whose devices are at their power limit", JobType.values()),
     UPLINK("avoid domains with a saturated uplink");
 
-    /** The node pressure rules; their weights add up to a node's penalty. */
+    /** These are the rules of node pressure, whose weights add up to a node's penalty. */
     private static final Set<Rule> PRESSURE = EnumSet.of(LOAD, NETWORK, TEMPERATURE, POWER, UPLINK);
 
     private final String meaning;
-    /** The types of jobs for which it counts in a new cluster. */
-    // Never modified.
+    /** Lists the job types for which the rule is enabled in a new cluster. */
+    // The list is never modified.
     @SuppressWarnings("ImmutableEnumChecker")
     private final List<JobType> of;
 
@@ -43,12 +43,12 @@ public enum Rule {
         this.of = List.of(of);
     }
 
-    /** As operators write it. */
+    /** Returns the name that operators write. */
     public String word() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** For display: what it prefers. */
+    /** Describes for users what the rule prefers. */
     public String meaning() {
         return meaning;
     }

@@ -10,14 +10,14 @@ import java.util.Optional;
 
 /** The rules of every type of job. Immutable. */
 public record Rules(Map<JobType, Weights> byType) {
-    /** The defaults. */
+    /** These are the defaults of a new cluster. */
     public static final Rules STANDARD = with(List.of());
 
     public Rules {
         byType = Collections.unmodifiableMap(new EnumMap<>(byType));
     }
 
-    /** The cluster's settings, with defaults for the other job types. */
+    /** Returns the cluster's settings, with defaults for the other job types. */
     public static Rules of(List<TypeRules> said) {
         return said.isEmpty() ? STANDARD : with(said);
     }
@@ -35,7 +35,7 @@ public record Rules(Map<JobType, Weights> byType) {
         return Optional.ofNullable(byType.get(type)).orElseThrow();
     }
 
-    /** Whether the rule counts for any type. */
+    /** Returns whether the rule counts for any type. */
     public boolean count(Rule rule) {
         return byType.values().stream().anyMatch(weights -> weights.counts(rule));
     }

@@ -24,7 +24,7 @@ public record Weights(Map<Rule, Integer> byRule) {
         byRule = Collections.unmodifiableMap(counting);
     }
 
-    /** The operator's weights over the defaults. Unknown rules of later versions are ignored. */
+    /** Returns the default weights, overridden by the operator's. Unknown rules of later versions are ignored. */
     static Weights of(JobType type, List<RuleWeight> said) {
         EnumMap<Rule, Integer> weights = new EnumMap<>(Rule.class);
         for (Rule rule : Rule.values()) {
@@ -42,7 +42,7 @@ public record Weights(Map<Rule, Integer> byRule) {
         return of(rule) > 0;
     }
 
-    /** Only the weights of the node pressure rules. */
+    /** Returns only the weights of the node pressure rules. */
     public Weights ofPressure() {
         EnumMap<Rule, Integer> pressure = new EnumMap<>(Rule.class);
         byRule.forEach((rule, weight) -> {
@@ -53,7 +53,7 @@ public record Weights(Map<Rule, Integer> byRule) {
         return new Weights(pressure);
     }
 
-    /** The penalty of a node with these pressure signals. */
+    /** Returns the penalty of a node with these pressure signals. */
     public int penalty(Set<Rule> pressure) {
         int sum = 0;
         for (Rule sign : pressure) {

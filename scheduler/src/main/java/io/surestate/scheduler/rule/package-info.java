@@ -1,4 +1,7 @@
-/** How jobs of each type are placed where they do not say it themselves. Start at {@link io.surestate.scheduler.rule.Rule}. */
+/**
+ * Defines how jobs of each type are placed when they state no preference themselves. Start at
+ * {@link io.surestate.scheduler.rule.Rule}.
+ */
 @NullMarked
 package io.surestate.scheduler.rule;
 

@@ -8,8 +8,8 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * Follows the load of one service: up at once, and down to the highest need of the last {@code downDelay}. That time counts only while
- * every ready replica has a reading, and begins anew under a new leader. Not thread-safe.
+ * Scales one service with its load: up at once, and down to the highest need of the last {@code downDelay}. That time
+ * counts only while every ready replica has a reading, and begins again under a new leader. Not thread-safe.
  */
 final class LoadScaler {
     /** Keeps a rounding error from adding a replica. */
@@ -18,10 +18,13 @@ final class LoadScaler {
     private OptionalLong lastReadingMillis = OptionalLong.empty();
     private long countedMillis;
 
-    /** By number of replicas, the counted time at which it was last needed. The highest is the last answer. */
+    /**
+     * Maps each number of replicas to the counted time at which it was last needed. The highest number is the last
+     * answer.
+     */
     private final NavigableMap<Integer, Long> needs = new TreeMap<>();
 
-    /** The sum over the ready replicas; empty if there are none, or one has no reading. */
+    /** Returns the total load of the ready replicas, or empty if there are none or one has no reading. */
     static OptionalDouble load(List<ObservedReplica> replicas) {
         List<OptionalDouble> readings = replicas.stream()
                 .filter(ObservedReplica::isReady)

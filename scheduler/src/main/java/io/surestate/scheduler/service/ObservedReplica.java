@@ -24,9 +24,9 @@ import java.util.OptionalDouble;
 /**
  * A replica as its job and its probe show it now.
  *
- * @param job empty = it has ended
- * @param failure why it must be replaced; found only once
- * @param load empty = no reading
+ * @param job its job, or empty if that has ended
+ * @param failure why it must be replaced, which is reported only once
+ * @param load its reading, if it has one
  */
 record ObservedReplica(Replica replica, Optional<JobEntry> job, Optional<Failure> failure, OptionalDouble load) {
     /** What a failure says about the replica's version. */
@@ -101,7 +101,9 @@ record ObservedReplica(Replica replica, Optional<JobEntry> job, Optional<Failure
         return new ObservedReplica(now, Optional.of(entry), timeout(state, now, entry, nowMillis), load);
     }
 
-    /** Without a result, as under a new leader, the state stays. */
+    /**
+     * Returns the replica in the state that its probe shows. Without a result, as under a new leader, the state stays.
+     */
     private static Replica.Builder probed(Replica before, boolean runs, Optional<ProbeResult> result, long nowMillis) {
         boolean starting = before.getState() == ReplicaState.REPLICA_STATE_STARTING;
         ReplicaState notReady = starting ? ReplicaState.REPLICA_STATE_STARTING : ReplicaState.REPLICA_STATE_UNREADY;
@@ -165,7 +167,7 @@ record ObservedReplica(Replica replica, Optional<JobEntry> job, Optional<Failure
         return is(ReplicaState.REPLICA_STATE_READY);
     }
 
-    /** Whether its job has been in the queue for this long. */
+    /** Returns whether its job has been in the queue for this long. */
     boolean isQueued(long millis, long nowMillis) {
         return is(ReplicaState.REPLICA_STATE_PENDING)
                 && job.filter(entry -> entry.job().getStatus().getPhase() == JobPhase.JOB_PHASE_PENDING)

@@ -20,7 +20,7 @@ final class ReplicaChoice {
     /** A replica that takes longer to stop is not waited for. */
     private static final long STOP_MILLIS_MAX = 60_000;
 
-    /** The least useful first, and of those the newest. */
+    /** Sorts the least useful replicas first, and the newest first among equals. */
     private static final Comparator<ObservedReplica> STOP_ORDER = Comparator.comparing(ObservedReplica::isReady)
             .thenComparing(one -> !one.is(ReplicaState.REPLICA_STATE_PENDING))
             .thenComparing(one -> one.replica().getJobUid(), Comparator.reverseOrder());
@@ -29,7 +29,7 @@ final class ReplicaChoice {
     private final Goal goal;
     private final long nowMillis;
     private final List<ObservedReplica> current = new ArrayList<>();
-    /** The ready replicas that are to be replaced, those on vacated nodes first. */
+    /** Holds the ready replicas that are to be replaced, those on vacated nodes first. */
     private final Deque<Leaving> leaving = new ArrayDeque<>();
 
     private final List<ReplicaStop> stops = new ArrayList<>();
@@ -38,8 +38,8 @@ final class ReplicaChoice {
     /**
      * What the service should have.
      *
-     * @param desired by its spec or its load
-     * @param replicas as many, or more while a preemption or a budget waits
+     * @param desired the number of replicas that its spec or its load asks for
+     * @param replicas that number, or more while a preemption or a budget waits
      * @param keepsOthers whether ready replicas of other versions stay, as after a failed rollout
      */
     record Goal(long version, int desired, int replicas, boolean keepsOthers) {}
@@ -142,7 +142,7 @@ final class ReplicaChoice {
                         - Math.max(0, outdated - service.getRollout().getMaxSurge()));
     }
 
-    /** What cannot go on until a queued replica is placed and ready; empty if nothing waits for that. */
+    /** Describes what waits for a queued replica to be placed and ready, if anything does. */
     Optional<String> blocked() {
         Optional<String> cause = Optional.ofNullable(leaving.peekFirst())
                 .map(next -> (next.vacates() ? next.reason() + ", which" : "the rollout")

@@ -17,7 +17,7 @@ import java.util.List;
 record RolloutProgress(Service service, ServiceStatus.Builder status, long nowMillis) {
     private static final int BACKOFF_DOUBLINGS_MAX = 20;
 
-    /** What new replicas are made from. */
+    /** Returns the version from which new replicas are made. */
     ServiceVersion target() {
         return hasFailed() ? service.getStatus().getStable() : Services.version(service);
     }
@@ -44,7 +44,7 @@ record RolloutProgress(Service service, ServiceStatus.Builder status, long nowMi
                 .max(Comparator.comparing(one -> one.failure().orElseThrow().blame()))
                 .ifPresent(one -> failed(one.replica(), one.failure().orElseThrow()));
         long timeout = service.getReadiness().getStartupTimeoutMillis();
-        // Old replicas were stopped for a version of which none fits.
+        // The rollout fails if old replicas were stopped for a version of which no replica fits.
         if (canFallBack()
                 && own.stream().allMatch(one -> one.is(ReplicaState.REPLICA_STATE_PENDING))
                 && replicas.stream().filter(ObservedReplica::isReady).count() < status.getDesired()) {
@@ -85,7 +85,7 @@ record RolloutProgress(Service service, ServiceStatus.Builder status, long nowMi
         status.setRollout(RolloutState.ROLLOUT_STATE_FAILED).clearFailures().clearBackoffUntilMillis();
     }
 
-    /** Takes the replicas that stay after this step. */
+    /** Completes the rollout if it is done, given the replicas that stay after this step. */
     void completeIfDone(List<ObservedReplica> staying) {
         if (status.getRollout() == RolloutState.ROLLOUT_STATE_PROGRESSING
                 && staying.stream().allMatch(one -> one.replica().getVersion() == status.getVersion())

@@ -21,7 +21,7 @@ import java.util.TreeMap;
  * continues from the state. Times are cluster time. Not thread-safe.
  */
 public final class ServicePlanner {
-    /** A change of nothing but messages is worth a log entry this often. */
+    /** A change of only the messages is committed at most this often. */
     private static final long MESSAGE_MILLIS = 10_000;
 
     private final Map<String, Memory> memories = new TreeMap<>();
@@ -31,7 +31,7 @@ public final class ServicePlanner {
         private long nextMessageMillis;
     }
 
-    /** At most one step for each service; none for a service that is as it should be. */
+    /** Returns one step for each service that is not as it should be. */
     public List<ServiceStep> plan(ClusterState state, ServiceSignals signals, long nowMillis) {
         SortedMap<String, Service> services = ReadyReplicas.services(state);
         memories.keySet().retainAll(services.keySet());

@@ -7,12 +7,12 @@ import java.util.Optional;
 
 /** What the leader knows of services beside the replicated state. */
 public interface ServiceSignals {
-    /** The latest result of a task's probe; empty = none, or its agent is silent. */
+    /** Returns the latest result of a task's probe, or empty if there is none or its agent is silent. */
     Optional<ProbeResult> probe(String node, String allocationId);
 
-    /** A job from the history. May wait for the disk. */
+    /** Reads a job from history, which may wait for the disk. */
     Optional<Job> finished(String uid);
 
-    /** By service: how many of its ready replicas a preemption or a power budget waits to stop. */
+    /** Returns, for each service, how many of its ready replicas a preemption or a power budget waits to stop. */
     Map<String, Integer> blockedStops();
 }

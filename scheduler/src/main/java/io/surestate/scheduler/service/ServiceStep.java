@@ -16,12 +16,12 @@ import java.util.List;
 /**
  * What to commit for one service. The caller makes the job for its new replicas.
  *
- * @param command without that job
- * @param version of the new replicas
+ * @param command the command, still without that job
+ * @param version the version of the new replicas
  * @param avoided nodes on which they must not run
  */
 public record ServiceStep(Service service, ReconcileService command, ServiceVersion version, List<String> avoided) {
-    /** The job of a replica as a user would submit it, named like the service. */
+    /** Returns the job of a replica as a user would submit it, named like the service. */
     public static Job request(Service service, ServiceVersion version, List<String> avoided) {
         JobSpec.Builder spec = version.getTemplate().toBuilder();
         if (spec.getType() == JobType.JOB_TYPE_UNSPECIFIED) {
@@ -44,7 +44,7 @@ public record ServiceStep(Service service, ReconcileService command, ServiceVers
         return request(service, version, avoided);
     }
 
-    /** The command that submits the {@link #request}, as admitted. */
+    /** Returns the command that submits the {@link #request}, as admitted. */
     public ReconcileService submitting(Job admitted) {
         return command.toBuilder()
                 .setJob(admitted.toBuilder()
@@ -58,7 +58,7 @@ public record ServiceStep(Service service, ReconcileService command, ServiceVers
                 .build();
     }
 
-    /** The command that records why the request was not admitted, and tries again later. */
+    /** Returns the command that records why the request was not admitted, and tries again later. */
     public ReconcileService refused(String reason, long nowMillis) {
         ReconcileService.Builder later = command.toBuilder().clearSubmissions();
         later.getStatusBuilder()

@@ -49,7 +49,7 @@ record VacatedNodes(ClusterState state, SortedMap<String, String> surplus) {
                 .isPresent();
     }
 
-    /** Why a replica must leave; empty if it may stay. */
+    /** Returns why a replica must leave its nodes, or empty if it may stay. */
     Optional<String> reason(ObservedReplica replica) {
         return replica.job().stream()
                 .flatMap(entry -> entry.tasks().stream())

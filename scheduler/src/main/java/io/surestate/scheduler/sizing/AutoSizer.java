@@ -19,7 +19,7 @@ import java.util.Set;
 
 /** Replaces the requests of a submitted job by learned sizes, and records what its retries fall back on. Single use. */
 public final class AutoSizer {
-    /** For {@code memory: auto} without history. */
+    /** A task with {@code memory: auto} and no history starts with this much. */
     private static final long FIRST_GUESS_BYTES = 1L << 30;
 
     private final SizeModel model;
@@ -27,7 +27,7 @@ public final class AutoSizer {
     private final Job job;
     private final List<AutoSize> ofTenant;
 
-    /** 0 = not needed yet. */
+    /** Caches the memory ceiling, and is 0 until that is first needed. */
     private long ceiling;
 
     /** @param ofTenant applies to groups that state nothing */
@@ -38,7 +38,7 @@ public final class AutoSizer {
         this.ofTenant = ofTenant;
     }
 
-    /** Why a learned size could not be retried safely; empty if it could. */
+    /** Returns why a learned size could not be retried safely, or empty if it could. */
     public static Optional<String> obstacle(JobSpec spec, TaskGroup group) {
         if (!spec.getScheduler().equals(Names.SCHEDULER_DEFAULT)) {
             return Optional.of("another scheduler");

@@ -11,11 +11,11 @@ import java.util.function.Function;
 public final class FollowTheLeader implements RulePolicy {
     private static final List<MemoryRule> RULES = List.of(MemoryRule.values());
     private static final double DISCOUNT = 0.99;
-    /** By this factor another rule must beat the first, so that a few lucky tasks change nothing. */
+    /** Another rule must beat the first by this factor, so that a few lucky tasks change nothing. */
     private static final double MARGIN = 2.5;
 
     private static final double RETRIED_SHARE_MAX = 0.04;
-    /** Counted against every rule, so that none competes before it has sized a dozen tasks. */
+    /** These retries count against every rule, so that none competes before it has sized a dozen tasks. */
     private static final double ASSUMED_RETRIES = 0.5;
 
     private final double[] regret = new double[RULES.size()];

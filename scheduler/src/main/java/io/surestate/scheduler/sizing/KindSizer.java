@@ -19,9 +19,9 @@ public final class KindSizer {
     }
 
     /**
-     * Empty if too little is known.
+     * Returns the memory of successive attempts, or empty if too little is known.
      *
-     * @param request 0 = none
+     * @param request the requested bytes, or 0
      */
     public Optional<MemorySteps> memory(long request) {
         return comparable(request).map(window -> policy.rule().steps(window, request));
@@ -57,7 +57,7 @@ public final class KindSizer {
                 : Optional.of(new SampleWindow(samples()));
     }
 
-    /** The oldest first. */
+    /** Returns the samples, oldest first. */
     List<SizeSample> samples() {
         return List.copyOf(samples);
     }

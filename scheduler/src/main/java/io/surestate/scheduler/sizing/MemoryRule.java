@@ -16,7 +16,7 @@ public enum MemoryRule {
     RECENT_5("last4", 1.05, window -> window.largestOfLast(4)),
     CAUTIOUS("cautious", 1, SampleWindow::cautious);
 
-    /** So that a task which needs a few pages more than any before does not run twice. */
+    /** This slack keeps a task that needs a few pages more than any before from running twice. */
     private static final long SLACK_BYTES = 16L << 20;
 
     private final String statistic;
@@ -31,7 +31,7 @@ public enum MemoryRule {
         this.bytes = bytes;
     }
 
-    /** Such as {@code p90*1.15}. */
+    /** Returns a label such as {@code p90*1.15}. */
     public String label() {
         return factor == 1 ? statistic : statistic + "*" + factor;
     }

@@ -17,17 +17,17 @@ public record MemorySteps(List<Long> bytes) {
     private static final double ABOVE_LARGEST = 1.05;
     private static final long GRANULE = 16L << 20;
 
-    /** Steps below the request. */
+    /** At most this many steps lie below the request. */
     private static final int LEARNED_MAX = 3;
 
-    /** Steps below the ceiling, without a request. */
+    /** Without a request, at most this many steps lie below the ceiling. */
     private static final int OPEN_MAX = 7;
 
     private static final int OPEN_FACTOR = 4;
 
     /**
      * @param largest the most that a task of the kind has needed
-     * @param request 0 = none
+     * @param request the requested bytes, or 0
      */
     static MemorySteps of(long first, long largest, long request) {
         long ceiling = request == 0 ? JobLimits.MEMORY_BYTES_MAX : request;
@@ -45,7 +45,7 @@ public record MemorySteps(List<Long> bytes) {
         return new MemorySteps(steps);
     }
 
-    /** For a task without a request, of which little is known. */
+    /** Returns the steps for a task that has no request and little history. */
     static MemorySteps guessed(long first) {
         return new MemorySteps(LongStream.iterate(roundUp(first), step -> OPEN_FACTOR * step)
                 .limit(OPEN_MAX)
@@ -53,7 +53,7 @@ public record MemorySteps(List<Long> bytes) {
                 .toList());
     }
 
-    /** The memory of the first retry. */
+    /** Returns the memory of the first retry. */
     static long second(long first, long largest) {
         return (long) Math.max(ABOVE_LARGEST * largest, SMALLEST_INCREASE * first);
     }
@@ -62,7 +62,7 @@ public record MemorySteps(List<Long> bytes) {
         return Math.max(1, (bytes + GRANULE - 1) / GRANULE) * GRANULE;
     }
 
-    /** The steps below a ceiling, and the ceiling. */
+    /** Returns the steps that lie below a ceiling, followed by the ceiling. */
     MemorySteps upTo(long ceiling) {
         return new MemorySteps(Stream.concat(bytes.stream().filter(step -> step < ceiling), Stream.of(ceiling))
                 .toList());
@@ -72,7 +72,7 @@ public record MemorySteps(List<Long> bytes) {
         return bytes.get(0);
     }
 
-    /** Whether a task that needs this much runs more than once. */
+    /** Returns whether a task that needs this much runs more than once. */
     public boolean retries(long neededBytes) {
         return bytes.size() > 1 && first() < neededBytes;
     }
@@ -81,7 +81,10 @@ public record MemorySteps(List<Long> bytes) {
         return new RulePolicy.Outcome(waste(task), retries(task.memoryBytes()));
     }
 
-    /** In byte-milliseconds: unused memory of the attempt that succeeds, and all memory of those before, for the whole time. */
+    /**
+     * Returns the waste in byte-milliseconds: the unused memory of the attempt that succeeds and all memory of those
+     * before it, each for the task's whole run time.
+     */
     public double waste(SizeSample task) {
         double wasted = 0;
         int step = 0;

@@ -4,7 +4,7 @@ import java.util.function.Function;
 
 /** Chooses the rule for the next task of one kind, and learns from each outcome. */
 public interface RulePolicy {
-    /** The same until the next outcome. */
+    /** Returns the rule, which stays the same until the next outcome. */
     MemoryRule rule();
 
     /** Learns from what each rule would have done to the task that has finished. */

@@ -17,7 +17,7 @@ final class SampleWindow {
     private final List<SizeSample> byMemory;
     private final long leastWaste;
 
-    /** @param inOrder not empty, the oldest first */
+    /** @param inOrder at least one sample, oldest first */
     SampleWindow(List<SizeSample> inOrder) {
         this.inOrder = inOrder;
         this.byMemory = new ArrayList<>(inOrder);
@@ -25,7 +25,7 @@ final class SampleWindow {
         this.leastWaste = leastWaste(byMemory);
     }
 
-    /** The first size with which these tasks would have held the least memory over time, retries included. */
+    /** Returns the first size with which these tasks would have held the least memory over time, retries included. */
     private static long leastWaste(List<SizeSample> byMemory) {
         long largest = byMemory.get(byMemory.size() - 1).memoryBytes();
         double total = 0;
@@ -54,12 +54,15 @@ final class SampleWindow {
         return leastWaste;
     }
 
-    /** By nearest rank. */
+    /** Returns a quantile of the memory, by nearest rank. */
     long memory(double quantile) {
         return byMemory.get(rank(quantile, size())).memoryBytes();
     }
 
-    /** The largest sample but for a single outlier, plus a margin that grows with their spread and shrinks with their number. */
+    /**
+     * Returns the largest sample apart from a single outlier, plus a margin that grows with the samples' spread and
+     * shrinks with their number.
+     */
     long cautious() {
         long top = memory(1);
         if (size() > 2 && top > OUTLIER * byMemory.get(size() - 2).memoryBytes()) {
@@ -76,7 +79,7 @@ final class SampleWindow {
         return largest;
     }
 
-    /** The 95th percentile of the values above 0, without a single outlier; 0 if there are none. */
+    /** Returns the 95th percentile of the values above 0, without a single outlier, or 0 if there are none. */
     long nearlyAll(ToLongFunction<SizeSample> amount) {
         long[] values = inOrder.stream()
                 .mapToLong(amount)

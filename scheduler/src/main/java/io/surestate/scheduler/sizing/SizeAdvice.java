@@ -26,7 +26,7 @@ public final class SizeAdvice {
 
     private SizeAdvice() {}
 
-    /** One report for each group, from the tasks of the job's current or last attempt. */
+    /** Returns one report for each group, from the tasks of the job's current or last attempt. */
     public static List<SizeReport> report(SizeModel model, SizeLimits limits, Job job, List<Task> tasks) {
         JobKind kind = JobKind.of(job);
         Map<String, List<Task>> byGroup = new TreeMap<>();
@@ -67,9 +67,9 @@ public final class SizeAdvice {
     }
 
     /**
-     * CPU and share are 0 if they are unknown.
+     * Returns the recommended size, whose CPU and share are 0 if they are unknown.
      *
-     * @param needed the value of an amount that is to suffice
+     * @param needed gives the value of an amount that has to suffice
      */
     static TaskSize recommended(TaskGroup group, SizeLimits limits, ToLongFunction<ToLongFunction<SizeSample>> needed) {
         TaskSize requested = TaskSizes.requested(group);
@@ -90,7 +90,10 @@ public final class SizeAdvice {
         return size.build();
     }
 
-    /** Whole cores, which are pinned. A task cannot use more than the cores that it runs on, so nothing is known above those. */
+    /**
+     * Rounds the need up to whole cores, which are pinned. A task cannot use more than the cores that it runs on, so a
+     * need above those is unknown.
+     */
     private static long cores(long neededMillicores, long requested) {
         long whole = multiple(CPU_HEADROOM * neededMillicores, CORE_MILLI);
         if (requested == 0) {

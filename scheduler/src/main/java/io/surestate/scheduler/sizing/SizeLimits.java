@@ -5,12 +5,12 @@ import io.surestate.api.v1.Job;
 
 /** What sizing needs to know of the cluster. */
 public interface SizeLimits {
-    /** Whether the job could run if the cluster were empty. */
+    /** Returns whether the job could run if the cluster were empty. */
     boolean fits(Job job);
 
-    /** The most memory that one task of the job can get, by the nodes and the tenant's quota. */
+    /** Returns the most memory that one task of the job can get, by the nodes and the tenant's quota. */
     long memoryCeiling(Job job);
 
-    /** The memory of the smallest device of a kind; 0 = unknown. */
+    /** Returns the memory of the smallest device of a kind, or 0 if it is unknown. */
     long deviceMemoryBytes(DeviceKind kind);
 }

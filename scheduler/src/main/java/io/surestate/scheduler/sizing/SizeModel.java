@@ -12,14 +12,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** A {@link KindSizer} for each group of each kind of job. When it is full, the tenant with the most kinds loses its oldest. Thread-safe. */
+/**
+ * Keeps a {@link KindSizer} for each group of each kind of job. When it is full, the tenant with the most kinds loses
+ * its oldest. Thread-safe.
+ */
 public final class SizeModel implements JobModel<SizeModel.Observation> {
     public static final int KINDS_MAX = 5_000;
 
-    /** So that one job cannot displace many kinds. */
+    /** Only this many groups of a job are learned, so that one job cannot displace many kinds. */
     static final int GROUPS_MAX = 16;
 
-    /** By tenant, then in the order of their latest sample. */
+    /** Holds each tenant's sizers in the order of their latest sample. */
     private final Map<String, Map<Key, KindSizer>> kinds = new LinkedHashMap<>();
 
     private int count;
@@ -32,8 +35,8 @@ public final class SizeModel implements JobModel<SizeModel.Observation> {
     /**
      * What is known about one group.
      *
-     * @param samples all of its kind, the oldest first
-     * @param comparable empty = too few to size the group
+     * @param samples all samples of its kind, oldest first
+     * @param comparable empty if there are too few to size the group
      */
     record History(List<SizeSample> samples, Optional<SampleWindow> comparable, Optional<MemorySteps> memory) {}
 

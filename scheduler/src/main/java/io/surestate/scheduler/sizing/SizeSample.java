@@ -15,9 +15,9 @@ import java.util.Optional;
 /**
  * What the largest task of a group needed in one finished job.
  *
- * @param requestedBytes 0 = no amount
+ * @param requestedBytes its memory request, or 0
  * @param millis how long it held its memory
- * @param deviceMilli mean use of its device; 0 = unknown
+ * @param deviceMilli the mean use of its device, or 0 if that is unknown
  */
 public record SizeSample(
         long memoryBytes,
@@ -29,14 +29,14 @@ public record SizeSample(
     /** Samples count anonymous and shared memory, but a limit also has to hold mapped files and kernel memory. */
     private static final long UNSAMPLED_BYTES = 128L << 20;
 
-    /** For a task that was killed at its limit and not retried. */
+    /** A task that was killed at its limit and not retried is assumed to need this multiple of the limit. */
     private static final double AFTER_KILL = 1.5;
 
     public static SizeSample ofMemory(long memoryBytes, long requestedBytes, long millis) {
         return new SizeSample(memoryBytes, requestedBytes, millis, 0, 0, 0);
     }
 
-    /** Empty unless the job succeeded and the group was measured, or the group ran out of memory. */
+    /** Returns a sample if the job succeeded and the group was measured, or if the group ran out of memory. */
     static Optional<SizeSample> of(Job job, TaskGroup group, List<Task> tasks) {
         if (job.getStatus().getPhase() != JobPhase.JOB_PHASE_SUCCEEDED) {
             return killed(job, group, tasks);

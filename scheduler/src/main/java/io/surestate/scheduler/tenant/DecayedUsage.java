@@ -6,9 +6,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** Each tenant's own usage as an exponential moving average over time, in milliseconds. Not thread-safe. */
+/**
+ * Keeps each tenant's own usage as an exponential moving average over time. Times are in milliseconds. Not thread-safe.
+ */
 public final class DecayedUsage {
-    /** The least recently changed first. */
+    /** The account that changed least recently comes first. */
     private final Map<String, Account> accounts = new LinkedHashMap<>();
 
     private long halfLife;
@@ -38,7 +40,7 @@ public final class DecayedUsage {
         return Collections.unmodifiableSet(accounts.keySet());
     }
 
-    /** From now on the tenant uses this much. */
+    /** Records that the tenant uses this much from now on. */
     public void use(String tenant, Quantities current, long now) {
         put(tenant, new Account(now, average(tenant, now), current));
     }
@@ -61,7 +63,7 @@ public final class DecayedUsage {
         }
     }
 
-    /** By resource; a new map. */
+    /** Returns the tenant's average of each resource, in a new map. */
     public Map<String, Double> average(String tenant, long now) {
         Map<String, Double> average = new LinkedHashMap<>();
         Account account = accounts.get(tenant);

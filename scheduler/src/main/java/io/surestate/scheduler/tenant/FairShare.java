@@ -41,7 +41,10 @@ public final class FairShare implements Comparator<String> {
                 : Arrays.compare(keys.computeIfAbsent(one, this::key), keys.computeIfAbsent(other, this::key));
     }
 
-    /** A rank for each level. A tenant's own jobs compete with its children as a child of weight 1. */
+    /**
+     * Returns the tenant's rank at each level of the tree. A tenant's own jobs compete with its children as a child of
+     * weight 1.
+     */
     private double[] key(String tenant) {
         List<String> path = usage.tree().path(tenant);
         double[] key = new double[path.size() + 1];
@@ -61,7 +64,7 @@ public final class FairShare implements Comparator<String> {
                 : share(member.name()) / (double) member.tenant().getWeight();
     }
 
-    /** The dominant share of a tenant with its descendants. */
+    /** Returns the dominant share of a tenant with its descendants. */
     public double share(String tenant) {
         if (pastTotals.isEmpty()) {
             past.tenants().forEach(this::addPast);
@@ -77,7 +80,10 @@ public final class FairShare implements Comparator<String> {
         }
     }
 
-    /** Classes are left out: a few devices of a rare class would otherwise count like the whole cluster. */
+    /**
+     * Returns the dominant share without device classes, since a few devices of a rare class would otherwise count like
+     * the whole cluster.
+     */
     private double share(Quantities present, Map<String, Double> average) {
         double share = 0;
         for (String resource : capacity.resources()) {

@@ -41,7 +41,7 @@ public record Quantities(SortedMap<String, BigInteger> amounts) {
         return amounts.getOrDefault(resource, BigInteger.ZERO);
     }
 
-    /** Clamped to the range from 0 to {@link Long#MAX_VALUE}. */
+    /** Returns an amount, clamped to the range from 0 to {@link Long#MAX_VALUE}. */
     public long clamped(String resource) {
         return get(resource).max(BigInteger.ZERO).min(LONG_MAX).longValue();
     }
@@ -73,12 +73,12 @@ public record Quantities(SortedMap<String, BigInteger> amounts) {
         return new Quantities(product);
     }
 
-    /** All devices, each counted once. */
+    /** Returns the total of all devices, each counted once. */
     public BigInteger devices() {
         return Quotas.DEVICE_KINDS.stream().map(this::get).reduce(BigInteger.ZERO, BigInteger::add);
     }
 
-    /** The greatest fraction of any resource of the whole. */
+    /** Returns the greatest fraction of any resource of the whole. */
     public double dominantShareOf(Quantities whole) {
         double share = 0;
         for (Map.Entry<String, BigInteger> total : whole.amounts.entrySet()) {

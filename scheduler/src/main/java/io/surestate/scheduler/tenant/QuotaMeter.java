@@ -41,7 +41,7 @@ public final class QuotaMeter {
         }
     }
 
-    /** The size of a request, in millicores or their equivalent; at least 1. */
+    /** Returns the size of a request in millicores or their equivalent, which is at least 1. */
     public static int size(Quantities request) {
         double devices = request.devices().doubleValue() * CORES_PER_DEVICE;
         double memory = request.get(Quotas.MEMORY).doubleValue() / BYTES_PER_DEVICE * CORES_PER_DEVICE * WHOLE_MILLI;
@@ -84,7 +84,7 @@ public final class QuotaMeter {
         return Quantities.of(amounts);
     }
 
-    /** Whether the node has a device of one of these kinds or classes. */
+    /** Returns whether the node has a device of one of these kinds or classes. */
     public boolean hasAny(NodeSpec node, Set<String> resources) {
         return node.getDevicesList().stream().anyMatch(device -> !Collections.disjoint(resources(device), resources));
     }
@@ -99,7 +99,9 @@ public final class QuotaMeter {
         return classesByModel.getOrDefault(model, List.of());
     }
 
-    /** What one task takes wherever it runs: a class counts only if all acceptable models are of it. */
+    /**
+     * Returns what one task takes wherever it runs. A device class counts only if all acceptable models belong to it.
+     */
     public Quantities perTask(Resources requested) {
         Map<String, Long> amounts = new LinkedHashMap<>();
         amounts.put(Quotas.CPU, requested.getCpuMillicores());
@@ -118,7 +120,7 @@ public final class QuotaMeter {
         return Quantities.of(amounts);
     }
 
-    /** What a job takes at its minimum size. */
+    /** Returns what a job takes at its minimum size. */
     public Quantities atLeast(JobSpec spec) {
         return spec.getGroupsList().stream()
                 .map(group -> perTask(group.getResources()).times(GroupSize.min(group)))

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** What each tenant has, borrows and is owed. Single use. */
+/** Reports what each tenant has, borrows and is owed. Single use. */
 public final class TenantReport {
     private static final double MILLION = 1e6;
 
@@ -36,7 +36,7 @@ public final class TenantReport {
         tree.path(tenant).forEach(name -> pendingJobs.merge(name, jobs, Integer::sum));
     }
 
-    /** The tenants that were created or have jobs, each before its children. */
+    /** Returns the tenants that were created or have jobs, each before its children. */
     public List<TenantStatus> statuses() {
         Set<String> active = new TreeSet<>(pendingJobs.keySet());
         usage.tenants().forEach(tenant -> active.addAll(tree.path(tenant)));

@@ -29,8 +29,8 @@ public final class TenantTree {
         }
 
         /**
-         * Whether a job is within this tenant's guarantee. The guarantee must name all its devices, or else its cores or
-         * memory: a guarantee of one resource gives no right to a scarcer one.
+         * Returns whether a job is within this tenant's guarantee. The guarantee must name all its devices, or else its
+         * cores or memory, since a guarantee of one resource gives no right to a scarcer one.
          *
          * @param total the tenant's usage with the job
          */
@@ -64,7 +64,7 @@ public final class TenantTree {
         return limit == null || usage.get(resource).compareTo(BigInteger.valueOf(limit)) <= 0;
     }
 
-    /** The tenants that were created, by name. */
+    /** Returns the tenants that were created, by name. */
     public Collection<Member> created() {
         return Collections.unmodifiableCollection(members.values());
     }
@@ -76,18 +76,18 @@ public final class TenantTree {
                 : new Member(Tenant.newBuilder().setName(name).setWeight(1).build(), List.of(name));
     }
 
-    /** From the top-level ancestor down to the tenant. */
+    /** Returns the names from the top-level ancestor down to the tenant. */
     public List<String> path(String name) {
         Member member = members.get(name);
         return member != null ? member.path() : List.of(name);
     }
 
-    /** The created tenants of {@link #path}. */
+    /** Returns the tenants of the {@link #path}, or none if the tenant was never created. */
     public List<Member> ancestry(String name) {
         return members.containsKey(name) ? path(name).stream().map(this::member).toList() : List.of();
     }
 
-    /** The number of tenants that both paths share. */
+    /** Returns the number of tenants that both paths share. */
     public int commonDepth(String one, String other) {
         List<String> others = path(other);
         return (int) path(one).stream().takeWhile(others::contains).count();

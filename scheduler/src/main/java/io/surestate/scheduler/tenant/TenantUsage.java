@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** What each tenant holds, alone and with its descendants. Not thread-safe. */
+/** Counts what each tenant holds, alone and with its descendants. Not thread-safe. */
 public final class TenantUsage {
     private final TenantTree tree;
     private final Optional<TenantUsage> base;
@@ -18,7 +18,7 @@ public final class TenantUsage {
 
     /** A maximum that a job would exceed. */
     public record Violation(String tenant, String resource, long max, long used, long requested) {
-        /** As a pending reason. */
+        /** Describes the violation as the reason of a pending job. */
         public String describe() {
             return "quota: " + Quotas.format(resource, requested) + " " + resource + " more for tenant " + tenant
                     + ", which uses " + Quotas.format(resource, used) + " of at most " + Quotas.format(resource, max);
@@ -34,7 +34,7 @@ public final class TenantUsage {
         this.base = base;
     }
 
-    /** A view of this usage that takes changes of its own. */
+    /** Returns a view of this usage that takes changes without passing them on. */
     public TenantUsage overlay() {
         return new TenantUsage(tree, Optional.of(this));
     }
@@ -43,7 +43,7 @@ public final class TenantUsage {
         return tree;
     }
 
-    /** Negative amounts release. */
+    /** Adds to a tenant's usage. Negative amounts reduce it. */
     public void add(String tenant, Quantities amounts) {
         add(own, tenant, amounts);
         tree.path(tenant).forEach(name -> add(total, name, amounts));
@@ -55,7 +55,7 @@ public final class TenantUsage {
         }
     }
 
-    /** The tenants that hold something themselves; not for an overlay. */
+    /** Returns the tenants that hold something themselves. Do not call it on an overlay. */
     public Set<String> tenants() {
         return Collections.unmodifiableSet(own.keySet());
     }
@@ -72,7 +72,10 @@ public final class TenantUsage {
                 .plus(total.getOrDefault(tenant, Quantities.ZERO));
     }
 
-    /** The first maximum of the tenant or an ancestor that the request would exceed. Only requested resources count. */
+    /**
+     * Returns the first maximum of the tenant or an ancestor that the request would exceed. Only requested resources
+     * count.
+     */
     public Optional<Violation> violation(String tenant, Quantities request) {
         for (TenantTree.Member member : tree.ancestry(tenant)) {
             Quantities used = total(member.name());
@@ -92,8 +95,8 @@ public final class TenantUsage {
     }
 
     /**
-     * The depth of the deepest tenant on the path whose guarantee covers a further job; 0 = the job borrows. Only
-     * tenants under that one may reclaim the job's resources.
+     * Returns the depth of the deepest tenant on the path whose guarantee covers a further job, or 0 if the job
+     * borrows. Only tenants under that one may reclaim the job's resources.
      */
     public int guaranteeLevel(String tenant, Quantities job) {
         List<TenantTree.Member> ancestry = tree.ancestry(tenant);

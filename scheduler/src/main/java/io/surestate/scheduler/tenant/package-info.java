@@ -1,4 +1,4 @@
-/** The tenant tree with its quotas, usage and fair share. Pure. */
+/** Models the tenant tree with its quotas, usage and fair share. Pure. */
 @NullMarked
 package io.surestate.scheduler.tenant;
 

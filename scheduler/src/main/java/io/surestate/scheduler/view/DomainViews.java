@@ -33,7 +33,7 @@ import java.util.function.UnaryOperator;
 
 /** The budgets and fabric pools of a state, charged by the ledger's own rules. Not thread-safe. */
 public final class DomainViews implements DomainOffers {
-    /** Stands for the pool that a node lacks. */
+    /** This label stands for a fabric pool that a node needs and does not have. */
     private static final String NO_POOL = "fabricpool";
 
     private final ClusterState state;
@@ -60,7 +60,7 @@ public final class DomainViews implements DomainOffers {
     }
 
     /**
-     * For a caller that chooses which nodes are on.
+     * Returns the offers for a caller that chooses which nodes are on.
      *
      * @param unpowered the nodes whose idle power is part of what is available, and is charged to their first task
      */
@@ -72,7 +72,10 @@ public final class DomainViews implements DomainOffers {
         return new DomainViews(state, available, expected::next, unpowered);
     }
 
-    /** The code for a job that waits for an amount; empty if it waits for another job, or its node has no such amount. */
+    /**
+     * Returns the code for a job that waits for a budget or fabric pool. It is empty if that is reserved for another
+     * job, or does not exist.
+     */
     public static Optional<WaitReason> waitReason(ClusterState state, DomainAccount.Shortage shortage) {
         return state.domains()
                 .get(shortage.label())
@@ -82,7 +85,10 @@ public final class DomainViews implements DomainOffers {
                         : WaitReasons.of(WaitCode.WAIT_CODE_FABRIC_POOL, ((FabricPool) amount.object()).getName()));
     }
 
-    /** A budget changes from day to day, so a job waits for one instead of being refused. */
+    /**
+     * Returns the offers for the feasibility check. They ignore budgets, which change from day to day, so a job waits
+     * for one instead of being refused.
+     */
     static Optional<DomainOffers> ofHardware(ClusterState state, ExpectedNodes expected) {
         return Optional.of(new DomainViews(
                 state,
@@ -91,7 +97,9 @@ public final class DomainViews implements DomainOffers {
                 entry -> false));
     }
 
-    /** Once these allocations and those being released have ended, and the planned ones have started. */
+    /**
+     * Returns the offers once these allocations and those being released have ended, and the planned ones have started.
+     */
     static Optional<DomainOffers> after(
             ClusterState state, Collection<Allocation> ended, Collection<Allocation> planned) {
         Map<String, Long> freed = state.domains()
@@ -112,7 +120,10 @@ public final class DomainViews implements DomainOffers {
                                 - freed.getOrDefault(amount.label(), 0L))));
     }
 
-    /** The allocations of a placement, with the power caps and pooled amounts that a commit would grant, and ids of their own. */
+    /**
+     * Returns the allocations of a placement, with the power caps and pooled amounts that a commit would grant, and ids
+     * of their own.
+     */
     public static List<Allocation> allocations(ClusterState state, GangPlacement gang) {
         List<Allocation> allocations = new ArrayList<>();
         for (Placement placement : gang.getPlacementsList()) {
@@ -163,7 +174,7 @@ public final class DomainViews implements DomainOffers {
         return watts;
     }
 
-    /** Whether a budget would let nothing start on the node, because it does not know what the node draws. */
+    /** Returns whether a budget would let nothing start on the node, because it does not know what the node draws. */
     public boolean lacksRating(String name) {
         return amountsOf(name).stream()
                 .anyMatch(amount -> amount.need(node(name), Allocation.getDefaultInstance()) >= DomainAmount.UNKNOWN);

@@ -27,8 +27,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Views of a cluster after some allocations have ended. Tasks that are being stopped count as ended. Cheap after the
- * first view: only nodes that differ are built again. Not thread-safe.
+ * Builds views of a cluster after some allocations have ended. Tasks that are being stopped count as ended. Views after
+ * the first are cheap, because only nodes that differ are built again. Not thread-safe.
  */
 public final class FutureViews {
     private final ClusterState state;
@@ -41,19 +41,19 @@ public final class FutureViews {
     private record Version(NodeEntry entry, List<Allocation> planned, Set<String> ended, boolean freeFirst) {}
 
     /**
-     * Views of one state.
+     * Prepares the views of one state.
      *
      * @param planned allocations with ids of their own that the state does not have yet
-     * @param freeFirst whether a gang prefers what is free already, or leaves that alone as far as it can
+     * @param freeFirst whether a gang prefers nodes that are already free, or avoids them as far as it can
      */
     public FutureViews(ClusterState state, List<Allocation> planned, boolean freeFirst) {
         this(state, planned, freeFirst, Set.of());
     }
 
     /**
-     * Views that also have nodes which are not on yet.
+     * Prepares views that also have nodes which are not on yet.
      *
-     * @param dormant their names
+     * @param dormant the names of those nodes
      */
     public FutureViews(ClusterState state, List<Allocation> planned, boolean freeFirst, Set<String> dormant) {
         this.freeFirst = freeFirst;
@@ -71,10 +71,10 @@ public final class FutureViews {
     }
 
     /**
-     * How many of these sets of allocations must end, in their order, before the free cores, memory and devices add up
-     * to one of the requests. With fewer, no search can succeed. It builds no row.
+     * Counts how many of these sets of allocations must end, in their order, before the free cores, memory and devices
+     * add up to one of the requests. With fewer, no search can succeed. It builds no row.
      *
-     * @return one more than there are, if all do not suffice
+     * @return one more than there are sets, if all of them do not suffice
      */
     public int fewestEnds(List<JobSpec> requests, List<Supplier<List<Allocation>>> ends) {
         List<Totals> wanted = requests.stream().map(Totals::of).toList();
@@ -111,7 +111,7 @@ public final class FutureViews {
         return staying;
     }
 
-    /** The view without these allocations. */
+    /** Returns the view without these allocations. */
     public PlacementView after(Collection<Allocation> ended) {
         Map<String, Set<String>> byNode = new LinkedHashMap<>();
         ended.forEach(allocation -> byNode.computeIfAbsent(allocation.getNode(), node -> new TreeSet<>())

@@ -7,7 +7,7 @@ import java.util.Set;
 
 /** The live telemetry that placement takes into account. */
 public interface NodeSignals {
-    /** For simulations, which have no telemetry. */
+    /** Simulations use this instance, which has no telemetry. */
     NodeSignals NONE = new NodeSignals() {
         @Override
         public Set<Rule> pressure(String node) {
@@ -20,13 +20,13 @@ public interface NodeSignals {
         }
     };
 
-    /** The pressure rules that apply to a node. */
+    /** Returns the pressure rules that apply to a node. */
     Set<Rule> pressure(String node);
 
-    /** Node-level telemetry to record with a placement; the default instance if unknown. */
+    /** Returns the node's telemetry to record with a placement, or the default instance if it is unknown. */
     Telemetry of(String node);
 
-    /** Whether the node has cached all of these images, given by complete references. */
+    /** Returns whether the node has cached all of these images, given by complete references. */
     default boolean hasImages(String node, List<String> references) {
         return false;
     }

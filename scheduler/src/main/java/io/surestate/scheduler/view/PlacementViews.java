@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 
 /** Builds the scheduler's view from the cluster state. */
 public final class PlacementViews {
-    /** A penalty above that of all pressure rules together. */
+    /** This penalty exceeds that of all pressure rules together. */
     private static final int LAST_RESORT = SchedulingLimits.RULE_WEIGHT_MAX * Rule.values().length;
 
     private PlacementViews() {}
@@ -45,7 +45,7 @@ public final class PlacementViews {
         return Rules.of(state.meta().getRulesList());
     }
 
-    /** The free resources of all schedulable nodes. */
+    /** Returns a view of the free resources of all schedulable nodes. */
     public static PlacementView of(ClusterState state, NodeSignals telemetry, Reserved reserved) {
         return ofOffers(
                 state,
@@ -56,7 +56,7 @@ public final class PlacementViews {
                 reserved);
     }
 
-    /** As {@link #of}, for a caller that caches the {@link #offer} of each node. */
+    /** Works like {@link #of}, for a caller that caches the {@link #offer} of each node. */
     public static PlacementView ofOffers(ClusterState state, List<NodeOffer> offers, Reserved reserved) {
         return new PlacementView(
                 state.revision(),
@@ -67,7 +67,7 @@ public final class PlacementViews {
                 DomainViews.of(state, DomainAmount::free));
     }
 
-    /** All registered nodes, and those that pools may start, as if empty and ready. */
+    /** Returns a view of all registered nodes, and of those that pools may start, as if they were empty and ready. */
     public static PlacementView empty(ClusterState state) {
         Set<String> startable = PoolMembers.startable(state);
         ExpectedNodes expected = new ExpectedNodes(state);
@@ -86,7 +86,8 @@ public final class PlacementViews {
     }
 
     /**
-     * Schedulable nodes as if only their open-ended allocations remained, least loaded first.
+     * Returns a view of the schedulable nodes as if only their open-ended allocations remained. It prefers the least
+     * loaded nodes.
      *
      * @param consumables the free cluster-wide resources
      */
@@ -94,7 +95,10 @@ public final class PlacementViews {
         return ofSchedulable(state, state.nodes().stream(), entry -> emptied(state, entry), consumables);
     }
 
-    /** The same for these nodes only, with all cluster-wide resources. */
+    /**
+     * Returns a view of only these nodes as if only their open-ended allocations remained, with all cluster-wide
+     * resources free.
+     */
     public static PlacementView emptied(ClusterState state, Set<String> nodes) {
         return ofSchedulable(
                 state,
@@ -122,7 +126,10 @@ public final class PlacementViews {
                 () -> row(entry, entry.usableBeside(staying)).penalty(quarters).build());
     }
 
-    /** The hardware that is in service: schedulable nodes as if empty, without their quarantined devices. */
+    /**
+     * Returns a view of the hardware that is in service: the schedulable nodes as if they were empty, without their
+     * quarantined devices.
+     */
     public static PlacementView usable(ClusterState state) {
         return ofSchedulable(
                 state,
@@ -161,7 +168,7 @@ public final class PlacementViews {
                 DomainViews.of(state, amount -> amount.beside(0)));
     }
 
-    /** Services and named allocations may never end. */
+    /** Returns whether the allocation will end by itself. Services and named allocations may never do so. */
     public static boolean ends(ClusterState state, Allocation allocation) {
         return allocation.hasTask()
                 && state.job(allocation.getTask().getJobUid())
@@ -169,7 +176,7 @@ public final class PlacementViews {
                         .isPresent();
     }
 
-    /** Of cores, memory or devices, whichever is held most. */
+    /** Returns how many quarters are held of the node's cores, memory or devices, whichever is held most. */
     private static int quartersHeld(NodeEntry entry) {
         NodeUsage usage = entry.usage();
         long cores = 4 * usage.takenCoreMilli() / Math.max(1, usage.capacityCoreMilli());
@@ -178,7 +185,7 @@ public final class PlacementViews {
         return (int) Math.max(memory, Math.max(cores, devices));
     }
 
-    /** As {@link #of}, without the allocations of one running job. */
+    /** Works like {@link #of}, but leaves out the allocations of one running job. */
     public static PlacementView without(ClusterState state, NodeSignals telemetry, Reserved reserved, JobEntry gone) {
         String uid = gone.job().getUid();
         TreeMap<String, List<Allocation>> allocations = new TreeMap<>();
@@ -214,9 +221,9 @@ public final class PlacementViews {
     }
 
     /**
-     * Entries are never changed: another one has another identity.
+     * The version of a node's offer. Entries are immutable, so a changed node has another entry.
      *
-     * @param without job that is seen as gone; empty = none
+     * @param without the uid of a job that is treated as gone, or an empty string
      */
     private record Version(NodeEntry entry, Set<Rule> pressure, String without) {}
 
@@ -238,7 +245,10 @@ public final class PlacementViews {
                 telemetry.of(node.getName()));
     }
 
-    /** A node that is not on yet. It is chosen after all others, and the later the higher its rank. */
+    /**
+     * Returns the offer of a node that is not on yet. Such nodes are chosen after all others, in the order of their
+     * ranks.
+     */
     public static NodeOffer dormantOffer(NodeEntry entry, int rank) {
         return new NodeOffer(
                 entry.node().getName(),

@@ -15,7 +15,7 @@ import io.surestate.statemachine.state.Amounts;
 record Totals(long cpuMilli, double memoryBytes, long deviceMilli) {
     static final Totals NOTHING = new Totals(0, 0, 0);
 
-    /** More than the sums of doubles can be off by. */
+    /** This exceeds the relative rounding error of the sums. */
     private static final double ROUNDING = 1e-9;
 
     static Totals of(Amounts amounts) {
@@ -37,7 +37,7 @@ record Totals(long cpuMilli, double memoryBytes, long deviceMilli) {
         return new Totals(cpu, (double) claim.getMemoryBytes(), devices);
     }
 
-    /** The least that a job takes when it starts. */
+    /** Returns the least that a job takes when it starts. */
     static Totals of(JobSpec spec) {
         Totals sum = NOTHING;
         for (TaskGroup group : spec.getGroupsList()) {

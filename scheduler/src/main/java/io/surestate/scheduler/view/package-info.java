@@ -1,4 +1,7 @@
-/** Builds the scheduler's view from replicated state, for server and simulator. Needs the optional state machine. */
+/**
+ * Builds the scheduler's view from the replicated state, for server and simulator. It needs the optional dependency on
+ * the state machine.
+ */
 @NullMarked
 package io.surestate.scheduler.view;
 

@@ -13,7 +13,7 @@ public final class ClusterRefusal extends RuntimeException {
         this.code = code;
     }
 
-    /** What kind of refusal it is. */
+    /** Returns the code of the refusal. */
     public ErrorCode code() {
         return code;
     }

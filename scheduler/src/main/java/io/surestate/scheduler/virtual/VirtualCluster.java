@@ -36,9 +36,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * A cluster without servers and agents: commands go straight to the core that servers apply them with, and conservation is checked after each
- * entry as there. Rows, digests and history, which servers keep on disk, are left out: what is over is forgotten. Every command has to
- * succeed; a {@link ClusterRefusal} is thrown where one does not. Not thread-safe.
+ * A cluster without servers and agents. Commands go straight to the core with which servers apply them, and
+ * conservation is checked after each entry. It keeps no rows, digests or history, so it forgets what has finished. A
+ * command that fails throws a {@link ClusterRefusal}. Not thread-safe.
  */
 public final class VirtualCluster {
     private static final String CLUSTER = "simulated";
@@ -56,7 +56,7 @@ public final class VirtualCluster {
         this.timeMillis = state.meta().getTimeMillis();
     }
 
-    /** One without nodes, at time 0. */
+    /** Returns a cluster without nodes, at time 0. */
     public static VirtualCluster empty() {
         VirtualCluster cluster = new VirtualCluster(ClusterState.empty());
         cluster.apply(Envelope.newBuilder()
@@ -67,27 +67,27 @@ public final class VirtualCluster {
         return cluster;
     }
 
-    /** A virtual cluster that starts from an existing state. */
+    /** Returns a cluster that starts from an existing state. */
     public static VirtualCluster of(ClusterState state) {
         return new VirtualCluster(state);
     }
 
-    /** From now on reports each version of a job that an entry writes, once the state has that entry. */
+    /** Sets the listener for each version of a job that an entry writes. It is called once the state has that entry. */
     public void onJobChange(Consumer<Job> changed) {
         listener = changed;
     }
 
-    /** The current state. */
+    /** Returns the current state. */
     public ClusterState state() {
         return state;
     }
 
-    /** Of the state: one more with each entry. */
+    /** Returns the state's revision, which grows by one with each entry. */
     public long revision() {
         return state.revision();
     }
 
-    /** Time goes on to that moment; never back. */
+    /** Advances the time to that moment, unless it is already later. */
     public void advance(long toMillis) {
         timeMillis = Math.max(timeMillis, toMillis);
     }
@@ -110,13 +110,13 @@ public final class VirtualCluster {
                 .getNode();
     }
 
-    /** A job with name, tenant and a whole spec is submitted. */
+    /** Submits a job, which must have a name, a tenant and a complete spec. */
     public Job submit(Job job) {
         return apply(Envelope.newBuilder().setSubmitJob(SubmitJob.newBuilder().setJob(job)))
                 .getJob();
     }
 
-    /** A plan is committed, all of it. */
+    /** Commits a plan, and throws if any part of it conflicts. */
     public void commit(Plan plan) {
         Outcome outcome = apply(
                 Envelope.newBuilder().setCommitPlan(CommitPlan.newBuilder().setPlan(plan)));
@@ -140,7 +140,7 @@ public final class VirtualCluster {
         finish(jobUid, task -> true);
     }
 
-    /** The same for some of its tasks. */
+    /** Reports the selected tasks of a placed job as succeeded. */
     public void finish(String jobUid, Predicate<Task> selected) {
         List<Task> placed = state.job(jobUid).orElseThrow().tasks().stream()
                 .filter(selected)
@@ -161,7 +161,7 @@ public final class VirtualCluster {
         report(stopping, TaskState.TASK_STATE_CANCELLED);
     }
 
-    /** Agents report it node by node. */
+    /** Reports the tasks in one entry, with one command for each node. */
     private void report(List<Task> tasks, TaskState reported) {
         Map<String, StatusReport.Builder> reports = new TreeMap<>();
         for (Task task : tasks) {

@@ -17,7 +17,7 @@ public final class VirtualScheduler {
     private final ClusterQueue queue;
     private final Map<String, Job> changed = new TreeMap<>();
 
-    /** The queue gets the jobs that change from now on. */
+    /** Connects the queue to the cluster, so that it gets every job that changes from now on. */
     public VirtualScheduler(VirtualCluster cluster, ClusterQueue queue) {
         this.cluster = cluster;
         this.queue = queue;
@@ -51,7 +51,7 @@ public final class VirtualScheduler {
         }
     }
 
-    /** The jobs that a plan evicts, before it is committed. */
+    /** Returns the jobs that a plan evicts, before it is committed. */
     public Collection<Job> victims(Plan plan) {
         ClusterState state = cluster.state();
         Map<String, Job> victims = new TreeMap<>();

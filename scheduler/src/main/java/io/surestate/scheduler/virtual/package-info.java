@@ -1,4 +1,4 @@
-/** A cluster in memory and virtual time, for estimates and the simulator. */
+/** Simulates a cluster in memory and in virtual time, for estimates and the simulator. */
 @NullMarked
 package io.surestate.scheduler.virtual;
 
