@@ -1,7 +1,6 @@
 package io.surestate.server;
 
 import io.surestate.api.v1.ErrorCode;
-import io.surestate.api.v1.ReadOptions;
 import io.surestate.api.v1.StateDigest;
 import io.surestate.server.api.LeaderCalls;
 import io.surestate.server.api.Reads;
@@ -50,7 +49,6 @@ final class ReplicationAssembly implements AutoCloseable {
     private static final long LEADERSHIP_POLL_MILLIS = 100;
     private static final long MEMBERSHIP_POLL_MILLIS = 1_000;
     private static final long APPLY_STOP_MILLIS = 2_000;
-    private static final long LOG_CLOSE_MILLIS = 30_000;
 
     private final ServerConfig config;
     private final DataDir dataDir;
@@ -196,7 +194,7 @@ final class ReplicationAssembly implements AutoCloseable {
         Optional<String> problem = joinState.waitsFor().or(ratis()::applyStall);
         return problem.<CompletableFuture<?>>map(
                         reason -> CompletableFuture.failedFuture(Refused.of(ErrorCode.ERROR_CODE_UNAVAILABLE, reason)))
-                .orElseGet(() -> reads.view(ReadOptions.getDefaultInstance()));
+                .orElseGet(() -> reads.linearizable());
     }
 
     /** The status line for systemd. */
@@ -229,12 +227,9 @@ final class ReplicationAssembly implements AutoCloseable {
         }
     }
 
-    /** The disk is consistent at all times, so this does not wait for a log that hangs. */
     @Override
     public void close() {
-        Thread closing = ServerThreads.named("surestate-log-close").newThread(core.log()::close);
-        closing.start();
-        await(closing, LOG_CLOSE_MILLIS);
+        core.log().close();
         channels.close();
         await(applyThread.finish(), APPLY_STOP_MILLIS);
         core.applyLoop().suspend();

@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -58,6 +59,9 @@ import org.slf4j.LoggerFactory;
 public final class RatisLog implements ReplicatedLog {
     /** Long pauses of a machine that is only busy are shorter. */
     private static final int STALL_ELECTIONS_MAX = 10;
+
+    /** The systemd unit kills the server 30 s after the stop signal. */
+    private static final Duration CLOSE_MAX = Duration.ofSeconds(20);
 
     private static final long PUBLISH_MILLIS_MAX = 60_000;
     private static final Logger LOG = LoggerFactory.getLogger(RatisLog.class);
@@ -400,10 +404,6 @@ public final class RatisLog implements ReplicatedLog {
     public void close() {
         closing = true;
         stateMachine.stopping();
-        try {
-            server.close();
-        } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
-        }
+        var unused = LogShutdown.close(server, groupId, CLOSE_MAX);
     }
 }
