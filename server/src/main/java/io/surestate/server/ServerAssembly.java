@@ -59,6 +59,7 @@ import io.surestate.server.subsystem.watch.WatchSubsystem;
 import io.surestate.server.subsystem.webhook.WebhookSubsystem;
 import io.surestate.server.thread.ServerThreads;
 import io.surestate.server.transport.rest.Route;
+import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.List;
 import java.util.Optional;
@@ -145,7 +146,7 @@ public final class ServerAssembly implements AutoCloseable {
                                 server.controllers().clock()),
                         tls.isPresent(),
                         core::addApplyListener),
-                new ResourceSubsystem(server, this::problem),
+                new ResourceSubsystem(server, this::problem, this::conflict),
                 new SecretSubsystem(server, core.agents(), Optional.ofNullable(config.secretKeyFile())),
                 settings(server),
                 new WatchSubsystem(server, core.watchFeed()),
@@ -184,6 +185,12 @@ public final class ServerAssembly implements AutoCloseable {
     private Optional<String> problem(ConfigResource resource) {
         return subsystems.stream()
                 .flatMap(subsystem -> subsystem.problem(resource).stream())
+                .findFirst();
+    }
+
+    private Optional<String> conflict(StateView view, ConfigResource resource) {
+        return subsystems.stream()
+                .flatMap(subsystem -> subsystem.conflict(view, resource).stream())
                 .findFirst();
     }
 

@@ -20,6 +20,7 @@ import io.surestate.server.replication.log.ReplicatedLog;
 import io.surestate.server.replication.log.Voter;
 import io.surestate.server.replication.peer.FutureReply;
 import io.surestate.server.replication.peer.ServerChannels;
+import io.surestate.statemachine.StateView;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -49,6 +50,11 @@ public final class LeaderCalls {
     /** Whether this server should answer by itself. */
     public boolean leading() {
         return log.leadership().leading();
+    }
+
+    /** Whether the view has an entry of the current term, and so everything that earlier leaders committed. */
+    public boolean isOfCurrentTerm(StateView view) {
+        return view.term() == log.leadership().term();
     }
 
     /** Client address of the leader, empty if none is known. */

@@ -18,9 +18,21 @@ public final class Reads {
         this.readIndex = readIndex;
     }
 
-    /** What this server has applied by now. */
+    /**
+     * What this server has applied by now. It may be far behind the cluster, also on a leader, so no request may be refused
+     * for good because of it. {@code ArchitectureTest} lists the classes that may call this.
+     */
     public StateView newest() {
         return views.newest();
+    }
+
+    /** The newest view, for the response to a request that has already committed or read this revision here. */
+    public StateView after(long revision) {
+        StateView view = views.newest();
+        if (view.revision() < revision) {
+            throw new IllegalStateException("revision " + revision + " is not applied yet");
+        }
+        return view;
     }
 
     public CompletableFuture<StateView> view(ReadOptions options) {
@@ -35,7 +47,8 @@ public final class Reads {
         };
     }
 
-    private CompletableFuture<StateView> linearizable() {
+    /** A view that has everything that the cluster committed before this call. */
+    public CompletableFuture<StateView> linearizable() {
         return readIndex
                 .next()
                 .handle((index, failure) -> {

@@ -5,6 +5,7 @@ import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.Job;
 import io.surestate.server.controller.Controller;
 import io.surestate.server.transport.rest.Route;
+import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +32,11 @@ public interface Subsystem extends AutoCloseable {
 
     /** Why this server's configuration forbids an object that its kind has admitted. */
     default Optional<String> problem(ConfigResource resource) {
+        return Optional.empty();
+    }
+
+    /** Why the cluster's state forbids such an object. A refusal is confirmed on a linearizable view, so this may be asked twice. */
+    default Optional<String> conflict(StateView view, ConfigResource resource) {
         return Optional.empty();
     }
 

@@ -9,7 +9,6 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Identity;
-import io.surestate.api.v1.ReadOptions;
 import io.surestate.server.access.audit.AuditLog;
 import io.surestate.server.access.audit.CallAudit;
 import io.surestate.server.api.Authorizer;
@@ -49,7 +48,7 @@ public final class AccessControl implements ServerInterceptor {
             Executor executor) {
         this.authenticator = new Authenticator(
                 new TokenLookup(() -> reads.newest().state(), config.bootstrapToken()),
-                new Freshness(() -> reads.view(ReadOptions.getDefaultInstance()), System::nanoTime),
+                new Freshness(() -> reads.linearizable(), System::nanoTime),
                 oidc,
                 jobs::identify,
                 System::currentTimeMillis);

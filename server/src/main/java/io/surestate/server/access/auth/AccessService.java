@@ -12,7 +12,6 @@ import io.surestate.api.v1.ListAuditRecordsRequest;
 import io.surestate.api.v1.ListAuditRecordsResponse;
 import io.surestate.api.v1.ListTokensRequest;
 import io.surestate.api.v1.ListTokensResponse;
-import io.surestate.api.v1.ReadOptions;
 import io.surestate.api.v1.RevokeTokenRequest;
 import io.surestate.api.v1.RevokeTokenResponse;
 import io.surestate.api.v1.Role;
@@ -104,7 +103,7 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
     public void listTokens(ListTokensRequest request, StreamObserver<ListTokensResponse> caller) {
         Replies.read(caller, () -> {
             Authorizer.requireAuthentication();
-            return reads.view(ReadOptions.getDefaultInstance()).thenApply(view -> {
+            return reads.linearizable().thenApply(view -> {
                 Map<String, Token> tokens = new TreeMap<>();
                 Stream.concat(bootstrap.stream(), view.state().tokens().stream())
                         .forEach(token -> tokens.put(

@@ -9,12 +9,14 @@ import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.Role;
 import io.surestate.server.api.Permission;
 import io.surestate.server.error.Refused;
+import io.surestate.server.federation.RegionTokens;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** Turns credentials into an identity, and says when that identity is no longer valid. Never blocks. Thread-safe. */
 final class Authenticator {
@@ -67,11 +69,10 @@ final class Authenticator {
         }
         String token = header.substring(BEARER.length()).strip();
         if (token.startsWith(JobTokens.PREFIX)) {
-            return CompletableFuture.completedFuture(jobs.apply(token));
+            return confirmingRefusal(() -> jobs.apply(token));
         }
-        Optional<Identity> peer = tokens.peer(token, wallMillis.getAsLong());
-        if (peer.isPresent()) {
-            return CompletableFuture.completedFuture(peer.get());
+        if (token.startsWith(RegionTokens.PREFIX)) {
+            return confirmingRefusal(() -> tokens.peer(token, wallMillis.getAsLong()));
         }
         if (!token.startsWith(Tokens.PREFIX)
                 && (token.startsWith(JWT_START) || token.indexOf('.') != token.lastIndexOf('.'))) {
@@ -91,6 +92,17 @@ final class Authenticator {
                         .thenApply(confirmed -> tokens.identity(sha256)
                                 .orElseThrow(() -> refusal("token: " + Tokens.id(sha256)
                                         + " is unknown (expected: a token of this cluster)"))));
+    }
+
+    /** The job or region behind a token may be so new that this server has not applied it yet. */
+    private CompletableFuture<Identity> confirmingRefusal(Supplier<Identity> check) {
+        try {
+            return CompletableFuture.completedFuture(check.get());
+        } catch (Refused refused) {
+            return refused.detail().getRetryable()
+                    ? CompletableFuture.failedFuture(refused)
+                    : freshness.confirm().thenApply(confirmed -> check.get());
+        }
     }
 
     private CompletableFuture<Identity> forwarded(Credentials credentials) {

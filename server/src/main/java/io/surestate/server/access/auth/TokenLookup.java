@@ -40,11 +40,9 @@ final class TokenLookup {
                         .build());
     }
 
-    /** The peer region behind a token; empty if it is another kind of token. Throws if it is not valid. */
-    Optional<Identity> peer(String token, long nowMillis) {
-        return token.startsWith(RegionTokens.PREFIX)
-                ? Optional.of(RegionTokens.identify(state.get(), token, nowMillis))
-                : Optional.empty();
+    /** The peer region behind a region token. Throws if it is not valid. */
+    Identity peer(String token, long nowMillis) {
+        return RegionTokens.identify(state.get(), token, nowMillis);
     }
 
     boolean isRevoked(Identity caller) {

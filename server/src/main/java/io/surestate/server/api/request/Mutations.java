@@ -9,7 +9,6 @@ import io.surestate.api.Names;
 import io.surestate.api.Tokens;
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.Plan;
-import io.surestate.api.v1.ReadOptions;
 import io.surestate.api.v1.RequestHeader;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.Outcome;
@@ -103,8 +102,7 @@ public final class Mutations {
         Function<StateView, Optional<Refused>> refusal = view ->
                 memory.refusal(view.state(), envelope).or(() -> ask.refusal().apply(view));
         return (header.getValidateOnly()
-                        ? reads.view(ReadOptions.getDefaultInstance())
-                                .thenApply(view -> validate(view, refusal, envelope))
+                        ? reads.linearizable().thenApply(Callers.bound(view -> validate(view, refusal, envelope)))
                         : decide(withIdentity(command, header, ask), refusal))
                 .thenApply(done -> ask.reply().apply(accepted(done)));
     }
@@ -124,11 +122,22 @@ public final class Mutations {
         if (!leader.leading()) {
             return leader.unary(method, request);
         }
-        StateView newest = reads.newest();
-        return isKnown.test(newest)
-                ? submit(ask.apply(newest))
-                : reads.view(ReadOptions.getDefaultInstance())
-                        .thenCompose(Callers.bound(view -> submit(ask.apply(view))));
+        return withoutQuorumRead(view -> Optional.of(view).filter(isKnown).map(ask))
+                .map(this::submit)
+                .orElseGet(() -> reads.linearizable().thenCompose(Callers.bound(view -> submit(ask.apply(view)))));
+    }
+
+    /**
+     * The result of a check on the applied view, which saves most requests a round trip to the followers. It is empty if
+     * the check must be made on a linearizable view: because this leader is still applying the entries of earlier terms, or
+     * because the check refuses the request, which a deposed leader might do wrongly.
+     */
+    private <T> Optional<T> withoutQuorumRead(Function<StateView, Optional<T>> check) {
+        try {
+            return Optional.of(reads.newest()).filter(leader::isOfCurrentTerm).flatMap(check);
+        } catch (Refused unconfirmed) {
+            return Optional.empty();
+        }
     }
 
     /** A token that was pasted as a name or reason must not reach the log. Jobs and plans are too large to search. */
@@ -161,16 +170,20 @@ public final class Mutations {
     /** A request that was decided before is answered with that, whatever the state says now: so look twice before refusing it. */
     private CompletableFuture<CommandOutcome> propose(
             Envelope command, Function<StateView, Optional<Refused>> refusal) {
-        if (refusal.apply(reads.newest()).isEmpty()) {
+        if (withoutQuorumRead(view -> Optional.of(view).filter(admits(refusal))).isPresent()) {
             return commit(command);
         }
         boolean isInFlight = commit.inFlight(command.getRequest());
-        return reads.view(ReadOptions.getDefaultInstance()).thenCompose(view -> {
+        return reads.linearizable().thenCompose(Callers.bound(view -> {
             boolean known =
                     isInFlight || view.state().outcome(command.getRequest()).isPresent();
             Optional<Refused> refused = known ? Optional.empty() : refusal.apply(view);
             return refused.isPresent() ? CompletableFuture.failedFuture(refused.get()) : commit(command);
-        });
+        }));
+    }
+
+    private static Predicate<StateView> admits(Function<StateView, Optional<Refused>> refusal) {
+        return view -> refusal.apply(view).isEmpty();
     }
 
     private CompletableFuture<CommandOutcome> commit(Envelope command) {

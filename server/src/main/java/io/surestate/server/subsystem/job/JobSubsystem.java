@@ -8,7 +8,9 @@ import io.surestate.server.subsystem.Subsystem;
 import io.surestate.server.subsystem.node.NodeSubsystem;
 import io.surestate.server.subsystem.scheduling.SchedulingLoop;
 import io.surestate.server.transport.rest.Route;
+import io.surestate.statemachine.state.ClusterState;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Submitting, inspecting and stopping jobs.
@@ -22,6 +24,10 @@ public record JobSubsystem(
         implements Subsystem {
     @Override
     public List<BindableService> services() {
+        // Both read the state only after this server has applied the change that they pass on.
+        Supplier<ClusterState> state = () -> server.api().reads().newest().state();
+        RemoteChanges copies =
+                new RemoteChanges(remote.regions(), state, server.threads().timers("surestate-region-changes", 1));
         return List.of(new JobsService(
                 server.mutations(),
                 scheduling,
@@ -30,10 +36,7 @@ public record JobSubsystem(
                 nodes.execs(),
                 nodes.telemetry(),
                 remote,
-                new RemoteChanges(
-                        remote.regions(),
-                        () -> server.api().reads().newest().state(),
-                        server.threads().timers("surestate-region-changes", 1)),
+                new ChangePropagation(copies, state),
                 server.api()));
     }
 

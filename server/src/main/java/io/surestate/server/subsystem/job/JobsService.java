@@ -56,7 +56,6 @@ import io.surestate.server.api.Problems;
 import io.surestate.server.api.Reads;
 import io.surestate.server.api.Replies;
 import io.surestate.server.api.request.Mutations;
-import io.surestate.server.federation.RemoteChanges;
 import io.surestate.server.federation.RemoteJobs;
 import io.surestate.server.replication.commit.CommandOutcome;
 import io.surestate.server.subsystem.job.batch.JobScope;
@@ -96,10 +95,9 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
             ExecRelay execs,
             TelemetryCache telemetry,
             RemoteJobs remote,
-            RemoteChanges copies,
+            ChangePropagation propagation,
             ApiContext api) {
-        this.propagation =
-                new ChangePropagation(copies, () -> api.reads().newest().state());
+        this.propagation = propagation;
         this.remote = remote;
         this.pulls = new PullProgress(telemetry::pulls);
         this.stages = new StageWaits(telemetry::waits);
@@ -432,15 +430,15 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
             JobScope scope = JobScope.of(start.getTenant());
             ExecAdmission.check(start);
             if (!leader.leading()) {
-                return new ExecRelay.Destination.Elsewhere(leader.leaderChannel());
+                return CompletableFuture.completedFuture(new ExecRelay.Destination.Elsewhere(leader.leaderChannel()));
             }
-            StateView view =
-                    reads.view(ReadOptions.newBuilder().setStale(true).build()).join();
-            JobLookup.Found found = JobLookup.find(view, scope, start.getJob());
-            Authorizer.requireOwner(found.job());
-            RemoteJobs.requireLocal(found.job());
-            Task task = ExecAdmission.task(found, start);
-            return new ExecRelay.Destination.OnNode(task.getNode(), task.getAllocationId());
+            return reads.linearizable().thenApply(Callers.bound(view -> {
+                JobLookup.Found found = JobLookup.find(view, scope, start.getJob());
+                Authorizer.requireOwner(found.job());
+                RemoteJobs.requireLocal(found.job());
+                Task task = ExecAdmission.task(found, start);
+                return new ExecRelay.Destination.OnNode(task.getNode(), task.getAllocationId());
+            }));
         });
     }
 }

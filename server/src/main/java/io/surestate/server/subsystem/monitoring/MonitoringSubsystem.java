@@ -39,6 +39,6 @@ public record MonitoringSubsystem(ServerContext server, ReplicaMetrics replica) 
     }
 
     private ClusterState state() {
-        return server.api().reads().newest().state();
+        return server.controllers().views().newest().state();
     }
 }

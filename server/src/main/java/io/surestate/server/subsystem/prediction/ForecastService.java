@@ -9,7 +9,6 @@ import io.surestate.api.v1.ForecastsGrpc;
 import io.surestate.api.v1.GetForecastRequest;
 import io.surestate.api.v1.GetForecastResponse;
 import io.surestate.api.v1.Preallocation;
-import io.surestate.api.v1.ReadOptions;
 import io.surestate.scheduler.calendar.PreallocatedNodes;
 import io.surestate.server.api.ApiContext;
 import io.surestate.server.api.Authorizer;
@@ -61,7 +60,7 @@ final class ForecastService extends ForecastsGrpc.ForecastsImplBase {
                     .build();
             Context call = Context.current();
             return api.leader().leading()
-                    ? api.reads().view(ReadOptions.getDefaultInstance()).thenCompose(view -> enqueue(own, call))
+                    ? api.reads().linearizable().thenCompose(view -> enqueue(own, call))
                     : api.leader().unary(ForecastsGrpc.getGetForecastMethod(), own);
         });
     }

@@ -4,7 +4,6 @@ import io.grpc.stub.StreamObserver;
 import io.surestate.api.v1.GetJobSizesRequest;
 import io.surestate.api.v1.GetJobSizesResponse;
 import io.surestate.api.v1.Job;
-import io.surestate.api.v1.ReadOptions;
 import io.surestate.api.v1.SizeReport;
 import io.surestate.api.v1.SizesGrpc;
 import io.surestate.server.api.ApiContext;
@@ -48,7 +47,7 @@ final class SizesService extends SizesGrpc.SizesImplBase {
                 return api.leader().unary(SizesGrpc.getGetJobSizesMethod(), request);
             }
             return api.reads()
-                    .view(ReadOptions.getDefaultInstance())
+                    .linearizable()
                     .thenApply(Callers.bound(view -> GetJobSizesResponse.newBuilder()
                             .addAllSizes(
                                     request.hasDraft()

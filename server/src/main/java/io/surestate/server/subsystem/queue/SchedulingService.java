@@ -24,7 +24,6 @@ import io.surestate.api.v1.ListTenantsRequest;
 import io.surestate.api.v1.ListTenantsResponse;
 import io.surestate.api.v1.PutTenantRequest;
 import io.surestate.api.v1.PutTenantResponse;
-import io.surestate.api.v1.ReadOptions;
 import io.surestate.api.v1.RequestHeader;
 import io.surestate.api.v1.SchedulingGrpc;
 import io.surestate.api.v1.SetQueueSettingsRequest;
@@ -116,7 +115,8 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
                     done -> DeleteTenantResponse.newBuilder()
                             .addAllWarnings(
                                     ResourceKinds.TENANT
-                                            .deletionWarning(reads.newest().state(), request.getName())
+                                            .deletionWarning(
+                                                    reads.after(done.revision()).state(), request.getName())
                                             .stream()
                                             .toList())
                             .setRevision(done.revision())
@@ -287,7 +287,7 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
     private <Q, R> CompletableFuture<R> onLeader(
             MethodDescriptor<Q, R> method, Q request, Function<StateView, CompletableFuture<R>> answer) {
         return leader.leading()
-                ? reads.view(ReadOptions.getDefaultInstance()).thenCompose(Callers.bound(answer))
+                ? reads.linearizable().thenCompose(Callers.bound(answer))
                 : leader.unary(method, request);
     }
 }

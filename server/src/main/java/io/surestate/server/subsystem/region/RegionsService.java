@@ -13,7 +13,6 @@ import io.surestate.api.v1.FenceRegionResponse;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.ListRegionsRequest;
 import io.surestate.api.v1.ListRegionsResponse;
-import io.surestate.api.v1.ReadOptions;
 import io.surestate.api.v1.Region;
 import io.surestate.api.v1.RegionPair;
 import io.surestate.api.v1.RegionsGrpc;
@@ -83,7 +82,11 @@ final class RegionsService extends RegionsGrpc.RegionsImplBase {
                         request.getRegions(),
                         (view, origin) -> importer.sync(view, origin, request)
                                 .thenApply(applied -> Imports.response(
-                                        server.api().reads().newest().state(), request))));
+                                        server.api()
+                                                .reads()
+                                                .after(view.revision())
+                                                .state(),
+                                        request))));
     }
 
     private <Q, R> CompletableFuture<R> forPeer(
@@ -101,7 +104,7 @@ final class RegionsService extends RegionsGrpc.RegionsImplBase {
         }
         return server.api()
                 .reads()
-                .view(ReadOptions.getDefaultInstance())
+                .linearizable()
                 .thenComposeAsync(
                         Callers.bound(view -> answer.apply(
                                 view,

@@ -7,7 +7,6 @@ import io.surestate.api.v1.AcknowledgeOutcomesRequest;
 import io.surestate.api.v1.AcknowledgeOutcomesResponse;
 import io.surestate.api.v1.GetOutcomeRequest;
 import io.surestate.api.v1.GetOutcomeResponse;
-import io.surestate.api.v1.ReadOptions;
 import io.surestate.api.v1.RequestState;
 import io.surestate.api.v1.RequestsGrpc;
 import io.surestate.log.v1.AcknowledgeRequests;
@@ -26,8 +25,8 @@ import io.surestate.server.api.Replies;
 import io.surestate.server.api.request.Mutations;
 import io.surestate.server.api.request.StateMemoryLimit;
 import io.surestate.server.error.Refused;
+import io.surestate.server.replication.commit.CommandOutcome;
 import io.surestate.server.replication.commit.GroupCommit;
-import io.surestate.statemachine.state.ClusterState;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -64,7 +63,7 @@ public final class RequestsService extends RequestsGrpc.RequestsImplBase {
     private CompletableFuture<GetOutcomeResponse> check(String tenant, String id) {
         RequestKey key = Mutations.key(tenant, id);
         boolean inFlight = commit.inFlight(key);
-        return reads.view(ReadOptions.getDefaultInstance()).thenApply(view -> {
+        return reads.linearizable().thenApply(view -> {
             Optional<RequestOutcome> known = view.state().outcome(key);
             return known.map(RequestsService::reported)
                     .orElseGet(() -> GetOutcomeResponse.newBuilder()
@@ -80,21 +79,25 @@ public final class RequestsService extends RequestsGrpc.RequestsImplBase {
 
     /** An in-flight request precedes the seal in the log, so its outcome is the answer. */
     private CompletableFuture<GetOutcomeResponse> seal(String tenant, String id) {
+        RequestKey key = Mutations.key(tenant, id);
         Envelope command = envelope(tenant)
                 .setSealRequest(SealRequest.newBuilder().setRequestId(id))
                 .build();
-        ClusterState state = reads.newest().state();
-        if (state.outcome(Mutations.key(tenant, id)).isEmpty()) {
-            memory.refusal(state, command).ifPresent(refused -> {
-                throw refused;
-            });
-        }
-        return commit.submit(command).thenApply(done -> {
-            if (done.outcome().hasRejected()) {
-                throw refused(done.outcome());
-            }
-            return reported(done.outcome().getRequest());
-        });
+        return reads.linearizable()
+                .thenCompose(view -> {
+                    Optional<Refused> full = view.state().outcome(key).isEmpty()
+                            ? memory.refusal(view.state(), command)
+                            : Optional.empty();
+                    return full.isPresent()
+                            ? CompletableFuture.<CommandOutcome>failedFuture(full.get())
+                            : commit.submit(command);
+                })
+                .thenApply(done -> {
+                    if (done.outcome().hasRejected()) {
+                        throw refused(done.outcome());
+                    }
+                    return reported(done.outcome().getRequest());
+                });
     }
 
     @Override

@@ -32,6 +32,7 @@ import io.surestate.server.api.Replies;
 import io.surestate.server.api.VisibleResources;
 import io.surestate.server.api.request.Mutations;
 import io.surestate.server.error.Refused;
+import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.resource.ResourceKind;
 import io.surestate.statemachine.resource.ResourceKinds;
@@ -103,16 +104,17 @@ final class ConfigurationService extends ConfigurationGrpc.ConfigurationImplBase
             RequestHeader header,
             Envelope.Builder command,
             List<ResourceRef> objects) {
+        List<ConfigResource> put = List.copyOf(command.getPutResources().getResourcesList());
         int level = objects.stream()
                 .flatMap(object -> ResourceKinds.named(object.getKind()).stream())
                 .mapToInt(ResourceKind::level)
-                .reduce(ResourceKinds.levelOf(command.getPutResources().getResourcesList()), Math::max);
+                .reduce(ResourceKinds.levelOf(put), Math::max);
         return mutations.submit(new Mutations.Mutation<>(
                 method,
                 request,
                 Authorizer.tenant(header.getTenant()),
                 command,
-                view -> Problems.belowLevel(view, level),
+                view -> admission.refusal(view, put).or(() -> Problems.belowLevel(view, level)),
                 done -> {
                     ChangeResourcesResponse.Builder response =
                             ChangeResourcesResponse.newBuilder().setRevision(done.revision());
@@ -122,16 +124,17 @@ final class ConfigurationService extends ConfigurationGrpc.ConfigurationImplBase
                                 .setName(objects.get(i).getName())
                                 .setAction(done.outcome().getResources().getActions(i));
                         if (done.outcome().getResources().getActions(i) == ResourceAction.RESOURCE_ACTION_DELETED) {
-                            deletionWarning(objects.get(i)).ifPresent(response::addWarnings);
+                            deletionWarning(reads.after(done.revision()), objects.get(i))
+                                    .ifPresent(response::addWarnings);
                         }
                     }
                     return response.build();
                 }));
     }
 
-    private Optional<String> deletionWarning(ResourceRef deleted) {
+    private static Optional<String> deletionWarning(StateView view, ResourceRef deleted) {
         return ResourceKinds.named(deleted.getKind())
-                .flatMap(kind -> kind.deletionWarning(reads.newest().state(), deleted.getName()));
+                .flatMap(kind -> kind.deletionWarning(view.state(), deleted.getName()));
     }
 
     @Override
@@ -142,7 +145,12 @@ final class ConfigurationService extends ConfigurationGrpc.ConfigurationImplBase
                 Authorizer.requireAllTenants("Configuration/DiffResources");
             }
             List<ConfigResource> admitted = admission.admit(ResourceAccess.inTenant(request.getResourcesList(), ""));
-            return reads.view(request.getRead()).thenApply(Callers.bound(view -> ResourceDiffs.of(view, admitted)));
+            return reads.view(request.getRead()).thenApply(Callers.bound(view -> {
+                admission.refusal(view, admitted).ifPresent(refused -> {
+                    throw refused;
+                });
+                return ResourceDiffs.of(view, admitted);
+            }));
         });
     }
 

@@ -10,22 +10,42 @@ import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.ResourceRef;
 import io.surestate.server.api.Problems;
 import io.surestate.server.api.VisibleResources;
+import io.surestate.server.error.Refused;
+import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.resource.InvalidResourceException;
 import io.surestate.statemachine.resource.ResourceKind;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Validates the objects and references of one request, and that the current caller may touch their kinds. */
 final class ResourceAdmission {
     private final Function<ConfigResource, Optional<String>> problems;
+    private final BiFunction<StateView, ConfigResource, Optional<String>> conflicts;
 
-    /** @param problems why this server's configuration forbids an object */
-    ResourceAdmission(Function<ConfigResource, Optional<String>> problems) {
+    /**
+     * @param problems why this server's configuration forbids an object
+     * @param conflicts why the cluster's state does
+     */
+    ResourceAdmission(
+            Function<ConfigResource, Optional<String>> problems,
+            BiFunction<StateView, ConfigResource, Optional<String>> conflicts) {
         this.problems = problems;
+        this.conflicts = conflicts;
+    }
+
+    /** Why the cluster's state forbids one of the admitted objects. */
+    Optional<Refused> refusal(StateView view, List<ConfigResource> admitted) {
+        return admitted.stream()
+                .flatMap(resource -> conflicts
+                        .apply(view, resource)
+                        .map(conflict -> Problems.invalid(ConfigResources.path(resource) + ": " + conflict))
+                        .stream())
+                .findFirst();
     }
 
     List<ConfigResource> admit(List<ConfigResource> resources) {

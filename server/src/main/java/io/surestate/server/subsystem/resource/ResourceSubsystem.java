@@ -7,21 +7,27 @@ import io.surestate.api.v1.GetResourceResponse;
 import io.surestate.server.subsystem.ServerContext;
 import io.surestate.server.subsystem.Subsystem;
 import io.surestate.server.transport.rest.Route;
+import io.surestate.statemachine.StateView;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
  * Applying, reading and deleting the objects of all resource kinds.
  *
  * @param problems asks all subsystems for their {@link Subsystem#problem}
+ * @param conflicts asks them for their {@link Subsystem#conflict}
  */
-public record ResourceSubsystem(ServerContext server, Function<ConfigResource, Optional<String>> problems)
+public record ResourceSubsystem(
+        ServerContext server,
+        Function<ConfigResource, Optional<String>> problems,
+        BiFunction<StateView, ConfigResource, Optional<String>> conflicts)
         implements Subsystem {
     @Override
     public List<BindableService> services() {
-        return List.of(
-                new ConfigurationService(server.mutations(), server.api().reads(), new ResourceAdmission(problems)));
+        return List.of(new ConfigurationService(
+                server.mutations(), server.api().reads(), new ResourceAdmission(problems, conflicts)));
     }
 
     @Override

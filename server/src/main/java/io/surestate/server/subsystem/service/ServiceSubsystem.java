@@ -11,6 +11,7 @@ import io.surestate.server.metrics.Samples;
 import io.surestate.server.subsystem.ServerContext;
 import io.surestate.server.subsystem.Subsystem;
 import io.surestate.server.subsystem.node.telemetry.ProbeResults;
+import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.ReadyReplicas;
 import java.util.List;
@@ -44,12 +45,10 @@ public final class ServiceSubsystem implements Subsystem {
     }
 
     @Override
-    public Optional<String> problem(ConfigResource resource) {
+    public Optional<String> conflict(StateView view, ConfigResource resource) {
         return resource.hasService()
                 ? admission.problem(
-                        server.api().reads().newest(),
-                        resource.getService(),
-                        Callers.current().getPrincipal())
+                        view, resource.getService(), Callers.current().getPrincipal())
                 : Optional.empty();
     }
 
@@ -57,7 +56,7 @@ public final class ServiceSubsystem implements Subsystem {
     public void start() {
         server.meters().collect(samples -> {
             if (server.log().leadership().ready()) {
-                ClusterState state = server.api().reads().newest().state();
+                ClusterState state = server.controllers().views().newest().state();
                 ReadyReplicas.services(state).values().forEach(service -> sample(state, service, samples));
             }
         });

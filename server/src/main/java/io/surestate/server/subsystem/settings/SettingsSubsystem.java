@@ -2,7 +2,6 @@ package io.surestate.server.subsystem.settings;
 
 import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.v1.ConfigResource;
-import io.surestate.api.v1.ReadOptions;
 import io.surestate.api.v1.Settings;
 import io.surestate.manifest.Quantity;
 import io.surestate.server.controller.Controller;
@@ -50,11 +49,11 @@ public record SettingsSubsystem(
     public void start() {
         CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS, server.threads()::onLeaderLoop)
                 .execute(() -> {
-                    if (!server.api().reads().newest().state().initialised()) {
+                    if (!server.controllers().views().newest().state().initialised()) {
                         start();
                         return;
                     }
-                    server.api().reads().view(ReadOptions.getDefaultInstance()).whenComplete((view, failure) -> {
+                    server.api().reads().linearizable().whenComplete((view, failure) -> {
                         if (failure == null) {
                             report(view.state().meta().getSettings());
                         } else {

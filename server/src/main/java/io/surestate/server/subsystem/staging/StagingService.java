@@ -1,7 +1,5 @@
 package io.surestate.server.subsystem.staging;
 
-import io.grpc.CallOptions;
-import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.surestate.api.limits.StagingLimits;
 import io.surestate.api.v1.FetchFilesResponse;
@@ -12,7 +10,6 @@ import io.surestate.api.v1.ListInputSourcesResponse;
 import io.surestate.api.v1.OutputRequest;
 import io.surestate.api.v1.PutUploadPartRequest;
 import io.surestate.api.v1.PutUploadPartResponse;
-import io.surestate.api.v1.ReadOptions;
 import io.surestate.api.v1.StagedAllocation;
 import io.surestate.api.v1.StagingGrpc;
 import io.surestate.api.v1.Task;
@@ -21,7 +18,7 @@ import io.surestate.api.v1.UploadPartKey;
 import io.surestate.server.api.ApiContext;
 import io.surestate.server.api.Authorizer;
 import io.surestate.server.api.Callers;
-import io.surestate.server.api.ForwardedResponses;
+import io.surestate.server.api.LeaderStreams;
 import io.surestate.server.api.Problems;
 import io.surestate.server.api.Replies;
 import io.surestate.server.subsystem.node.relay.OutputRelay;
@@ -31,12 +28,14 @@ import java.util.concurrent.Executor;
 /** The Staging gRPC service. */
 final class StagingService extends StagingGrpc.StagingImplBase {
     private final ApiContext api;
+    private final LeaderStreams streams;
     private final UploadReplicas replicas;
     private final OutputRelay outputs;
     private final Executor historyReader;
 
     StagingService(ApiContext api, UploadReplicas replicas, OutputRelay outputs, Executor historyReader) {
         this.api = api;
+        this.streams = new LeaderStreams(api);
         this.replicas = replicas;
         this.outputs = outputs;
         this.historyReader = historyReader;
@@ -95,22 +94,13 @@ final class StagingService extends StagingGrpc.StagingImplBase {
     }
 
     private CompletableFuture<StagedTask> task(StagedAllocation allocation) {
-        return api.reads()
-                .view(ReadOptions.getDefaultInstance())
-                .thenApply(Callers.bound(view -> StagedTask.of(view, allocation)));
+        return api.reads().linearizable().thenApply(Callers.bound(view -> StagedTask.of(view, allocation)));
     }
 
     @Override
     public void fetchInput(FetchInputRequest request, StreamObserver<FetchFilesResponse> caller) {
-        try {
-            if (!api.leader().leading()) {
-                ClientCalls.asyncServerStreamingCall(
-                        api.leader().leaderChannel().newCall(StagingGrpc.getFetchInputMethod(), CallOptions.DEFAULT),
-                        request,
-                        new ForwardedResponses<>(caller));
-                return;
-            }
-            StagedTask task = StagedTask.of(api.reads().newest(), request.getAllocation());
+        streams.serve(StagingGrpc.getFetchInputMethod(), request, caller, (view, responses) -> {
+            StagedTask task = StagedTask.of(view, request.getAllocation());
             Task source = task.taskOf(request.getSource());
             outputs.fetch(
                     source.getNode(),
@@ -120,9 +110,7 @@ final class StagingService extends StagingGrpc.StagingImplBase {
                                     .getInputs(request.getSource().getInput())
                                     .getPath())
                             .build(),
-                    caller);
-        } catch (RuntimeException refused) {
-            caller.onError(ForwardedResponses.reported(refused));
-        }
+                    responses);
+        });
     }
 }

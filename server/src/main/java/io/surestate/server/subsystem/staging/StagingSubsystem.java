@@ -2,7 +2,6 @@ package io.surestate.server.subsystem.staging;
 
 import io.grpc.BindableService;
 import io.surestate.api.limits.StagingLimits;
-import io.surestate.api.v1.ReadOptions;
 import io.surestate.server.subsystem.ServerContext;
 import io.surestate.server.subsystem.Subsystem;
 import io.surestate.server.subsystem.node.relay.OutputRelay;
@@ -66,10 +65,7 @@ public final class StagingSubsystem implements Subsystem {
             server.threads()
                     .timers("surestate-upload-collector", 1)
                     .scheduleWithFixedDelay(
-                            () -> server.api()
-                                    .reads()
-                                    .view(ReadOptions.getDefaultInstance())
-                                    .thenAcceptAsync(this::collect, disk),
+                            () -> server.api().reads().linearizable().thenAcceptAsync(this::collect, disk),
                             COLLECT_SECONDS,
                             COLLECT_SECONDS,
                             TimeUnit.SECONDS);

@@ -15,7 +15,6 @@ import io.surestate.api.v1.ListUsageResponse;
 import io.surestate.api.v1.LiveJobUsage;
 import io.surestate.api.v1.LossStatement;
 import io.surestate.api.v1.PageRequest;
-import io.surestate.api.v1.ReadOptions;
 import io.surestate.server.api.ApiContext;
 import io.surestate.server.api.Authorizer;
 import io.surestate.server.api.Problems;
@@ -169,7 +168,7 @@ final class AccountingService extends AccountingGrpc.AccountingImplBase {
         if (!api.leader().leading()) {
             return api.leader().unary(method, request);
         }
-        return api.reads().view(ReadOptions.getDefaultInstance()).thenCompose(view -> {
+        return api.reads().linearizable().thenCompose(view -> {
             try {
                 return CompletableFuture.supplyAsync(() -> answer.apply(view), reader);
             } catch (RejectedExecutionException busy) {

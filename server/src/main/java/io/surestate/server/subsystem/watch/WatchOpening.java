@@ -2,7 +2,6 @@ package io.surestate.server.subsystem.watch;
 
 import io.surestate.api.JobNumbers;
 import io.surestate.api.v1.ErrorCode;
-import io.surestate.api.v1.ReadOptions;
 import io.surestate.api.v1.WatchRequest;
 import io.surestate.server.api.Problems;
 import io.surestate.server.api.Reads;
@@ -40,7 +39,7 @@ public final class WatchOpening {
         checkStart(request);
         String job = request.getFilter().getJobUid();
         if (JobNumbers.isNumber(job)) {
-            return reads.view(ReadOptions.getDefaultInstance()).thenCompose(view -> {
+            return reads.linearizable().thenCompose(view -> {
                 WatchRequest.Builder byUid = request.toBuilder();
                 byUid.getFilterBuilder().setJobUid(JobScope.uid(view, job));
                 return watcher(byUid.build(), tenant, resources);
@@ -49,8 +48,7 @@ public final class WatchOpening {
         WatchScope scope = WatchScope.of(request.getFilter(), new JobsByUid(views::newest))
                 .within(tenant, resources, () -> views.newest().state());
         if (request.getInitialList()) {
-            return reads.view(ReadOptions.getDefaultInstance())
-                    .thenApply(view -> Watcher.listing(feed, scope, initialised(view)));
+            return reads.linearizable().thenApply(view -> Watcher.listing(feed, scope, initialised(view)));
         }
         Optional<ResumeToken> token = request.getResumeToken().isEmpty()
                 ? Optional.empty()
@@ -82,7 +80,7 @@ public final class WatchOpening {
         StateView newest = views.newest();
         return revision > 0 && newest.revision() >= revision && newest.state().initialised()
                 ? CompletableFuture.completedFuture(newest)
-                : reads.view(ReadOptions.getDefaultInstance());
+                : reads.linearizable();
     }
 
     /** Before its first command the cluster has no identity that a resume token could carry. */

@@ -47,7 +47,8 @@ public final class WatchSubsystem implements Subsystem {
     @Override
     public void start() {
         server.threads().repeat(service::poll, POLL_MILLIS);
-        ReplicaLag lag = new ReplicaLag(() -> server.api().reads().newest().revision(), this::readIndexesOfOthers);
+        ReplicaLag lag =
+                new ReplicaLag(() -> server.controllers().views().newest().revision(), this::readIndexesOfOthers);
         server.threads().repeat(() -> service.endIfStalled(lag), POLL_MILLIS);
     }
 

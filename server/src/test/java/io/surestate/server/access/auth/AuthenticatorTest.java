@@ -3,17 +3,20 @@ package io.surestate.server.access.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.surestate.api.JobTokens;
 import io.surestate.api.Tokens;
 import io.surestate.api.v1.AuthMethod;
 import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.Token;
 import io.surestate.server.api.Permission;
+import io.surestate.server.federation.RegionTokens;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class AuthenticatorTest {
@@ -26,13 +29,14 @@ class AuthenticatorTest {
             .build();
     private ClusterState state = ClusterState.empty().apply(ResourceKinds.TOKEN.change(row));
     private CompletableFuture<?> quorum = CompletableFuture.completedFuture("");
+    private Supplier<Identity> jobs = Identity::getDefaultInstance;
     private long nanos;
     private long wallMillis = 1_000;
     private final Authenticator authenticator = new Authenticator(
             new TokenLookup(() -> state, Optional.empty()),
             new Freshness(() -> quorum, () -> nanos),
             null,
-            null,
+            job -> jobs.get(),
             () -> wallMillis);
 
     private CompletableFuture<Identity> identify(String header, Permission permission) {
@@ -65,6 +69,28 @@ class AuthenticatorTest {
         state = later;
         quorum.complete(null);
         assertThat(waiting.join().getPrincipal()).isEqualTo("alice");
+    }
+
+    @Test
+    void aNewLeaderCatchesUpBeforeItRefusesAJobToken() {
+        jobs = () -> {
+            throw Authenticator.refusal("job token: invalid");
+        };
+        quorum = new CompletableFuture<>();
+        CompletableFuture<Identity> waiting = identify("Bearer " + JobTokens.PREFIX + "/a/job", Permission.READ);
+        jobs = () -> Identity.newBuilder().setPrincipal("bob").build();
+        quorum.complete(null);
+        assertThat(waiting.join().getPrincipal()).isEqualTo("bob");
+    }
+
+    @Test
+    void aServerCatchesUpBeforeItRefusesAPeerRegion() {
+        quorum = new CompletableFuture<>();
+        CompletableFuture<Identity> waiting =
+                identify("Bearer " + RegionTokens.PREFIX + "west:east:9000:signature", Permission.READ);
+        assertThat(waiting).isNotDone();
+        quorum.complete(null);
+        assertThatThrownBy(waiting::join).hasMessageContaining("the name of the local region");
     }
 
     @Test

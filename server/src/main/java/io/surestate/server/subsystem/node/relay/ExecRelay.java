@@ -20,10 +20,13 @@ import io.surestate.server.api.Authorizer;
 import io.surestate.server.api.ForwardedResponses;
 import io.surestate.server.api.Problems;
 import io.surestate.server.api.Replies;
+import io.surestate.server.api.RequestDeadline;
 import io.surestate.server.error.Refused;
 import io.surestate.server.subsystem.node.session.AgentHub;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
@@ -55,10 +58,10 @@ public final class ExecRelay {
     /**
      * A caller's stream.
      *
-     * @param route decides by the first message; refuses by an exception
+     * @param route decides by the first message, and refuses by throwing or failing
      */
     public StreamObserver<ExecRequest> open(
-            StreamObserver<ExecResponse> caller, Function<ExecStart, Destination> route) {
+            StreamObserver<ExecResponse> caller, Function<ExecStart, CompletableFuture<Destination>> route) {
         return new Caller((ServerCallStreamObserver<ExecResponse>) caller, route);
     }
 
@@ -70,7 +73,7 @@ public final class ExecRelay {
     /** One command's caller. */
     private final class Caller implements StreamObserver<ExecRequest> {
         private final ServerCallStreamObserver<ExecResponse> out;
-        private final Function<ExecStart, Destination> route;
+        private final Function<ExecStart, CompletableFuture<Destination>> route;
         private final String id = self + "-" + ids.incrementAndGet();
         private volatile @Nullable FlowControlledRelay<ExecRequest> onward;
         private volatile @Nullable FlowControlledRelay<ExecResponse> back;
@@ -79,7 +82,7 @@ public final class ExecRelay {
         private boolean halfClosed;
         private boolean over;
 
-        Caller(ServerCallStreamObserver<ExecResponse> out, Function<ExecStart, Destination> route) {
+        Caller(ServerCallStreamObserver<ExecResponse> out, Function<ExecStart, CompletableFuture<Destination>> route) {
             this.out = out;
             this.route = route;
             out.disableAutoRequest();
@@ -103,8 +106,7 @@ public final class ExecRelay {
                 try {
                     begin(message);
                 } catch (RuntimeException refused) {
-                    fail(Replies.toGrpc(
-                            refused, Refused.of(ErrorCode.ERROR_CODE_UNAVAILABLE, "exec: not begun in time")));
+                    refuse(refused);
                 }
             }
         }
@@ -113,7 +115,21 @@ public final class ExecRelay {
             if (!first.hasStart()) {
                 throw Problems.invalid("body: not a start (expected: a start as the first message)");
             }
-            Destination destination = route.apply(first.getStart());
+            route.apply(first.getStart())
+                    .orTimeout(RequestDeadline.remainingMillis(), TimeUnit.MILLISECONDS)
+                    .thenAccept(destination -> connect(destination, first))
+                    .whenComplete((connected, failure) -> {
+                        if (failure != null) {
+                            refuse(failure);
+                        }
+                    });
+        }
+
+        private void refuse(Throwable reason) {
+            fail(Replies.toGrpc(reason, Refused.of(ErrorCode.ERROR_CODE_UNAVAILABLE, "exec: not begun in time")));
+        }
+
+        private void connect(Destination destination, ExecRequest first) {
             if (destination instanceof Destination.Elsewhere elsewhere) {
                 passOn(elsewhere.leader(), first);
             } else if (destination instanceof Destination.OnNode allocation) {
@@ -121,7 +137,10 @@ public final class ExecRelay {
             }
         }
 
-        private void order(Destination.OnNode allocation, ExecStart start) {
+        private synchronized void order(Destination.OnNode allocation, ExecStart start) {
+            if (over) {
+                return;
+            }
             if (callers.size() >= CALLERS_MAX) {
                 throw Refused.exhausted("commands: " + callers.size() + " (expected: fewer than " + CALLERS_MAX + ")");
             }

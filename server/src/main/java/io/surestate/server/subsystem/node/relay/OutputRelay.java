@@ -68,13 +68,6 @@ public final class OutputRelay {
         Reader<T> reader = new Reader<>(id, node, out, response);
         readers.put(id, reader);
         out.setOnReadyHandler(reader::askForMore);
-        out.setOnCancelHandler(() -> {
-            readers.remove(id);
-            reader.hangUp();
-            OutputRequest cancel =
-                    request.toBuilder().setStreamId(id).setCancel(true).build();
-            hub.onLoop(() -> hub.requestOutput(node, cancel));
-        });
         OutputRequest requested = request.toBuilder().setStreamId(id).build();
         hub.onLoop(() -> {
             if (!hub.requestOutput(node, requested)) {
@@ -84,6 +77,13 @@ public final class OutputRelay {
                                 ErrorCode.ERROR_CODE_UNAVAILABLE,
                                 "node: " + node + " is not connected (expected: its agent to be running)"));
             }
+        });
+        // The handler runs at once if the caller has left already, and its message must follow the request.
+        out.setOnCancelHandler(() -> {
+            readers.remove(id);
+            reader.hangUp();
+            OutputRequest cancel = requested.toBuilder().setCancel(true).build();
+            hub.onLoop(() -> hub.requestOutput(node, cancel));
         });
     }
 
