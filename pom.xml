@@ -4,7 +4,7 @@
 
   <groupId>io.surestate</groupId>
   <artifactId>surestate-parent</artifactId>
-  <version>0.4.0</version>
+  <version>0.5.0</version>
   <packaging>pom</packaging>
   <name>Surestate</name>
   <description>The cluster-state daemon for AI supernodes</description>
@@ -46,7 +46,7 @@
     <commons-io.version>2.20.0</commons-io.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
-    <bouncycastle.version>1.84</bouncycastle.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <errorprone.version>2.42.0</errorprone.version>
     <fabric8.version>7.5.2</fabric8.version>
     <grpc.version>1.85.1</grpc.version>

@@ -12,5 +12,5 @@ surestate_agents:
       domains: [{level: rack, name: r1}]
 all:
   vars:
-    surestate_version: 0.4.0
+    surestate_version: 0.5.0
     surestate_packages: "{{ inventory_dir }}/packages"

@@ -159,7 +159,7 @@ public final class FeatureLevels {
     public static final int SERVICES = 9;
 
     /** Highest level whose entries this build applies; of new clusters. */
-    public static final int NEWEST = 9;
+    public static final int NEWEST = 10;
 
     private FeatureLevels() {}
 }
