@@ -17,6 +17,7 @@ import io.surestate.server.ServerMain;
 import io.surestate.server.config.ServerConfig;
 import io.surestate.testkit.cluster.ProcessCluster;
 import io.surestate.testkit.cluster.SharedCluster;
+import io.surestate.testkit.example.Repository;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -204,6 +205,12 @@ class ReleasedInterfaceTest {
                 .until(() -> HttpOffer.get(server + path).body(), page -> page.contains("power_ratio{node=\"" + NODE));
         MetricOffer.add(path, nodes, offer);
         keeps("metrics", offer);
+    }
+
+    /** Many metrics have samples only while a service, a budget or the like exists, which this cluster lacks. */
+    @Test
+    void keepsDeclaredMetrics() throws IOException {
+        keeps("declared-metrics", MetricOffer.declared(Files.readString(Repository.file("docs/reference/metrics.md"))));
     }
 
     @Test

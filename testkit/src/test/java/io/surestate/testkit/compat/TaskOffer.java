@@ -25,6 +25,7 @@ final class TaskOffer {
         Path names = directory.resolve("variables");
         Job.Builder telling = Api.shellJob("telling", 1, TELL.formatted(names)).toBuilder();
         telling.getSpecBuilder().setCheckpoint(CheckpointPolicy.newBuilder().setIntervalMillis(60_000));
+        telling.getSpecBuilder().addPorts("http");
         api.submit(telling.build());
         await().atMost(SOON).until(() -> Files.exists(names));
         Offer offer = new Offer();

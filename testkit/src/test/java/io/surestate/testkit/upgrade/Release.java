@@ -16,7 +16,8 @@ import java.util.List;
 public enum Release {
     V0_1_0("0.1.0", "210beaf", 1),
     V0_2_0("0.2.0", "010e0aa4", 7),
-    V0_3_0("0.3.0", "dce28165", 8);
+    V0_3_0("0.3.0", "dce28165", 8),
+    V0_4_0("0.4.0", "b5331580", 9);
 
     /** Outside {@code target}, the builds survive a fresh clone. */
     private static final Path BUILDS = Path.of(System.getenv().getOrDefault("SURESTATE_RELEASES", "target/released"))

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.surestate.server.access.auth.AuthConfig;
 import io.surestate.server.config.ServerConfig.ServerAddress;
 import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.resource.ResourceKind;
+import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.testkit.cluster.ClusterLayout;
 import io.surestate.testkit.cluster.ClusterLayout.Timing;
 import io.surestate.testkit.cluster.TestPki;
@@ -25,9 +27,11 @@ record ReleasedData(Release release, Path directory) {
     static final String UPLOAD_JOB = "uploaded";
 
     /** The log knows where its server is, so it must be there again: on a loopback address that nothing else uses. */
-    private static final String ADDRESS = "127.17.30.1";
+    static final String ADDRESS = "127.17.30.1";
 
     private static final String PEER_ADDRESS = "127.17.30.2";
+
+    private static final List<String> ADMIN_KINDS = List.of("attestation", "token");
 
     ClusterLayout layout() {
         return layout(directory, ADDRESS);
@@ -73,32 +77,27 @@ record ReleasedData(Release release, Path directory) {
 
     /** The resource kinds that the data has objects of, and that {@code ssctl get} shows without authentication. */
     List<String> kinds() {
-        return Stream.concat(firstKinds().stream(), hasServices() ? Stream.of("service") : Stream.empty())
-                .toList();
+        return kindsOfRelease().filter(kind -> !ADMIN_KINDS.contains(kind)).toList();
     }
 
     boolean hasServices() {
         return release.hasLevel(FeatureLevels.SERVICES);
     }
 
-    private List<String> firstKinds() {
-        return hasResources()
-                ? List.of(
-                        "budget",
-                        "fabricpool",
-                        "jobimport",
-                        "pool",
-                        "region",
-                        "reservation",
-                        "secret",
-                        "settings",
-                        "tenant")
-                : List.of();
+    boolean hasDeliveries() {
+        return release.hasLevel(FeatureLevels.STORED_DELIVERIES);
+    }
+
+    /** Every kind that the release knows. Its data must have an object of each. */
+    private Stream<String> kindsOfRelease() {
+        return ResourceKinds.ALL.stream()
+                .filter(kind -> hasResources() && release.hasLevel(kind.level()))
+                .map(ResourceKind::name);
     }
 
     /** The other kinds that it has objects of. */
     List<String> adminKinds() {
-        return hasResources() ? List.of("attestation", "token") : List.of();
+        return kindsOfRelease().filter(ADMIN_KINDS::contains).toList();
     }
 
     /** Commands that print the same before and after an upgrade. */

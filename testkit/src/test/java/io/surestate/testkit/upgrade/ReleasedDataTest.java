@@ -95,7 +95,8 @@ class ReleasedDataTest {
     @EnumSource
     void dataOfTheReleaseIsOpenedWhole(Release release) throws Exception {
         unpack(release);
-        try (ProcessCluster cluster = ProcessCluster.of(layout);
+        try (ReleasedWebhook webhook = new ReleasedWebhook(layout);
+                ProcessCluster cluster = ProcessCluster.of(layout);
                 Api api = Api.of(layout)) {
             cluster.restartServer(0);
             await().atMost(SOON).ignoreExceptions().until(() -> api.status().getRevision() > 0);
@@ -107,6 +108,10 @@ class ReleasedDataTest {
             }
             for (String kind : data.kinds()) {
                 assertHasObjectsAsBefore(kind);
+            }
+            if (data.hasDeliveries()) {
+                await().atMost(SOON).until(() -> !webhook.bodies().isEmpty());
+                assertThat(webhook.bodies().get(0)).contains(ReleasedWebhook.JOB, "SUCCEEDED");
             }
 
             // An agent goes on only where its directory was made.

@@ -8,8 +8,6 @@ import io.surestate.api.v1.Node;
 import io.surestate.api.v1.StateDigest;
 import io.surestate.cli.setup.SecretKeyFile;
 import io.surestate.statemachine.decision.FeatureLevels;
-import io.surestate.statemachine.resource.ResourceKind;
-import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.testkit.cluster.Api;
 import io.surestate.testkit.cluster.ClusterLayout;
 import io.surestate.testkit.cluster.Digests;
@@ -27,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Makes the data of {@link ReleasedDataTest} with the programs of a release:
- * {@code mvn -pl testkit -am verify -Dtest=ReleasedDataWriter -Dsurefire.failIfNoSpecifiedTests=false -Dreleased.data=V0_3_0}.
+ * {@code mvn -pl testkit -am verify -Dtest=ReleasedDataWriter -Dsurefire.failIfNoSpecifiedTests=false -Dreleased.data=V0_4_0}.
  */
 class ReleasedDataWriter {
     private static final Duration SOON = Duration.ofMinutes(2);
@@ -48,7 +46,12 @@ class ReleasedDataWriter {
         released = release.classPath();
         Files.createDirectories(directory.resolve("expected"));
         ReleasedResourcesWriter resources = new ReleasedResourcesWriter(data, released);
-        try (ProcessCluster cluster = ProcessCluster.of(layout);
+        ReleasedWebhook webhook = new ReleasedWebhook(layout);
+        if (!data.hasDeliveries()) {
+            Files.delete(layout.webhooksFile());
+        }
+        try (webhook;
+                ProcessCluster cluster = ProcessCluster.of(layout);
                 Api api = Api.of(layout)) {
             cluster.useClassPath("s1", released);
             if (data.hasResources()) {
@@ -84,7 +87,9 @@ class ReleasedDataWriter {
                 Files.writeString(data.expected(command), ssctl((command + " -o json").split(" ", -1)));
             }
             for (String kind : data.kinds()) {
-                Files.writeString(data.expected("get " + kind), ssctl("get", kind, "-o", "json"));
+                String objects = ssctl("get", kind, "-o", "json");
+                assertThat(objects).as("an object of every kind").contains('"' + kind + '"');
+                Files.writeString(data.expected("get " + kind), objects);
             }
             Files.writeString(data.digest(), digest.getRevision() + " " + digest.getDigest());
             cluster.killServer(0);
@@ -92,16 +97,6 @@ class ReleasedDataWriter {
             cluster.killAgent("fake");
         }
         data.pack();
-    }
-
-    /** At a release, this version is that release, so a kind that is missing here would be missing in its data. */
-    @Test
-    @EnabledIfSystemProperty(named = "released.data", matches = ".*")
-    void knowsEveryResourceKind() {
-        ReleasedData data = new ReleasedData(Release.newest(), directory);
-        assertThat(Stream.concat(data.kinds().stream(), data.adminKinds().stream()))
-                .containsExactlyInAnyOrderElementsOf(
-                        ResourceKinds.ALL.stream().map(ResourceKind::name).toList());
     }
 
     private boolean hasSnapshot() throws IOException {

@@ -68,6 +68,15 @@ record ReleasedResourcesWriter(ReleasedData data, String classPath) {
                 """.formatted(ReleasedData.AGENT));
         if (data.hasServices()) {
             apply(ssctl, "service: {name: chat, replicas: 0, template: {command: serve, ports: [http]}}");
+            apply(ssctl, "historylimits: {maxAge: 36500d, maxSize: 8Gi}");
+            ssctl.runWithInput(
+                    "{name: watched, held: true, stall: {timeout: 10m}, ports: [metrics], command: train}",
+                    "job submit -f -".split(" ", -1));
+        }
+        if (data.hasDeliveries()) {
+            ssctl.run(("job run --name " + ReleasedWebhook.JOB + " --notify " + ReleasedWebhook.URL
+                            + " --gpus 8 -e FAKE_RUN_MILLIS=0 --wait -- train")
+                    .split(" ", -1));
         }
         ssctl.runWithInput("a secret\n", "secret", "set", "word");
         Path upload = Files.createDirectory(data.directory().resolve("upload"));

@@ -41,6 +41,7 @@ class RollingUpgradeTest {
 
     @Test
     @Tag("safety")
+    @Tag("upgrades")
     void newestReleaseIsReplacedUnderLoad() throws Exception {
         replaceUnderLoad(Release.newest());
     }
@@ -78,6 +79,9 @@ class RollingUpgradeTest {
                     }
                     if (release.hasLevel(FeatureLevels.RESOURCE_KINDS)) {
                         changeResources(layout, "r" + step);
+                    }
+                    if (release.hasLevel(FeatureLevels.SERVICES)) {
+                        changeServicesAndConsumables(layout, "s" + step);
                     }
                     Digests.awaitEqual(layout);
                 }
@@ -123,6 +127,20 @@ class RollingUpgradeTest {
         Map<String, Integer> codes = new LinkedHashMap<>();
         codes.put("apply -f " + file, 0);
         codes.put("delete budget NAME", 0);
+        assertExitCodes(layout, name, codes);
+    }
+
+    private void changeServicesAndConsumables(ClusterLayout layout, String name) throws IOException {
+        Path file = Files.writeString(directory.resolve(name + ".yaml"), """
+                service: {name: NAME, replicas: 1, template: {command: sleep 3600, resources: {cpu: 100m, memory: 16Mi}}}
+                ---
+                consumable: {name: licenses/NAME, total: 2}
+                """.replace("NAME", name));
+        Map<String, Integer> codes = new LinkedHashMap<>();
+        codes.put("apply -f " + file, 0);
+        codes.put("service scale NAME --replicas 2", 0);
+        codes.put("delete service NAME", 0);
+        codes.put("delete consumable licenses/NAME", 0);
         assertExitCodes(layout, name, codes);
     }
 
