@@ -80,18 +80,52 @@
     <slf4j.version>2.0.20</slf4j.version>
     <uplot.version>1.6.30</uplot.version>
 
-    <!-- A JUnit tag expression. Long tests have the tag of their area, whose profile runs them. -->
+    <!-- A JUnit tag expression. Long tests have the tag of their area: see .ci/long. -->
     <groups>none()</groups>
+    <!-- The Debian packages, the RPMs and the tar archive are written only with -Ppackaging or -Plong, and in CI. -->
+    <release.skip>true</release.skip>
 
+    <!-- Error Prone's checks for Android, AutoValue, Dagger, Flogger, Guice, Joda, JUnit 3 and 4, Mockito, Truth and other libraries that are not used here. They would take a quarter of its time. -->
+    <lint.foreign>
+      -Xep:ASTHelpersSuggestions:OFF -Xep:AndroidInjectionBeforeSuper:OFF -Xep:AssertEqualsArgumentOrderChecker:OFF
+      -Xep:AssistedInjectAndInjectOnSameConstructor:OFF -Xep:AutoValueBoxedValues:OFF -Xep:AutoValueBuilderDefaultsInConstructor:OFF
+      -Xep:AutoValueConstructorOrderChecker:OFF -Xep:AutoValueFinalMethods:OFF -Xep:AutoValueImmutableFields:OFF -Xep:AutoValueSubclassLeaked:OFF
+      -Xep:BugPatternNaming:OFF -Xep:BundleDeserializationCast:OFF -Xep:ChainedAssertionLosesContext:OFF -Xep:CloseableProvides:OFF
+      -Xep:DaggerProvidesNull:OFF -Xep:DirectInvocationOnMock:OFF -Xep:DoNotMock:OFF -Xep:DoNotMockAutoValue:OFF -Xep:EmptySetMultibindingContributions:OFF
+      -Xep:ExtendingJUnitAssert:OFF -Xep:FloatingPointAssertionWithinEpsilon:OFF -Xep:FloggerArgumentToString:OFF -Xep:FloggerFormatString:OFF
+      -Xep:FloggerLogString:OFF -Xep:FloggerLogVarargs:OFF -Xep:FloggerPerWithoutRateLimit:OFF -Xep:FloggerSplitLogStatement:OFF
+      -Xep:FloggerStringConcatenation:OFF -Xep:FragmentInjection:OFF -Xep:FragmentNotInstantiable:OFF -Xep:GuiceAssistedInjectScoping:OFF
+      -Xep:GuiceAssistedParameters:OFF -Xep:GuiceInjectOnFinalField:OFF -Xep:GuiceNestedCombine:OFF -Xep:InjectInvalidTargetingOnScopingAnnotation:OFF
+      -Xep:InjectMoreThanOneScopeAnnotationOnClass:OFF -Xep:InjectOnBugCheckers:OFF -Xep:InjectOnConstructorOfAbstractClass:OFF
+      -Xep:InjectOnMemberAndConstructor:OFF -Xep:InjectScopeAnnotationOnInterfaceOrAbstractClass:OFF -Xep:InjectedConstructorAnnotations:OFF
+      -Xep:IsLoggableTagLength:OFF -Xep:JUnit3FloatingPointComparisonWithoutDelta:OFF -Xep:JUnit3TestNotRun:OFF -Xep:JUnit4ClassAnnotationNonStatic:OFF
+      -Xep:JUnit4ClassUsedInJUnit3:OFF -Xep:JUnit4EmptyMethods:OFF -Xep:JUnit4SetUpNotRun:OFF -Xep:JUnit4TearDownNotRun:OFF -Xep:JUnit4TestNotRun:OFF
+      -Xep:JUnit4TestsNotRunWithinEnclosed:OFF -Xep:JUnitAmbiguousTestClass:OFF -Xep:JUnitAssertSameCheck:OFF -Xep:JUnitIncompatibleType:OFF
+      -Xep:JUnitParameterMethodNotFound:OFF -Xep:JavaxInjectOnAbstractMethod:OFF -Xep:JavaxInjectOnFinalField:OFF -Xep:JodaConstructors:OFF
+      -Xep:JodaDateTimeConstants:OFF -Xep:JodaDurationWithMillis:OFF -Xep:JodaInstantWithMillis:OFF -Xep:JodaNewPeriod:OFF -Xep:JodaPlusMinusLong:OFF
+      -Xep:JodaTimeConverterManager:OFF -Xep:JodaToSelf:OFF -Xep:JodaWithDurationAddedLong:OFF -Xep:LiteByteStringUtf8:OFF -Xep:LiteEnumValueOf:OFF
+      -Xep:LiteProtoToString:OFF -Xep:MemoizeConstantVisitorStateLookups:OFF -Xep:MisformattedTestData:OFF -Xep:MislabeledAndroidString:OFF
+      -Xep:MisplacedScopeAnnotations:OFF -Xep:MissingRefasterAnnotation:OFF -Xep:MissingTestCall:OFF -Xep:MockIllegalThrows:OFF
+      -Xep:MockNotUsedInProduction:OFF -Xep:MockitoUsage:OFF -Xep:MoreThanOneInjectableConstructor:OFF -Xep:OutlineNone:OFF
+      -Xep:OverlappingQualifierAndScopeAnnotation:OFF -Xep:OverridesGuiceInjectableMethod:OFF -Xep:OverridesJavaxInjectableMethod:OFF
+      -Xep:ParametersButNotParameterized:OFF -Xep:ParcelableCreator:OFF -Xep:PreferInstanceofOverGetKind:OFF -Xep:PrivateSecurityContractProtoAccess:OFF
+      -Xep:ProtoTruthMixedDescriptors:OFF -Xep:ProvidesMethodOutsideOfModule:OFF -Xep:QualifierOrScopeOnInjectMethod:OFF
+      -Xep:RectIntersectReturnValueIgnored:OFF -Xep:RobolectricShadowDirectlyOn:OFF -Xep:RuleNotRun:OFF -Xep:RxReturnValueIgnored:OFF
+      -Xep:ShouldHaveEvenArgs:OFF -Xep:StaticMockMember:OFF -Xep:SwigMemoryLeak:OFF -Xep:TestParametersNotInitialized:OFF -Xep:TheoryButNoTheories:OFF
+      -Xep:TreeToString:OFF -Xep:TruthAssertExpected:OFF -Xep:TruthConstantAsserts:OFF -Xep:TruthGetOrDefault:OFF -Xep:TruthIncompatibleType:OFF
+      -Xep:TypeEquals:OFF -Xep:UnnecessaryMethodInvocationMatcher:OFF -Xep:UnnecessaryQualifier:OFF -Xep:UseBinds:OFF -Xep:WakelockReleasedDangerously:OFF
+      -Xep:WithSignatureDiscouraged:OFF
+    </lint.foreign>
     <!-- NullAway only looks at @NullMarked packages; generated protobuf code carries no nulls by contract. -->
     <!-- FutureReturnValueIgnored: chains end in whenComplete, which handles success and failure alike. -->
-    <lint.sources>-Xplugin:ErrorProne -Xep:FutureReturnValueIgnored:OFF -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</lint.sources>
-    <!-- Error Prone takes more time than the compiler itself: it reads the tests only in CI, or with -Plint-tests. -->
+    <lint.sources>-Xplugin:ErrorProne -Xep:FutureReturnValueIgnored:OFF -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true ${lint.foreign}</lint.sources>
+    <!-- Error Prone takes more time than the compiler itself: it reads the tests only in CI, or with -Pci. -->
     <lint.tests>-Xlint:all,-processing</lint.tests>
 
-    <!-- Most tests end before the optimizing compiler pays for itself. The profiles of simulations, which compute for minutes, use it. -->
+    <!-- Most tests end before the optimizing compiler pays for itself. Simulations, which compute for minutes, use it. -->
     <surefire.jit.level>1</surefire.jit.level>
-    <surefire.jvm.args>-Xmx1g -XX:+UseSerialGC -XX:ReservedCodeCacheSize=240m -XX:TieredStopAtLevel=${surefire.jit.level}</surefire.jvm.args>
+    <!-- The other flags are those of .mvn/jvm.config. The tests of dist run the programs with their shipped flags, which verify all classes. -->
+    <surefire.jvm.args>-Xms384m -Xmx1g -XX:+UseSerialGC -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=128m -XX:TieredStopAtLevel=${surefire.jit.level} -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</surefire.jvm.args>
   </properties>
 
   <dependencyManagement>
@@ -534,6 +568,7 @@
                 <requireMavenVersion>
                   <version>[3.8.7,)</version>
                 </requireMavenVersion>
+                <requireProfileIdsExist />
                 <dependencyConvergence />
                 <bannedDependencies>
                   <excludes>
@@ -583,118 +618,16 @@
       <id>long</id>
       <properties>
         <groups />
+        <release.skip>false</release.skip>
         <surefire.jit.level>4</surefire.jit.level>
       </properties>
     </profile>
-    <!-- The long tests of one area; CONTRIBUTING.md lists them. -->
-    <profile>
-      <id>safety</id>
-      <properties>
-        <groups>safety</groups>
-      </properties>
-    </profile>
-    <profile>
-      <id>upgrades</id>
-      <properties>
-        <groups>upgrades</groups>
-      </properties>
-    </profile>
-    <profile>
-      <id>replication</id>
-      <properties>
-        <groups>replication</groups>
-      </properties>
-    </profile>
-    <profile>
-      <id>simulation</id>
-      <properties>
-        <groups>simulation</groups>
-        <surefire.jit.level>4</surefire.jit.level>
-      </properties>
-    </profile>
-    <profile>
-      <id>scheduling</id>
-      <properties>
-        <groups>scheduling</groups>
-      </properties>
-    </profile>
-    <profile>
-      <id>agent</id>
-      <properties>
-        <groups>agent</groups>
-      </properties>
-    </profile>
-    <profile>
-      <id>frameworks</id>
-      <properties>
-        <groups>frameworks</groups>
-      </properties>
-    </profile>
-    <profile>
-      <id>slurm</id>
-      <properties>
-        <groups>slurm</groups>
-      </properties>
-    </profile>
-    <profile>
-      <id>workflows</id>
-      <properties>
-        <groups>workflows</groups>
-      </properties>
-    </profile>
-    <profile>
-      <id>security</id>
-      <properties>
-        <groups>security</groups>
-      </properties>
-    </profile>
-    <profile>
-      <id>http</id>
-      <properties>
-        <groups>http</groups>
-      </properties>
-    </profile>
-    <profile>
-      <id>parsers</id>
-      <properties>
-        <groups>parsers</groups>
-      </properties>
-    </profile>
-    <profile>
-      <id>operations</id>
-      <properties>
-        <groups>operations</groups>
-      </properties>
-    </profile>
-    <profile>
-      <id>pools</id>
-      <properties>
-        <groups>pools</groups>
-      </properties>
-    </profile>
-    <profile>
-      <id>services</id>
-      <properties>
-        <groups>services</groups>
-      </properties>
-    </profile>
-    <profile>
-      <id>regions</id>
-      <properties>
-        <groups>regions</groups>
-        <surefire.jit.level>4</surefire.jit.level>
-      </properties>
-    </profile>
+    <!-- Writes the release files and their SBOM: mvn -DskipTests -Ppackaging package -pl dist -am -->
     <profile>
       <id>packaging</id>
       <properties>
         <groups>packaging</groups>
-      </properties>
-    </profile>
-    <profile>
-      <id>kubernetes</id>
-      <properties>
-        <groups>kubernetes</groups>
+        <release.skip>false</release.skip>
       </properties>
     </profile>
     <!-- Builds and tests the OCI image too: mvn verify -Pimage -->
@@ -708,7 +641,7 @@
       </modules>
     </profile>
     <profile>
-      <id>lint-tests</id>
+      <id>ci</id>
       <activation>
         <property>
           <name>env.CI</name>
@@ -716,7 +649,8 @@
       </activation>
       <properties>
         <!-- Tests need no annotations. -->
-        <lint.tests>-Xplugin:ErrorProne -Xep:FutureReturnValueIgnored:OFF -Xep:NullAway:OFF</lint.tests>
+        <lint.tests>-Xplugin:ErrorProne -Xep:FutureReturnValueIgnored:OFF -Xep:NullAway:OFF ${lint.foreign}</lint.tests>
+        <release.skip>false</release.skip>
       </properties>
     </profile>
     <!-- A test class that is named with -Dtest runs whole. -->

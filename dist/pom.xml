@@ -158,6 +158,7 @@
             </goals>
             <phase>package</phase>
             <configuration>
+              <skip>${release.skip}</skip>
               <target>
                 <mkdir dir="${project.build.directory}/build-classes" />
                 <javac classpathref="maven.plugin.classpath" debug="true" destdir="${project.build.directory}/build-classes" includeantruntime="false" srcdir="src/build/java" />

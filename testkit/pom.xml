@@ -79,32 +79,6 @@
 
   <profiles>
     <profile>
-      <id>http</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-dependency-plugin</artifactId>
-            <executions>
-              <!-- Run as a program: it bundles other versions of our libraries. -->
-              <execution>
-                <id>openapi-generator</id>
-                <goals>
-                  <goal>copy</goal>
-                </goals>
-                <phase>generate-test-resources</phase>
-                <configuration>
-                  <artifact>org.openapitools:openapi-generator-cli:7.27.0</artifact>
-                  <outputDirectory>${project.build.directory}/tools</outputDirectory>
-                  <stripVersion>true</stripVersion>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
       <id>long</id>
       <build>
         <plugins>
@@ -112,6 +86,7 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-dependency-plugin</artifactId>
             <executions>
+              <!-- Run as a program: it bundles other versions of our libraries. -->
               <execution>
                 <id>openapi-generator</id>
                 <goals>

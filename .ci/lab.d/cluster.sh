@@ -1,11 +1,11 @@
 # shellcheck shell=bash disable=SC2154
 # The cluster: a server on the host, and the agent of the node "lab".
 
-build_release() { (cd "$repository" && mvn -B -q -DskipTests package -pl dist -am); }
+build_release() { (cd "$repository" && mvn -B -q -DskipTests -Drelease.skip=false package -pl dist -am); }
 
 require_build() {
   if [[ ! -d $build/surestate ]] || ! compgen -G "$build/surestate-agent_*.deb" >/dev/null; then
-    die "$build has no build (mvn -DskipTests package -pl dist -am makes one)"
+    die "$build has no build (mvn -DskipTests -Drelease.skip=false package -pl dist -am makes one)"
   fi
 }
 

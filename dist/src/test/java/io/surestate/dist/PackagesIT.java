@@ -58,6 +58,8 @@ class PackagesIT {
     }
 
     @Test
+    @Tag("packaging")
+    @Tag("smoke")
     void lintianHasNoErrors() {
         assumeTrue(has("lintian"), "no lintian here (Debian: lintian)");
         assertThat(shell.run("lintian --allow-root --fail-on none " + packages(), 300)
@@ -69,6 +71,8 @@ class PackagesIT {
 
     /** dpkg refuses to install a package that contains a file of another. */
     @Test
+    @Tag("packaging")
+    @Tag("smoke")
     void noFileIsInTwoPackages() {
         assumeTrue(has("dpkg-deb"), "no dpkg-deb here");
         assertThat(Stream.of(packages().split(" "))

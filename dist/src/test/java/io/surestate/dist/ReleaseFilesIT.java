@@ -47,6 +47,7 @@ class ReleaseFilesIT {
     }
 
     @Test
+    @Tag("smoke")
     void ssctlAloneWorksAndNamesThePackagesThatItLacks() throws IOException {
         unpack("common", "cli");
         Files.writeString(root.resolve("one.swf"), "; MaxProcs: 4\n1 0 0 60 2 -1 -1 2 60 -1 1 1 1 1 1 1 -1 -1\n");

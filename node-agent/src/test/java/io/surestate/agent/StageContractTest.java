@@ -45,6 +45,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * stage makes a file that is meant to stay, and the readiness stage keeps nothing outside the process.
  */
 @Tag("agent")
+@Tag("smoke")
 class StageContractTest {
     private static final String DIGEST = "sha256:" + "0".repeat(64);
 

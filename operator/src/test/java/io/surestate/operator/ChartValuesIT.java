@@ -17,12 +17,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Helm refuses wrong values before it installs anything. */
 @Tag("kubernetes")
+@Tag("smoke")
 class ChartValuesIT {
-    private static final Path HELM = Site.BIN.resolve("helm");
+    private static final Path HELM = Site.BIN.resolve("../../helm/bin/helm").normalize();
 
     @BeforeAll
     static void needsHelm() {
-        assumeTrue(Files.exists(HELM), "skipped: no " + HELM + " (expected: .ci/frameworks DIR kubernetes)");
+        assumeTrue(Files.exists(HELM), "skipped: no " + HELM + " (expected: .ci/frameworks DIR helm)");
     }
 
     @ParameterizedTest

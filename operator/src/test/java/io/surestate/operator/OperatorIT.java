@@ -117,7 +117,7 @@ class OperatorIT {
     void upgradesTheLeaderLastAndThenTheLevelThoughTheOperatorIsKilledAtEachStep() {
         assumeTrue(
                 Site.hasPreviousRelease(),
-                "skipped: " + Site.PREVIOUS + " is not built (expected: mvn verify -Psafety first)");
+                "skipped: " + Site.PREVIOUS + " is not built (expected: .ci/long safety first)");
         site.apply("SurestateJob", "long", "{clusterName: main, command: [sleep, '3000']}");
         eventually().until(() -> job("long").getTasks(0).getState() == TaskState.TASK_STATE_RUNNING);
         long pid = job("long").getTasks(0).getPid();

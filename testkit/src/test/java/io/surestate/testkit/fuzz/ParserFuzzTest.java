@@ -34,6 +34,7 @@ class ParserFuzzTest {
     /** A fuzzer seldom finds what only length triggers, such as a regular expression that recurses. */
     @Test
     @Tag("parsers")
+    @Tag("smoke")
     void aWordAndItsSeparatorMayRepeatThousandsOfTimes() throws IOException {
         SoftAssertions softly = new SoftAssertions();
         for (Path seed : seeds()) {

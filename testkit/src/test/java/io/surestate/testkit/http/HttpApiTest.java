@@ -157,6 +157,7 @@ class HttpApiTest {
     }
 
     @Test
+    @Tag("smoke")
     void aJobAndItsOutputLookAsInSsctl() {
         String location = submit("{'name': 'hello', 'command': 'echo \\'<b>\\u00fc\\u001b[2J\\'; echo oops >&2'}");
         awaitValue(location, "/status/phase", "SUCCEEDED");
@@ -199,6 +200,7 @@ class HttpApiTest {
     }
 
     @Test
+    @Tag("smoke")
     void everyRouteNeedsCredentials() {
         Http anonymous = as("");
         JsonNode paths = anonymous.get("/v1/openapi.json").json(200).get("paths");

@@ -19,7 +19,7 @@ final class Nginx implements AutoCloseable {
     private final Process process;
 
     Nginx(ClusterLayout layout, Path directory) throws IOException {
-        assumeTrue(Files.isExecutable(PROGRAM), "skipped: nginx is not installed (expected: .ci/packages)");
+        assumeTrue(Files.isExecutable(PROGRAM), "skipped: nginx is not installed (expected: .ci/packages all)");
         TlsFiles site = layout.pki().issue("CN=proxy", TestPki.valid(), "127.0.0.1");
         String manual = Files.readString(Repository.file("docs/use/http.md"));
         String section = manual.split("```nginx", -1)[1]

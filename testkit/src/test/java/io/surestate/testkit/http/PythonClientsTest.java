@@ -97,7 +97,7 @@ class PythonClientsTest {
     @Test
     void aGeneratedClientAgreesWithTheServer() throws Exception {
         Path generator = Path.of("target/tools/openapi-generator-cli.jar");
-        assumeTrue(Files.exists(generator), "skipped: no OpenAPI generator (expected: -Phttp)");
+        assumeTrue(Files.exists(generator), "skipped: no OpenAPI generator (expected: .ci/long http)");
         Path document = Files.writeString(
                 directory.resolve("openapi.json"),
                 new Http(cluster.layout(), 1, "").get("/v1/openapi.json").body());

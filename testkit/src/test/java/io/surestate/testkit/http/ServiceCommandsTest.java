@@ -107,6 +107,8 @@ class ServiceCommandsTest {
     }
 
     @Test
+    @Tag("services")
+    @Tag("smoke")
     void aServiceIsScaledRestartedAndWatched() {
         apply(file("chat", SERVE).replace("name: chat", "name: chat, tenant: vision"));
         assertThat(ssctl.succeed("service rollout vision/chat")).endsWith("version 1 COMPLETE: 1 of 1 ready\n");

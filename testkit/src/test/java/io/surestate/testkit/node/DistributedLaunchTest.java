@@ -124,6 +124,7 @@ public class DistributedLaunchTest {
     }
 
     @Test
+    @Tag("smoke")
     void slurmVariablesAgreeAndNameReachableHosts() throws Exception {
         String script =
                 "echo $SLURM_GTIDS | grep -qw $SLURM_PROCID && test $SLURM_JOB_ID -gt 0 && getent hosts $SLURMD_NODENAME"

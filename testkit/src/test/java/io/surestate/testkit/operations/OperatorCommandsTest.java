@@ -20,6 +20,7 @@ import org.slf4j.LoggerFactory;
 @Tag("operations")
 class OperatorCommandsTest {
     @Test
+    @Tag("smoke")
     void limitsApplyToSubmissionsAndAnOperatorCancelsAnyJob(@TempDir Path directory) {
         try (SecuredCluster cluster = new SecuredCluster(directory)) {
             String operator = cluster.token("ops --role operator");

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three servers, an agent and clients that use IPv6 addresses only. */
 @Tag("replication")
+@Tag("smoke")
 class Ipv6ClusterTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 

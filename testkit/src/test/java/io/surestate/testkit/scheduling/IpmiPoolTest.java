@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A real server switches a simulated BMC with ipmitool, whose power-on starts a real agent. */
 @Tag("pools")
+@Tag("smoke")
 class IpmiPoolTest {
     private static final Duration SOON = Duration.ofMinutes(3);
     private static final Path SIMULATOR = Path.of("/usr/bin/ipmi_sim");

@@ -166,6 +166,7 @@ class PlacementWireTest {
     }
 
     @Test
+    @Tag("smoke")
     void gangsArePackedAndSharesShareADevice() {
         submit(job("gang", 4, gpus(8), packed()).build());
         List<String> nodes =

@@ -151,6 +151,7 @@ class RemoteJobChangesTest {
     }
 
     @Test
+    @Tag("smoke")
     void signalRequeueHoldAndReleaseReachTheElementsInThePeer() throws IOException {
         submitArray("sweep");
 

@@ -99,6 +99,7 @@ class AuthenticatedJobsTest {
     }
 
     @Test
+    @Tag("smoke")
     void theJobTokenEntersItsOwnJobButCannotSubmitOne() throws Exception {
         Path script = UserShell.script(root.resolve("enter"), """
                 surestate-mpi-launch "$SURESTATE_NODE" 'echo result: $(id -un)'

@@ -36,7 +36,7 @@ class MpiStepsTest extends TwoNodeSlurm {
         if (mpi.equals("debian")) {
             assumeTrue(
                     Files.exists(Path.of("/usr/lib/python3/dist-packages/mpi4py")),
-                    "mpi4py is missing: run .ci/packages");
+                    "mpi4py is missing: run .ci/packages all");
             return "";
         }
         return "export PATH='%s':$PATH\n".formatted(Frameworks.bin(mpi));
@@ -117,6 +117,7 @@ class MpiStepsTest extends TwoNodeSlurm {
     }
 
     @Test
+    @Tag("smoke")
     void aWrappedMpichProgramNeedsAllItsTasks() throws Exception {
         assumeTrue(Files.exists(Path.of("/usr/bin/mpicc.mpich")), "MPICH is missing: run .ci/packages");
         assumeTrue(Files.exists(Path.of("/usr/bin/mpirun.openmpi")), "Open MPI is missing: run .ci/packages");

@@ -115,6 +115,7 @@ class SlurmJobsTest {
     }
 
     @Test
+    @Tag("smoke")
     void theScriptRunsOnceAndSrunStartsTheTasks() throws Exception {
         script("""
     #!/bin/bash -l

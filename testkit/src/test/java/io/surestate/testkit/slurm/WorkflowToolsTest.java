@@ -83,7 +83,7 @@ class WorkflowToolsTest {
 
     @Test
     void snakemakeRunsRulesAsJobs() throws Exception {
-        assumeTrue(Files.exists(Path.of("/usr/bin/snakemake")), "snakemake is missing: run .ci/packages");
+        assumeTrue(Files.exists(Path.of("/usr/bin/snakemake")), "snakemake is missing: run .ci/packages all");
 
         assertThat(
                         run(
