@@ -26,7 +26,7 @@ class TutorialIT {
     private static final int SECONDS_MAX = 120;
 
     /** The commands that a reader repeats until they show what the page does. */
-    private static final Pattern READS = Pattern.compile("ssctl (node list|job (get|events|logs)).*");
+    private static final Pattern READS = Pattern.compile("ssctl (get|job (events|logs)) .*");
 
     /** What is the same in every run. SUSPECTED is not: it passes, and a busy machine may miss it. */
     private static final Pattern FACT = Pattern.compile("hello from rank \\d|(dev|node-\\d) READY"
