@@ -4,7 +4,7 @@ import static io.surestate.dist.Shell.bash;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.surestate.agent.launch.BatchScripts;
+import io.surestate.agent.step.StepRuntime;
 import io.surestate.cli.slurm.batch.SbatchOptions;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,7 +37,7 @@ class LocalStepIT {
     @BeforeEach
     void enterJob() throws IOException {
         Path scripts = Files.createDirectory(directory.resolve("scripts"));
-        BatchScripts.install(scripts);
+        StepRuntime.install(scripts);
         Files.createDirectory(directory.resolve(".surestate"));
         Files.createDirectory(directory.resolve(".surestate-batch"));
         allocate("n1 slots=1\n", "host1", "2");
@@ -99,6 +99,7 @@ class LocalStepIT {
         assertThat(run("PATH=$PWD:$PATH env -u SSCTL srun printenv SURESTATE_HOME")
                         .output())
                 .isEqualTo(home);
+        assertThat(run(WITH_JVM + "srun printenv SURESTATE_HOME").output()).isEqualTo(home);
     }
 
     @Test

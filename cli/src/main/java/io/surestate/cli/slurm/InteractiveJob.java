@@ -1,6 +1,7 @@
 package io.surestate.cli.slurm;
 
 import io.surestate.api.JobNumbers;
+import io.surestate.api.StepProtocol;
 import io.surestate.api.v1.ExecResponse;
 import io.surestate.api.v1.ExecStart;
 import io.surestate.api.v1.GetJobResponse;
@@ -22,7 +23,7 @@ import java.util.Optional;
 
 /** The job of salloc or srun --pty. It lasts as long as one command on its first node, and has that command's result. */
 final class InteractiveJob {
-    static final String SCRIPT = "#!/bin/sh\nexec surestate-interactive hold\n";
+    static final String SCRIPT = "#!/bin/sh\nexec " + StepProtocol.INTERACTIVE_PROGRAM + " hold\n";
     /** An image need not have Perl. */
     static final List<String> CONTAINER_COMMAND =
             List.of("sh", "-c", "trap 'exit 0' USR1; trap 'exit 1' USR2; trap 'exit 143' TERM; sleep infinity & wait");
@@ -68,12 +69,13 @@ final class InteractiveJob {
     int run(List<String> command, boolean terminal) {
         boolean container = !job.getSpec().getGroups(0).getImage().isEmpty();
         ExecStart task = RemoteCommand.task(job.getTenant(), job.getUid() + "/main/0", "");
-        List<String> words = new ArrayList<>(container ? List.of() : List.of("surestate-interactive", "enter"));
+        List<String> words =
+                new ArrayList<>(container ? List.of() : List.of(StepProtocol.INTERACTIVE_PROGRAM, "enter"));
         words.addAll(command);
         int code = new RemoteCommand(context, session).run(task, words, true, terminal);
         List<String> end = container
                 ? List.of("sh", "-c", code == 0 ? "kill -USR1 1" : "kill -USR2 1")
-                : List.of("surestate-interactive", "end", Integer.toString(code));
+                : List.of(StepProtocol.INTERACTIVE_PROGRAM, "end", Integer.toString(code));
         try (ExecCall call = session.exec(task.toBuilder().addAllCommand(end).build())) {
             ExecResponse answer = call.next();
             while (!answer.hasEnd()) {

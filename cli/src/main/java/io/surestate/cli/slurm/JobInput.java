@@ -1,6 +1,7 @@
 package io.surestate.cli.slurm;
 
 import com.google.protobuf.ByteString;
+import io.surestate.api.StepProtocol;
 import io.surestate.api.v1.ExecStart;
 import io.surestate.api.v1.Job;
 import io.surestate.cli.CliContext;
@@ -59,7 +60,11 @@ final class JobInput {
                     .setJob(job.getUid())
                     .setGroup("main")
                     .build();
-            InputFeed.sendAll(context, first, chunks, List.of(InputFeed.remote(context, session, script, "job")));
+            InputFeed.sendAll(
+                    context,
+                    first,
+                    chunks,
+                    List.of(InputFeed.remote(context, session, script, StepProtocol.SCRIPT_INPUT_ID)));
         });
     }
 

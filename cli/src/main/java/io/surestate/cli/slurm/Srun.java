@@ -1,6 +1,7 @@
 package io.surestate.cli.slurm;
 
 import io.surestate.api.JobNumbers;
+import io.surestate.api.StepProtocol;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.cli.CliContext;
@@ -201,7 +202,7 @@ final class Srun extends SlurmCommand {
 
     /** Runs the command once, as {@code job exec} does. */
     private int enter(String job, String node, SlurmOptions options, Submitter submitter) {
-        List<String> command = oneCommand("surestate-container srun", options, submitter);
+        List<String> command = oneCommand(StepProtocol.CONTAINER_PROGRAM + " srun", options, submitter);
         try (Session session = connection.open()) {
             return new RemoteCommand(context, session)
                     .run(RemoteCommand.task(session.tenant(), job, node), command, true, options.has("pty"));

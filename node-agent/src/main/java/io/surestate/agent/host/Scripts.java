@@ -16,14 +16,20 @@ public final class Scripts {
 
     /** Puts a script that is shipped with the agent into {@code directory}. What runs from an older one is not disturbed. */
     public static Path install(Class<?> owner, String name, Path directory) throws IOException {
+        byte[] content = read(owner, name);
+        Files.createDirectories(directory);
+        Path script = directory.toAbsolutePath().resolve(name);
+        DurableFiles.replace(script, content);
+        return script;
+    }
+
+    /** Returns the content of a script that is shipped with the agent. */
+    public static byte[] read(Class<?> owner, String name) throws IOException {
         try (InputStream in = owner.getResourceAsStream(name)) {
             if (in == null) {
                 throw new IllegalStateException(name + ": missing (expected: a part of this program)");
             }
-            Files.createDirectories(directory);
-            Path script = directory.toAbsolutePath().resolve(name);
-            DurableFiles.replace(script, in.readAllBytes());
-            return script;
+            return in.readAllBytes();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.surestate.agent.launch;
 
+import io.surestate.api.StepProtocol;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -106,7 +107,7 @@ public record TaskDirectory(Path path) {
 
     /** Touched when the tasks of an srun print to files of their own. */
     public Path stepOutputMark() {
-        return work().resolve(".surestate-batch/printed");
+        return work().resolve(StepProtocol.STATE_DIRECTORY).resolve(StepProtocol.PRINTED_FILE);
     }
 
     /** As {@link #image}, for the images of its steps. */

@@ -8,7 +8,6 @@ import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.driver.TaskDriver;
 import io.surestate.agent.host.Scripts;
 import io.surestate.agent.host.TaskDeniedException;
-import io.surestate.agent.launch.BatchScripts;
 import io.surestate.agent.launch.DriverSettings;
 import io.surestate.agent.launch.Spawner;
 import io.surestate.agent.launch.TaskDirectory;
@@ -18,6 +17,7 @@ import io.surestate.agent.proc.ProcessScans;
 import io.surestate.agent.proc.ProcessTable;
 import io.surestate.agent.stage.Prestart;
 import io.surestate.agent.stage.StageException;
+import io.surestate.agent.step.StepRuntime;
 import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.EndCode;
@@ -99,7 +99,7 @@ public final class ProcessDriver implements TaskDriver, AutoCloseable {
             Scripts.makeExecutable(mpiLauncher);
             Scripts.makeExecutable(Scripts.install(Spawner.class, "surestate-mpirun", settings.scriptsDir()));
             Scripts.makeExecutable(Scripts.install(Spawner.class, "surestate-forward", settings.scriptsDir()));
-            BatchScripts.install(settings.scriptsDir());
+            StepRuntime.install(settings.scriptsDir());
             spawner = new Spawner(script, settings.tasksDir().toAbsolutePath());
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -5,6 +5,7 @@ import io.surestate.agent.proc.Kill;
 import io.surestate.agent.proc.ProcessId;
 import io.surestate.agent.proc.ProcessTable;
 import io.surestate.api.BatchSupervisor;
+import io.surestate.api.StepProtocol;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.SignalTarget;
 import io.surestate.api.v1.TaskGroup;
@@ -20,9 +21,6 @@ import java.util.stream.Stream;
 
 /** Sends a task the signals of {@code ssctl job signal}, in order and at most once, also across agent restarts. Agent thread only. */
 final class RequestedSignals {
-    /** surestate-batch sends signal N to the tasks of srun when it gets the real-time signal of this number plus N. */
-    private static final int CARRIER_BASE = 33;
-
     private final TaskDirectory directory;
     private final boolean batch;
     private final boolean contained;
@@ -67,7 +65,7 @@ final class RequestedSignals {
         boolean descend = target == SignalTarget.SIGNAL_TARGET_ALL && !contained;
         Stream<Kill.Delivery> direct = (descend ? main.flatMap(this::withDescendants) : main)
                 .map(process -> new Kill.Delivery(signal.getNumber(), process.pid()));
-        int carrier = CARRIER_BASE + signal.getNumber();
+        int carrier = StepProtocol.RANK_SIGNAL_BASE + signal.getNumber();
         // A supervisor that is starting, or that an older agent started, would die of the carrier.
         boolean toSteps = batch
                 && target != SignalTarget.SIGNAL_TARGET_SCRIPT

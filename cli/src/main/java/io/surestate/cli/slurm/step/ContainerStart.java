@@ -2,6 +2,7 @@ package io.surestate.cli.slurm.step;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.surestate.api.StepProtocol;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.ExitCode;
 import io.surestate.cli.slurm.batch.ContainerOptions;
@@ -14,12 +15,6 @@ import java.util.concurrent.Executor;
 
 /** Starts the container of a step on one node, with the agent's {@code surestate-container}. */
 record ContainerStart(CliContext context, RemoteTasks node, ContainerOptions container) {
-    /** The exit code after the program has printed the image that it needs from the agent. */
-    private static final int NEEDS_IMAGE = 75;
-
-    private static final int PULLING = 76;
-    private static final int NOT_FOUND = 127;
-
     /** Starts them at once, and returns whether all run. If not, the reason has been printed and the others are stopped. */
     static boolean runAll(CliContext context, List<ContainerStart> starts) {
         Executor threads = work -> context.threads().newThread(work).start();
@@ -62,15 +57,15 @@ record ContainerStart(CliContext context, RemoteTasks node, ContainerOptions con
         while (true) {
             ByteArrayOutputStream printed = new ByteArrayOutputStream();
             int code = node.startContainer(image, container.request(), new PrintStream(printed, false, UTF_8));
-            if (code == NEEDS_IMAGE && !printed.toString(UTF_8).equals(image)) {
+            if (code == StepProtocol.NEEDS_IMAGE && !printed.toString(UTF_8).equals(image)) {
                 image = printed.toString(UTF_8);
-            } else if (code == PULLING && !node.isStopped()) {
+            } else if (code == StepProtocol.PULLING && !node.isStopped()) {
                 if (!announced) {
                     context.err().println("srun: " + node.name() + ": pulling image " + image);
                 }
                 announced = true;
             } else {
-                if (code == NOT_FOUND) {
+                if (code == StepProtocol.NOT_FOUND) {
                     context.err()
                             .println("srun: error: " + node.name()
                                     + ": steps in containers need an agent of version 0.4.0 or newer");

@@ -1,6 +1,7 @@
 package io.surestate.cli.slurm.step;
 
 import com.google.protobuf.ByteString;
+import io.surestate.api.StepProtocol;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ExecResponse;
 import io.surestate.api.v1.ExecStart;
@@ -25,9 +26,6 @@ import java.util.stream.Stream;
  * stream broke is sent again and still arrives once. Immutable.
  */
 public final class InputFeed {
-    private static final int TAKEN = 10;
-    private static final int CLOSED = 11;
-    private static final int SIGNAL_BASE = 128;
     private static final int FAILURES_MAX = 10;
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
     private static final Set<ErrorCode> PERMANENT = Set.of(
@@ -57,7 +55,7 @@ public final class InputFeed {
                 }
                 int code = feed.onExit().join().exitValue();
                 // Only a stop of the job signals it.
-                return code > SIGNAL_BASE ? CLOSED : code;
+                return code > StepProtocol.SIGNAL_BASE ? StepProtocol.FEED_CLOSED : code;
             } catch (IOException failed) {
                 throw CliException.refused("srun: the input cannot be forwarded: " + failed.getMessage());
             }
@@ -69,7 +67,7 @@ public final class InputFeed {
         return new InputFeed(step, (arguments, chunk) -> {
             ExecStart start = task.toBuilder()
                     .setInput(true)
-                    .addCommand("surestate-step")
+                    .addCommand(StepProtocol.STEP_PROGRAM)
                     .addAllCommand(arguments)
                     .build();
             int failures = 0;
@@ -77,15 +75,15 @@ public final class InputFeed {
                 try {
                     int code = exec(session, start, chunk);
                     // It also fails in a task that is ending, of which the servers learn a moment later.
-                    if (code == TAKEN
-                            || code == CLOSED
+                    if (code == StepProtocol.FEED_TAKEN
+                            || code == StepProtocol.FEED_CLOSED
                             || code == 0
-                            || (code <= SIGNAL_BASE && ++failures == FAILURES_MAX)) {
+                            || (code <= StepProtocol.SIGNAL_BASE && ++failures == FAILURES_MAX)) {
                         return code;
                     }
                 } catch (SurestateException broken) {
                     if (broken.code() == ErrorCode.ERROR_CODE_ILLEGAL_STATE) {
-                        return CLOSED;
+                        return StepProtocol.FEED_CLOSED;
                     }
                     if (PERMANENT.contains(broken.code())) {
                         throw broken;
@@ -133,13 +131,19 @@ public final class InputFeed {
         return CompletableFuture.supplyAsync(
                 () -> {
                     int code = call.apply(
-                            List.of("feed", step + ".input", Long.toString(number), Integer.toString(chunk.size())),
+                            List.of(
+                                    "feed",
+                                    step + StepProtocol.INPUT_SUFFIX,
+                                    Long.toString(number),
+                                    Integer.toString(chunk.size())),
                             chunk);
-                    if (code != TAKEN && code != CLOSED && !(code == 0 && chunk.isEmpty())) {
+                    if (code != StepProtocol.FEED_TAKEN
+                            && code != StepProtocol.FEED_CLOSED
+                            && !(code == 0 && chunk.isEmpty())) {
                         throw CliException.refused("srun: the input cannot be forwarded: exit code " + code
                                 + " (expected: an agent of version 0.3.0 or newer; or --input=none)");
                     }
-                    return code == TAKEN;
+                    return code == StepProtocol.FEED_TAKEN;
                 },
                 work -> context.threads().newThread(work).start());
     }

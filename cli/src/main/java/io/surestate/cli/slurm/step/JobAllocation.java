@@ -1,7 +1,7 @@
 package io.surestate.cli.slurm.step;
 
 import io.surestate.api.JobNumbers;
-import io.surestate.api.limits.JobLimits;
+import io.surestate.api.StepProtocol;
 import io.surestate.api.v1.ExecStart;
 import io.surestate.cli.CliException;
 import io.surestate.cli.connect.Connection;
@@ -45,19 +45,20 @@ public record JobAllocation(Map<String, String> environment, Path state, List<Ho
 
     public static Optional<JobAllocation> find(Map<String, String> environment) {
         return Optional.ofNullable(environment.get("SURESTATE_HOSTFILE"))
-                .map(file -> Path.of(file, "../../.surestate-batch").normalize())
-                .filter(state -> Files.exists(state.resolve("allocation")))
+                .map(file ->
+                        Path.of(file, "../..", StepProtocol.STATE_DIRECTORY).normalize())
+                .filter(state -> Files.exists(state.resolve(StepProtocol.ALLOCATION_FILE)))
                 .map(state -> new JobAllocation(environment, state, readHosts(state)));
     }
 
     private static List<Host> readHosts(Path state) {
         try {
-            List<String> facts = Files.readAllLines(state.resolve("allocation"));
+            List<String> facts = Files.readAllLines(state.resolve(StepProtocol.ALLOCATION_FILE));
             List<String> addresses = SlurmOptions.expandHosts("SLURM_JOB_NODELIST", facts.get(0));
             List<Integer> cpus = TaskCounts.parse(facts.get(1));
             List<Integer> gpus = TaskCounts.parse(facts.size() > 3 ? facts.get(3) : "");
             List<Host> hosts = new ArrayList<>();
-            for (String line : Files.readAllLines(state.resolve("hostfile"))) {
+            for (String line : Files.readAllLines(state.resolve(StepProtocol.HOST_FILE))) {
                 String[] words = line.split(" slots=", 2);
                 int at = hosts.size();
                 int tasks = Integer.parseInt(words[1]);
@@ -107,7 +108,7 @@ public record JobAllocation(Map<String, String> environment, Path state, List<Ho
     Duration grace() {
         String millis = variable("SURESTATE_STOP_GRACE_MILLIS");
         return Duration.ofMillis(
-                millis.matches("[0-9]{1,9}") ? Long.parseLong(millis) : JobLimits.STOP_GRACE_MILLIS_SBATCH);
+                millis.matches("[0-9]{1,9}") ? Long.parseLong(millis) : StepProtocol.DEFAULT_STOP_GRACE_MILLIS);
     }
 
     boolean isLocal(Host host) {

@@ -35,7 +35,7 @@ final class OpenMpiDetection {
     }
 
     /**
-     * The fields for the agent's {@code surestate-openmpi.pl}; none if the step does without.
+     * The fields for the agent's {@code Step::OpenMpi}; none if the step does without.
      *
      * @param mpi the value of {@code --mpi}, in lower case
      */

@@ -1,5 +1,6 @@
 package io.surestate.cli.slurm.step;
 
+import io.surestate.api.StepProtocol;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.ExitCode;
 import java.io.BufferedReader;
@@ -23,16 +24,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 /**
- * Joins the PMI servers of a step's nodes (the agent's {@code surestate-pmi.pl}): at each barrier, every node gets the new
- * keys of all. It also relays the lines of {@code surestate-openmpi.pl}. Nodes connect directly, as their ranks do, and only once a rank uses MPI. They prove themselves with a secret
- * of the step. Thread-safe.
+ * Joins the PMI servers of a step's nodes (the agent's {@code Step::Pmi}): at each barrier, every node gets the new keys of
+ * all. It also relays the lines of {@code Step::OpenMpi}. Nodes connect directly, as their ranks do, and only once a rank
+ * uses MPI. They prove themselves with a secret of the step. Thread-safe.
  */
 final class PmiExchange implements AutoCloseable {
     private static final int GREETING_MILLIS = 10_000;
     private static final int SECRET_BYTES = 16;
     private static final int NODE_DIGITS = 6;
-    /** The longest value that the PMI server announces to its clients. */
-    private static final int VALUE_CHARS_MAX = 1_023;
 
     private final CliContext context;
     private final List<Slots.Share> shares;
@@ -84,7 +83,7 @@ final class PmiExchange implements AutoCloseable {
             fields.add("mpirun-node " + node);
         }
         Optional.of(mapping())
-                .filter(mapping -> mapping.length() <= VALUE_CHARS_MAX)
+                .filter(mapping -> mapping.length() < StepProtocol.PMI_VALUE_BYTES_MAX)
                 .ifPresent(mapping -> fields.add("pmi-mapping " + mapping));
         listener.ifPresent(socket -> fields.add(
                 String.format(Locale.ROOT, "pmi-exchange %s %d %s%06d", address, socket.getLocalPort(), secret, node)));

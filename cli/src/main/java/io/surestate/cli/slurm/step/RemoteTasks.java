@@ -1,6 +1,7 @@
 package io.surestate.cli.slurm.step;
 
 import com.google.protobuf.ByteString;
+import io.surestate.api.StepProtocol;
 import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ExecResponse;
@@ -22,7 +23,6 @@ import java.util.Set;
 final class RemoteTasks {
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
     private static final int SILENT_RETRIES = 5;
-    private static final int SIGNAL_BASE = 128;
     private static final Set<ErrorCode> PERMANENT =
             Set.of(ErrorCode.ERROR_CODE_INVALID_ARGUMENT, ErrorCode.ERROR_CODE_NOT_FOUND);
     private final CliContext context;
@@ -37,7 +37,9 @@ final class RemoteTasks {
         this.context = context;
         this.session = session;
         this.step = step;
-        this.target = job.taskOn(host).toBuilder().addCommand("surestate-step").build();
+        this.target = job.taskOn(host).toBuilder()
+                .addCommand(StepProtocol.STEP_PROGRAM)
+                .build();
     }
 
     /** Waits for as long as the job lives: giving up would fail a job whose tasks still run. */
@@ -53,7 +55,7 @@ final class RemoteTasks {
     int startContainer(String image, List<String> request, PrintStream out) {
         ExecStart start = target.toBuilder()
                 .clearCommand()
-                .addAllCommand(List.of("surestate-container", "start", step))
+                .addAllCommand(List.of(StepProtocol.CONTAINER_PROGRAM, "start", step))
                 .addAllCommand(request)
                 .setContainer(StepContainer.newBuilder().setImage(image))
                 .build();
@@ -76,7 +78,7 @@ final class RemoteTasks {
                 send(call, input);
                 int code = copyOutput(call, out);
                 // The signal may have hit only the attached process; the tasks' own code repeats.
-                if (code <= SIGNAL_BASE || code == previous) {
+                if (code <= StepProtocol.SIGNAL_BASE || code == previous) {
                     return code;
                 }
                 previous = code;

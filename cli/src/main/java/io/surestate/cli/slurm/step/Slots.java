@@ -1,5 +1,6 @@
 package io.surestate.cli.slurm.step;
 
+import io.surestate.api.StepProtocol;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -24,7 +25,8 @@ final class Slots implements AutoCloseable {
 
     /** @param overlap whether to ignore other steps */
     Slots(Path state, boolean overlap) throws IOException {
-        this.file = FileChannel.open(state.resolve("slots"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        this.file = FileChannel.open(
+                state.resolve(StepProtocol.SLOTS_FILE), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         this.overlap = overlap;
     }
 

@@ -1,6 +1,7 @@
 package io.surestate.cli.slurm.step;
 
 import com.google.protobuf.ByteString;
+import io.surestate.api.StepProtocol;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.CliException;
 import io.surestate.cli.ExitCode;
@@ -27,10 +28,8 @@ import java.util.stream.Stream;
 
 /** One call of srun inside an sbatch job. The tasks on this node are its descendants; other nodes cost one Exec each. */
 public final class Step {
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
-    private static final int SILENT_POLLS = 20;
-    /** How long after its grace period a stopped step's output is still copied. */
-    private static final Duration STOP_MARGIN = Duration.ofSeconds(5);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(StepProtocol.SLOT_POLL_MILLIS);
+    private static final Duration STOP_MARGIN = Duration.ofSeconds(StepProtocol.STOP_MARGIN_SECONDS);
 
     private final CliContext context;
     private final Connection connection;
@@ -91,8 +90,8 @@ public final class Step {
                         || job.variable("SLURM_OVERLAP").equals("1"))) {
             List<Slots.Share> shares = slots.tryTake(requests);
             for (int polls = 0; shares.isEmpty(); polls++) {
-                if (polls == SILENT_POLLS) {
-                    context.err().println("srun: waiting for CPUs or GPUs that other steps use; --overlap shares them");
+                if (polls == StepProtocol.SLOT_SILENT_POLLS) {
+                    context.err().println(StepProtocol.SLOT_WAIT_MESSAGE);
                 }
                 context.pause().sleep(POLL_INTERVAL);
                 shares = slots.tryTake(requests);
@@ -247,7 +246,7 @@ public final class Step {
     }
 
     private Path directory(int number) {
-        return job.state().resolve("step-" + id(number));
+        return job.state().resolve(StepProtocol.STEP_DIRECTORY_PREFIX + id(number));
     }
 
     private int claimNumber() throws IOException {
@@ -262,14 +261,14 @@ public final class Step {
     }
 
     private Path program() {
-        return Path.of(job.variable("SURESTATE_SCRIPTS"), "surestate-step");
+        return Path.of(job.variable("SURESTATE_SCRIPTS"), StepProtocol.STEP_PROGRAM);
     }
 
     private void startLocal(int number, ByteString plan, Optional<ByteString> input) {
         Path directory = directory(number);
-        write(directory.resolve("plan"), plan);
-        input.ifPresent(data -> write(directory.resolve("input"), data));
-        stops.add(() -> write(directory.resolve("stop"), ByteString.EMPTY));
+        write(directory.resolve(StepProtocol.PLAN_FILE), plan);
+        input.ifPresent(data -> write(directory.resolve(StepProtocol.INPUT_FILE), data));
+        stops.add(() -> write(directory.resolve(StepProtocol.STOP_FILE), ByteString.EMPTY));
         try {
             results.add(new ProcessBuilder(program().toString(), "run", id(number))
                     .inheritIO()

@@ -2,6 +2,7 @@ package io.surestate.cli.slurm.step;
 
 import com.google.protobuf.ByteString;
 import io.surestate.api.HostRanges;
+import io.surestate.api.StepProtocol;
 import io.surestate.cli.Caller;
 import io.surestate.cli.input.Times;
 import io.surestate.cli.input.Values;
@@ -28,10 +29,6 @@ import java.util.stream.Stream;
 
 /** Describes a step's tasks on each node, in the format of the agent's {@code surestate-step}. Immutable. */
 final class StepPlan {
-    /** Those of a surrounding step, which mean nothing in this one. */
-    private static final Set<String> PMI_VARIABLES =
-            Set.of("PMI_FD", "PMI_RANK", "PMI_SIZE", "PMIX_NAMESPACE", "PMIX_RANK", "SLURM_STEP_ID");
-
     private final JobAllocation job;
     private final SlurmOptions options;
     private final StepRequest request;
@@ -68,7 +65,7 @@ final class StepPlan {
         options.operands().forEach(word -> fields.add("word " + word));
         // A task's own directory exists on its node only.
         if (job.isLocal(shares.get(node).host())
-                || !job.state().equals(directory().resolve(".surestate-batch"))) {
+                || !job.state().equals(directory().resolve(StepProtocol.STATE_DIRECTORY))) {
             fields.add("folder " + directory());
         }
         if (killsOnBadExit()) {
@@ -125,7 +122,7 @@ final class StepPlan {
 
     private Map<String, String> environment(int node) {
         Map<String, String> env = ExportedEnvironment.withFunctions(job.environment());
-        env.keySet().removeAll(PMI_VARIABLES);
+        env.keySet().removeAll(Set.of(StepProtocol.OUTER_STEP_VARIABLES.split(" ", -1)));
         List<String> export = options.list("export");
         if (!ExportedEnvironment.exportsAll(export)) {
             env.keySet().removeIf(name -> !name.matches("SLURM.*|SSCTL.*|CUDA_DEVICE_ORDER|PATH|HOME|USER"));

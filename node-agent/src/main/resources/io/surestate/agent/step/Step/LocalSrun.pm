@@ -1,11 +1,17 @@
-# srun for a step of one task on this node, without a JVM. Every other step, and every error in a command line, is left
+# Is srun for a step of one task on this node, without a JVM. Every other step, and every error in a command line, is left
 # to ssctl (io.surestate.cli.slurm.step), with which this shares the files of slots and steps. LocalStepIT compares the two.
+package Step::LocalSrun;
 use strict;
 use warnings;
 use Cwd qw(realpath);
 use Fcntl qw(F_SETLK F_SETLKW F_UNLCK F_WRLCK O_CREAT O_WRONLY SEEK_SET);
+use Step::Files qw(encode_fields slurp touch write_file);
+use Step::Job qw(expand_file_name scripts_directory state_directory step_directory stop_grace_seconds);
+use Step::Process qw(HUNG_UP INTERRUPTED TERMINATED exit_code_of pause);
+use Step::Protocol qw(ALLOCATION_FILE HOST_FILE OUTER_STEP_VARIABLES PLAN_FILE SLOTS_FILE SLOT_POLL_MILLIS SLOT_SILENT_POLLS
+    SLOT_WAIT_MESSAGE STEP_PROGRAM STOP_FILE STOP_MARGIN_SECONDS);
 
-# The options that such a step may have, with the values that need no further work; undef = it takes no value.
+# These are the options that such a step may have, with the values that need no further work. One with undef takes no value.
 my %VALUES = (
     (map { $_ => qr/\A1\z/ } qw(ntasks nodes ntasks-per-node)),
     (map { $_ => qr/\A(?!(?:all|none|[0-9]+)\z)./ } qw(output error)),
@@ -20,8 +26,7 @@ my %LONG_NAMES = qw(n ntasks N nodes c cpus-per-task o output e error J job-name
     Q quiet K kill-on-bad-exit);
 my $OPTION_VARIABLES = qr/\A(?:SRUN_(?!CPUS_PER_TASK\z)|PYXIS_
     |SLURM_(?:OPEN_MODE|LABELIO|WAIT|TASK_PROLOG|TASK_EPILOG|MPI_TYPE|HET_SIZE|UMASK|GPU_BIND|GPUS_PER_TASK)\z)/x;
-my %EXIT_CODES = (HUP => 129, INT => 130, TERM => 143);
-my ($POLL_SECONDS, $SILENT_POLLS, $STOP_MARGIN_SECONDS) = (0.25, 20, 5);
+my %EXIT_CODES = (HUP => HUNG_UP, INT => INTERRUPTED, TERM => TERMINATED);
 
 # Returns the options by long name and the command, or nothing.
 sub parse_options {
@@ -42,8 +47,8 @@ sub parse_options {
 # Returns the job's number of nodes, its CPUs on each, and the CPUs of the task; nothing unless the step is one task here.
 sub place_task {
     my ($options, $state) = @_;
-    my @hosts = split /\n/, slurp("$state/hostfile") // return;
-    my ($cpus) = (slurp("$state/allocation") // return) =~ /\A.+\n([1-9][0-9]*)(?:\(x[0-9]+\))?\n/ or return;
+    my @hosts = split /\n/, slurp("$state/" . HOST_FILE) // return;
+    my ($cpus) = (slurp("$state/" . ALLOCATION_FILE) // return) =~ /\A.+\n([1-9][0-9]*)(?:\(x[0-9]+\))?\n/ or return;
     my ($first, $tasks) = split / slots=/, $hosts[0];
     my $one_task = $options->{ntasks} || (@hosts == 1 || $options->{nodes}) && ($tasks == 1 || $options->{'ntasks-per-node'});
     my ($inherited) = grep { /\A[0-9]{1,6}\z/ } map { $ENV{$_} // '' } qw(SRUN_CPUS_PER_TASK SLURM_CPUS_PER_TASK);
@@ -52,7 +57,7 @@ sub place_task {
     return $one_task && $first eq $ENV{SURESTATE_NODE} && $wanted <= $cpus ? (scalar @hosts, $cpus, $wanted) : ();
 }
 
-# With struct flock of 64-bit Linux. A length of 0 means all bytes from the start.
+# The layout is that of struct flock on 64-bit Linux. A length of 0 means all bytes from the start.
 sub lock_bytes {
     my ($file, $command, $type, $start, $length) = @_;
     return fcntl $file, $command, my $range = pack 's s x4 q q i x4', $type, SEEK_SET, $start, $length, 0;
@@ -70,17 +75,17 @@ sub take_cpus {
 }
 
 sub refuse {
-    warn "ssctl: srun: $_[0]\n";
+    my ($message) = @_;
+    warn "ssctl: srun: $message\n";
     exit 1;
 }
 
 # Returns the step's number and its id, which is unique in the job.
 sub claim_step {
-    my ($state) = @_;
     my $number = 0;
     my $prefix = "$ENV{SURESTATE_GROUP}.$ENV{SURESTATE_INDEX}.";
-    until (mkdir "$state/step-$prefix$number") {
-        -d "$state/step-$prefix$number" or refuse("$state/step-$prefix$number: cannot be created");
+    until (mkdir step_directory($prefix . $number)) {
+        -d step_directory($prefix . $number) or refuse(step_directory($prefix . $number) . ': cannot be created');
         $number++;
     }
     return ($number, $prefix . $number);
@@ -89,7 +94,7 @@ sub claim_step {
 sub variable_fields {
     my ($options) = @_;
     my %variables = %ENV;
-    delete @variables{qw(PMI_FD PMI_RANK PMI_SIZE PMIX_NAMESPACE PMIX_RANK SLURM_STEP_ID)};
+    delete @variables{ split / /, OUTER_STEP_VARIABLES };
     my %slurm = (
         (map { $_ => 1 } qw(STEP_NUM_TASKS STEP_NUM_NODES STEP_TASKS_PER_NODE)),
         (map { $_ => 1 } $options->{'preserve-env'} ? () : qw(NTASKS NPROCS NNODES TASKS_PER_NODE)),
@@ -109,7 +114,9 @@ sub output_fields {
     for my $stream (grep { defined $patterns{$_} } qw(output error)) {
         my $file = expand_file_name($patterns{$stream}, s => $number, J => "$ENV{SLURM_JOB_ID}.$number",
             a => $ENV{SLURM_ARRAY_TASK_ID} // '', u => $ENV{USER} // '');
-        truncate $file, 0 or refuse("$file: $!") if -f $file && ($options->{'open-mode'} // '') ne 'append';
+        if (-f $file && ($options->{'open-mode'} // '') ne 'append') {
+            truncate $file, 0 or refuse("$file: $!");
+        }
         push @fields, "$stream $file";
     }
     return @fields;
@@ -117,59 +124,75 @@ sub output_fields {
 
 # Returns the exit code of srun. A signal stops the step, and srun waits for that until the grace period is over.
 sub run_step {
-    my ($scripts, $directory, $id) = @_;
+    my ($id) = @_;
+    my $program = scripts_directory() . '/' . STEP_PROGRAM;
     my $signalled;
     my @handled = grep { ($SIG{$_} // '') ne 'IGNORE' } keys %EXIT_CODES;
     local $SIG{QUIT} = sub { };
     local $SIG{ALRM} = sub { exit $signalled };
     local @SIG{@handled} = (sub {
+        my ($signal) = @_;
         return if $signalled;
-        $signalled = $EXIT_CODES{ $_[0] };
-        open my $stop, '>', "$directory/stop";
-        alarm($STOP_MARGIN_SECONDS + stop_grace_seconds());
+        $signalled = $EXIT_CODES{$signal};
+        touch(step_directory($id) . '/' . STOP_FILE);
+        alarm(STOP_MARGIN_SECONDS + stop_grace_seconds());
     }) x @handled;
     my $step = fork // refuse("fork: $!");
-    exec "$scripts/surestate-step", 'run', $id or refuse("$scripts/surestate-step: $!") if !$step;
+    if (!$step) {
+        exec $program, 'run', $id or refuse("$program: $!");
+    }
     waitpid $step, 0;
-    return $signalled // ($? & 127 ? 128 + ($? & 127) : $? >> 8);
+    return $signalled // exit_code_of($?);
 }
 
-# What the launcher of ssctl exports, and so the tasks of every other step inherit.
+# Returns what the launcher of ssctl exports, and so the tasks of every other step inherit. Asking the launcher would take
+# longer than the rest of this start.
 sub launcher_variables {
     my ($ssctl) = @_;
     my ($launcher) = grep { -f && -x } $ssctl =~ m{/} ? $ssctl : map { "$_/$ssctl" } split /:/, $ENV{PATH} // '';
     return $launcher ? (SURESTATE_HOME => realpath($launcher) =~ s{(?:/[^/]*){2}\z}{}r) : ();
 }
 
-# Exits with the step, or returns without any effect if it needs ssctl.
-sub run_local_step {
-    my ($scripts, $ssctl, @arguments) = @_;
+# Returns whether anything besides the command line calls for ssctl.
+sub environment_needs_ssctl {
     # The task is not in the foreground process group, so ssctl must read a terminal for it.
-    return if -t STDIN || grep { /$OPTION_VARIABLES/ } keys %ENV;
+    return 1 if -t STDIN;
     # PERL_UNICODE makes Perl decode the arguments.
-    return if ${^UNICODE};
-    return if grep { !defined } @ENV{qw(SURESTATE_HOSTFILE SURESTATE_NODE SLURMD_NODENAME SLURM_JOB_ID)};
+    return 1 if ${^UNICODE};
+    return 1 if grep { /$OPTION_VARIABLES/ } keys %ENV;
+    return scalar grep { !defined } @ENV{qw(SURESTATE_HOSTFILE SURESTATE_NODE SLURMD_NODENAME SLURM_JOB_ID)};
+}
+
+sub await_cpus {
+    my ($slots, $cpus, $wanted) = @_;
+    my $polls = 0;
+    do {
+        warn SLOT_WAIT_MESSAGE . "\n" if $polls++ == SLOT_SILENT_POLLS;
+        pause(SLOT_POLL_MILLIS / 1000);
+    } until take_cpus($slots, $cpus, $wanted);
+    return;
+}
+
+# Exits with the step, or returns without any effect if it needs ssctl.
+sub run_if_simple {
+    my ($ssctl, @arguments) = @_;
+    return if environment_needs_ssctl();
     my ($options, @command) = parse_options(@arguments) or return;
     my $state = state_directory();
     my ($nodes, $cpus, $wanted) = place_task($options, $state) or return;
-    sysopen my $slots, "$state/slots", O_WRONLY | O_CREAT or return;
-    my $placed = $options->{overlap} || defined $ENV{SURESTATE_STEP} || ($ENV{SLURM_OVERLAP} // '') eq '1'
-        || take_cpus($slots, $cpus, $wanted);
+    sysopen my $slots, "$state/" . SLOTS_FILE, O_WRONLY | O_CREAT or return;
+    my $overlaps = $options->{overlap} || defined $ENV{SURESTATE_STEP} || ($ENV{SLURM_OVERLAP} // '') eq '1';
+    my $placed = $overlaps || take_cpus($slots, $cpus, $wanted);
     # Another node may have free CPUs.
     return if !$placed && $nodes > 1;
     warn "srun: warning: no counterpart in Surestate, ignored: --cpu-bind\n" if defined $options->{'cpu-bind'};
-    for (my $polls = 0; !$placed; $polls++) {
-        warn "srun: waiting for CPUs or GPUs that other steps use; --overlap shares them\n" if $polls == $SILENT_POLLS;
-        select undef, undef, undef, $POLL_SECONDS;
-        $placed = take_cpus($slots, $cpus, $wanted);
-    }
-    my ($number, $id) = claim_step($state);
+    await_cpus($slots, $cpus, $wanted) if !$placed;
+    my ($number, $id) = claim_step();
     my @fields = ((map { "word $_" } @command), variable_fields($options), 'rank 0', output_fields($options, $number));
-    my $plan;
-    open($plan, '>', "$state/step-$id/plan") && print({$plan} map { "$_\0" } @fields) && close($plan)
-        or refuse("$state/step-$id/plan: $!");
+    my $plan = step_directory($id) . '/' . PLAN_FILE;
+    write_file($plan, encode_fields(@fields)) or refuse("$plan: $!");
     local %ENV = (%ENV, launcher_variables($ssctl));
-    exit run_step($scripts, "$state/step-$id", $id);
+    exit run_step($id);
 }
 
 1;

@@ -3,12 +3,14 @@
 #
 # At each barrier the nodes exchange their new keys through srun (PmiExchange), which is first contacted when a rank
 # uses MPI. Both directions have the lines "put KEY VALUE", "barrier" and "abort EXIT-CODE", and those
-# of surestate-openmpi.pl.
-package Pmi;
+# of Step::OpenMpi.
+package Step::Pmi;
 use strict;
 use warnings;
 use Fcntl qw(F_SETFD);
 use Socket qw(AF_UNIX IPPROTO_TCP MSG_NOSIGNAL PF_UNSPEC SOCK_STREAM TCP_NODELAY);
+use Step::Job qw(fail report);
+use Step::Protocol qw(PMI_VALUE_BYTES_MAX);
 
 use constant { LINE_BYTES_MAX => 65536, CONNECT_SECONDS => 60 };
 
@@ -23,7 +25,7 @@ sub new {
 # Returns the rank's end of its socket.
 sub socket_for {
     my ($self, $rank) = @_;
-    socketpair my $own, my $end, AF_UNIX, SOCK_STREAM, PF_UNSPEC or main::fail("socketpair: $!");
+    socketpair my $own, my $end, AF_UNIX, SOCK_STREAM, PF_UNSPEC or fail("socketpair: $!");
     $self->listen_to($own, sub { $self->answer($own, $rank, @_) }, sub { });
     return $end;
 }
@@ -31,23 +33,27 @@ sub socket_for {
 sub rank_started {
     my ($self, $rank, $pid) = @_;
     $self->{pids}{$rank} = $pid;
+    return;
 }
 
-# Called in the rank's process.
+# The rank's process calls this before it runs its program.
 sub hand_over {
     my ($end) = @_;
     fcntl $end, F_SETFD, 0;
     $ENV{PMI_FD} = fileno $end;
+    return;
 }
 
-# For IO::Select: pairs of a socket and of what to call when it is readable.
+# Returns pairs of a socket and of what to call when it is readable, for IO::Select.
 sub sockets {
-    return values %{ $_[0]{peers} };
+    my ($self) = @_;
+    return values %{ $self->{peers} };
 }
 
-# The step's exit code, once it must end.
+# Returns the step's exit code, once it must end.
 sub failure {
-    return $_[0]{failure};
+    my ($self) = @_;
+    return $self->{failure};
 }
 
 sub listen_to {
@@ -61,6 +67,7 @@ sub listen_to {
         delete $self->{peers}{$socket};
         $on_end->();
     } ];
+    return;
 }
 
 sub send_lines {
@@ -71,6 +78,7 @@ sub send_lines {
         return if !defined $sent && !$!{EINTR};
         substr $text, 0, $sent // 0, '';
     }
+    return;
 }
 
 sub answer {
@@ -78,12 +86,14 @@ sub answer {
     my %request = $line =~ /(\w+)=(\S*)/g;
     my ($command, $key) = ($request{cmd} // $request{mcmd} // '', $request{key} // '');
     my %replies = (
-        get_maxes         => 'maxes kvsname_max=256 keylen_max=64 vallen_max=1024',
+        get_maxes         => 'maxes kvsname_max=256 keylen_max=64 vallen_max=' . PMI_VALUE_BYTES_MAX,
         get_appnum        => "appnum appnum=$self->{application}",
         get_universe_size => "universe_size size=$self->{size}",
         get_my_kvsname    => 'my_kvsname kvsname=step',
         finalize          => 'finalize_ack',
     );
+    return $self->enter_barrier($socket) if $command eq 'barrier_in';
+    return $self->abort_for($rank, $request{exitcode} // '') if $command eq 'abort';
     my $reply = $replies{$command};
     if ($command eq 'init' && ($request{pmi_version} // '') eq '1') {
         $self->mark_used;
@@ -95,18 +105,20 @@ sub answer {
         $reply = 'put_result rc=0 msg=success';
     } elsif ($command eq 'get') {
         $reply = defined $self->{keys}{$key} ? "get_result rc=0 msg=success value=$self->{keys}{$key}" : 'get_result rc=-1 msg=key_not_found value=unknown';
-    } elsif ($command eq 'barrier_in') {
-        return $self->enter_barrier($socket);
-    } elsif ($command eq 'abort') {
-        # MPICH leaves that to its process manager, and would return from MPI_Abort.
-        kill '-KILL', $self->{pids}{$rank};
-        return $self->abort((($request{exitcode} // '') =~ /\A(-?\d{1,9})\z/ ? $1 % 256 : 0) || 1, "task $rank aborted the step");
     }
     return $self->abort(1, "task $rank: only PMI-1 without spawning and name publishing is served; start this program with mpirun") if !defined $reply;
     send_lines($socket, "cmd=$reply");
+    return;
 }
 
-# The connection to srun; none in a step of one node.
+# MPICH leaves the rank's end to its process manager, and would return from MPI_Abort.
+sub abort_for {
+    my ($self, $rank, $code) = @_;
+    kill '-KILL', $self->{pids}{$rank};
+    return $self->abort(($code =~ /\A(-?\d{1,9})\z/ ? $1 % 256 : 0) || 1, "task $rank aborted the step");
+}
+
+# Returns the connection to srun, which a step of one node does not have.
 sub exchange {
     my ($self) = @_;
     my ($host, $port, $greeting) = split / /, delete $self->{exchange} // (return $self->{srun}), 3;
@@ -126,20 +138,24 @@ sub exchange {
 sub subscribe {
     my ($self, $kind, $handler) = @_;
     $self->{handlers}{$kind} = $handler;
+    return;
 }
 
 # From now on, a rank that fails ends the step.
 sub mark_used {
-    $_[0]{used} = 1;
+    my ($self) = @_;
+    $self->{used} = 1;
+    return;
 }
 
 sub hear {
     my ($self, $line) = @_;
-    my ($kind, $first, $second) = split / /, $line, 3;
-    $_->($first, $second) for $self->{handlers}{$kind} // ();
-    $self->{keys}{$first} = $second if $kind eq 'put';
-    $self->{failure} //= $first if $kind eq 'abort';
+    my ($kind, $word, $rest) = split / /, $line, 3;
+    $_->($word, $rest) for $self->{handlers}{$kind} // ();
+    $self->{keys}{$word} = $rest if $kind eq 'put';
+    $self->{failure} //= $word if $kind eq 'abort';
     $self->leave_barrier if $kind eq 'barrier';
+    return;
 }
 
 sub enter_barrier {
@@ -149,16 +165,20 @@ sub enter_barrier {
     return if @{ $self->{waiting} } < $self->{ranks} || $self->{failure};
     my @new = splice @{ $self->{new} };
     $self->{srun} ? send_lines($self->{srun}, @new, 'barrier') : $self->leave_barrier;
+    return;
 }
 
 sub leave_barrier {
-    send_lines($_, 'cmd=barrier_out') for splice @{ $_[0]{waiting} };
+    my ($self) = @_;
+    send_lines($_, 'cmd=barrier_out') for splice @{ $self->{waiting} };
+    return;
 }
 
 sub check_barrier {
     my ($self) = @_;
     my ($rank, $code) = @{ $self->{ended} // return };
     $self->abort($code || 1, "task $rank has ended, and others wait for it in MPI") if @{ $self->{waiting} };
+    return;
 }
 
 sub rank_ended {
@@ -166,20 +186,23 @@ sub rank_ended {
     $self->{ended} //= [ $rank, $code ];
     $self->abort($code, "task $rank failed, which ends a step that uses MPI") if $code && $self->{used};
     $self->check_barrier;
+    return;
 }
 
 # Open MPI does not speak PMI-1. It fails on the variables of srun's SingletonGuard, with a message that lacks the remedy.
 sub read_errors {
     my ($self, $text) = @_;
     $self->abort(1, $OPEN_MPI_ADVICE) if $text =~ /^(?:PMIx_Init failed for the following reason|No PMIx server was reachable, but|The application appears to have been direct launched)/m;
+    return;
 }
 
 sub abort {
     my ($self, $code, $reason) = @_;
     return if $self->{failure};
     $self->{failure} = $code;
-    warn "srun: error: $ENV{SURESTATE_NODE}: $reason\n";
+    report(error => $reason);
     send_lines($_, "abort $code") for $self->exchange // ();
+    return;
 }
 
 1;

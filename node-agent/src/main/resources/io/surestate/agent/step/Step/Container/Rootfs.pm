@@ -2,17 +2,19 @@
 # message on failure.
 #
 # The root is an overlay of the image and a writable layer. A squashfs file is read by squashfuse, so the kernel never parses it.
-package Rootfs;
+package Step::Container::Rootfs;
 use strict;
 use warnings;
 use Fcntl qw(F_SETFD O_NONBLOCK O_RDONLY O_RDWR);
-use POSIX qw(WNOHANG);
-
-BEGIN { require(__FILE__ =~ s{[^/]*\z}{syscalls.pl}r); Syscalls->import }
+use POSIX ();
+use Step::Container;
+use Step::Files qw(by_kind slurp);
+use Step::Process qw(WNOHANG pause);
+use Step::Protocol qw(NOT_FOUND);
+use Syscalls;
 
 use constant { LINKS_MAX => 40, FILE_BYTES_MAX => 1 << 20, SUPERBLOCK_BYTES => 96, MOUNT_POLLS => 6000, POLL_SECONDS => 0.005, MNT_DETACH => 2 };
 
-my $SYSTEM_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 my $NAMESPACES_ADVICE = '(expected: a node that permits user namespaces; see docs/use/container-steps.md)';
 my %RESTRICTIONS = (ro => MS_RDONLY, nosuid => MS_NOSUID, nodev => MS_NODEV, noexec => MS_NOEXEC);
 # An image never changes, so the kernel may cache all of it.
@@ -25,12 +27,13 @@ sub is_squashfs {
 
 sub write_file {
     my ($path, $text) = @_;
-    my $file;
-    open($file, '>', $path) && print({$file} $text) && close($file) or die "$path: $!\n";
+    Step::Files::write_file($path, $text) or die "$path: $!\n";
+    return;
 }
 
 sub path_of {
-    return '/proc/self/fd/' . fileno $_[0];
+    my ($handle) = @_;
+    return '/proc/self/fd/' . fileno $handle;
 }
 
 # Checks the superblock of squashfs 4: the magic number, the version at byte 28 and the length at byte 40.
@@ -54,6 +57,7 @@ sub unshare_users {
         unshare_mounts();
         1;
     } or die $@ =~ s/\n\z/ $NAMESPACES_ADVICE\n/r;
+    return;
 }
 
 # Runs a program with its output in a file, and returns its pid.
@@ -67,12 +71,12 @@ sub spawn {
     no warnings 'exec';
     exec { $words[0] } @words;
     syswrite STDERR, $!{ENOENT} ? 'not installed on this node' : "$!";
-    POSIX::_exit(127);
+    return POSIX::_exit(NOT_FOUND);
 }
 
 sub failure {
     my ($program, $log) = @_;
-    return "$program: " . (join(' ', split ' ', substr main::slurp($log) // '', -400) || 'failed') . "\n";
+    return "$program: " . (join(' ', split ' ', substr slurp($log) // '', -400) || 'failed') . "\n";
 }
 
 sub mount_squashfs {
@@ -83,11 +87,11 @@ sub mount_squashfs {
     call(mount => parent_of($device), '/dev', 0, MS_BIND, 0) if $own_device;
     my $pid = spawn("$scratch/log", sub {
         fcntl $file, F_SETFD, 0;
-        %ENV = (PATH => $SYSTEM_PATH, SURESTATE_TOKEN => $ENV{SURESTATE_TOKEN});
+        %ENV = (PATH => Step::Container::SYSTEM_PATH, SURESTATE_TOKEN => $ENV{SURESTATE_TOKEN});
     }, 'squashfuse', '-f', '-o', $SQUASHFUSE_OPTIONS, path_of($file), $target);
     for (my $polls = 0; (stat $target or 0) && (stat _)[0] == (stat $scratch)[0]; $polls++) {
         die failure(squashfuse => "$scratch/log") if waitpid($pid, WNOHANG) || $polls > MOUNT_POLLS;
-        select undef, undef, undef, POLL_SECONDS;
+        pause(POLL_SECONDS);
     }
     opendir my $root, $target or die "damaged: $!\n";
     # Otherwise its root directory would become the one that it serves.
@@ -96,18 +100,18 @@ sub mount_squashfs {
     return $target;
 }
 
-# The path without symbolic links, as a process whose root is $root would follow it.
+# Returns the path without symbolic links, as a process whose root is $root would follow it.
 sub resolve {
     my ($root, $path) = @_;
-    my ($at, $links, @left) = ('', 0, split m{/}, $path);
-    while (defined(my $name = shift @left)) {
+    my ($at, $links, @names) = ('', 0, split m{/}, $path);
+    while (defined(my $name = shift @names)) {
         next if $name eq '' || $name eq '.';
         if ($name eq '..') {
             $at = parent_of($at);
         } elsif (defined(my $link = readlink "$root$at/$name")) {
             die "$path: too many symbolic links\n" if ++$links > LINKS_MAX;
             $at = '' if $link =~ m{\A/};
-            unshift @left, split m{/}, $link;
+            unshift @names, split m{/}, $link;
         } else {
             $at .= "/$name";
         }
@@ -126,6 +130,7 @@ sub copy_directories {
             chmod((stat "$image$prefix")[2] & 01777 | 0700, "$layer$prefix") if mkdir "$layer$prefix";
         }
     }
+    return;
 }
 
 sub mount_overlay {
@@ -137,16 +142,19 @@ sub mount_overlay {
     my $options = sprintf 'userxattr,volatile,lowerdir=%s,upperdir=%s,workdir=%s', join(':', map { path_of($_) } @layers), path_of($upper), path_of($work);
     eval { call(mount => 'overlay', $target, 'overlay', MS_NOSUID | MS_NODEV, $options); 1 }
         or die "overlay: $! (expected: Linux 5.11 or newer, and the agent's dataDir on a local file system)\n";
+    return;
 }
 
-# Each cgroup of the task in place of its hierarchy, where Ray and the JVM look for their limits.
+# Each cgroup of the task is mounted in place of its hierarchy, where Ray and the JVM look for their limits.
 sub cgroup_mounts {
     my $top = '/sys/fs/cgroup';
-    return map {
-        my (undef, $controllers, $path) = split /:/, $_, 3;
+    my @mounts;
+    for my $line (split /\n/, slurp('/proc/self/cgroup') // '') {
+        my (undef, $controllers, $path) = split /:/, $line, 3;
         my $hierarchy = length $controllers ? "$top/$controllers" : -e "$top/cgroup.controllers" ? $top : undef;
-        $hierarchy && $path ne '/' && -d "$hierarchy$path" ? [ "$hierarchy$path", $hierarchy, 'ro' ] : ();
-    } split /\n/, main::slurp('/proc/self/cgroup') // '';
+        push @mounts, [ "$hierarchy$path", $hierarchy, 'ro' ] if $hierarchy && $path ne '/' && -d "$hierarchy$path";
+    }
+    return @mounts;
 }
 
 sub listed_mounts {
@@ -197,6 +205,7 @@ sub mount_one {
         call(mount => 0, $target, 0, MS_PRIVATE | ($flags{rprivate} ? MS_REC : 0), 0) if $flags{private} || $flags{rprivate};
         1;
     } or die "cannot mount $source on $path: ", $@ =~ s/\A.*: //r;
+    return;
 }
 
 # The hooks of CDI specs find the root file system through the state on their input (OCI Runtime Specification, "State").
@@ -210,13 +219,14 @@ sub run_hooks {
         waitpid spawn("$scratch/log", sub {
             open STDIN, '<', "$scratch/state.json";
             $SIG{TERM} = 'DEFAULT';
-            %ENV = (PATH => $SYSTEM_PATH, SURESTATE_TOKEN => $ENV{SURESTATE_TOKEN}, map { split /=/, $_, 2 } @{ $description->{"hook-variable-$number"} // [] });
+            %ENV = (PATH => Step::Container::SYSTEM_PATH, SURESTATE_TOKEN => $ENV{SURESTATE_TOKEN}, map { split /=/, $_, 2 } @{ $description->{"hook-variable-$number"} // [] });
         }, $program, @{ $description->{"hook-argument-$number"} // [] }), 0;
         die failure($program, "$scratch/log") if $?;
     }
+    return;
 }
 
-# The lines of a regular file of the image.
+# Returns the lines of a regular file of the image.
 sub lines {
     my ($path) = @_;
     -f $path and open my $file, '<', $path or return $!{EIO} ? die "damaged: $path: $!\n" : ();
@@ -232,6 +242,7 @@ sub add_account {
     unlink $path;
     # The job may have mounted a directory here that it cannot write.
     my $written = eval { write_file($path, join '', map { "$_\n" } (grep { !/\A\Q$name\E:/ } @lines), "$name:x:$id:$rest") };
+    return;
 }
 
 # enroot keeps an image's variables in /etc/environment, and its directory and entry point in the script /etc/rc.
@@ -268,9 +279,12 @@ sub build {
     call(pivot_root => '.', '.');
     call(umount2 => '.', MNT_DETACH);
     chdir '/';
-    my @fields = map { my $kind = $_; map { "$kind $_" } @{ $description->{$kind} // [] } } qw(variable directory entrypoint driver-variable);
+    my @fields;
+    for my $kind (qw(variable directory entrypoint driver-variable)) {
+        push @fields, map { "$kind $_" } @{ $description->{$kind} // [] };
+    }
     unshift @fields, enroot_configuration() if !$description->{cached};
-    make_directories(main::by_kind(@fields)->{directory}[0]);
+    make_directories(by_kind(@fields)->{directory}[0]);
     add_account('/etc/passwd', $user, $uid, "${gid}::" . $task_directory =~ tr/:\n/__/r . ':/bin/sh');
     add_account('/etc/group', $group, $gid, '');
     remount('/', MS_RDONLY) if $request->{'read-only'};

@@ -1,38 +1,38 @@
-#!/usr/bin/env perl
 # Ties the job of salloc or srun --pty to one command that runs under Exec, and so can have a terminal.
 #   surestate-interactive hold               the job's script; exits with the code that "end" is given
 #   surestate-interactive enter COMMAND...   runs the command with the script's environment, directory and umask
 #   surestate-interactive end EXIT-CODE      a call of its own, so that the job outlasts the command's last output
+package Step::Interactive;
 use strict;
 use warnings;
 use Cwd qw(getcwd);
-use Fcntl qw(:flock);
-use File::Basename qw(dirname);
+use Fcntl qw(LOCK_EX);
+use Step::Files qw(encode_fields read_fields write_file);
+use Step::Job qw(state_directory);
+use Step::Process qw(HUNG_UP exec_failure_code exit_code_of pause);
 
-# The patience with a client that has not entered yet, and with one whose command is gone.
-use constant { ENTER_SECONDS => 300, END_SECONDS => 20, POLL_SECONDS => 0.05, HUNG_UP => 129 };
+# The job waits so long for a client that has not entered yet, and for one whose command is gone.
+use constant { ENTER_SECONDS => 300, END_SECONDS => 20, POLL_SECONDS => 0.05 };
 
-my ($mode, @words) = @ARGV;
-my $state = dirname(dirname($ENV{SURESTATE_HOSTFILE})) . '/.surestate-batch';
+my $state = state_directory();
 
 sub publish {
     my ($name, @fields) = @_;
-    my $file;
-    open($file, '>', "$state/$name.part") && print({$file} map { "$_\0" } @fields) && close($file) && rename("$state/$name.part", "$state/$name")
+    write_file("$state/$name.part", encode_fields(@fields)) and rename "$state/$name.part", "$state/$name"
         or die "srun: $state/$name: $!\n";
+    return;
 }
 
 sub fields {
-    open my $file, '<', "$state/$_[0]" or return;
-    local $/ = "\0";
-    chomp(my @fields = <$file>);
-    return @fields;
+    my ($name) = @_;
+    open my $file, '<', "$state/$name" or return;
+    return read_fields($file);
 }
 
 sub await {
     my ($name, $seconds) = @_;
     my $deadline = time + $seconds;
-    select undef, undef, undef, POLL_SECONDS until -e "$state/$name" || time > $deadline;
+    pause(POLL_SECONDS) while !-e "$state/$name" && time <= $deadline;
     return -e "$state/$name";
 }
 
@@ -50,6 +50,7 @@ sub hold {
 }
 
 sub enter {
+    my (@words) = @_;
     await('environment', ENTER_SECONDS) or die "srun: the job's script has not started\n";
     my $lock = lock_session();
     publish('entered');
@@ -59,12 +60,18 @@ sub enter {
     umask $mask;
     no warnings 'exec';
     system { $words[0] } @words;
-    return $? & 127 ? 128 + ($? & 127) : $? >> 8 if $? != -1;
-    my $code = $!{ENOENT} ? 127 : 126;
+    return exit_code_of($?) if $? != -1;
+    my $code = exec_failure_code();
     warn "srun: $words[0]: $!\n";
     return $code;
 }
 
-exit hold() if $mode eq 'hold';
-exit enter() if $mode eq 'enter';
-publish('end', @words);
+sub main {
+    my (undef, $mode, @words) = @_;
+    return hold() if $mode eq 'hold';
+    return enter(@words) if $mode eq 'enter';
+    publish('end', @words);
+    return 0;
+}
+
+1;

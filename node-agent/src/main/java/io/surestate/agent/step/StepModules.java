@@ -1,0 +1,96 @@
+package io.surestate.agent.step;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.surestate.agent.host.Scripts;
+import io.surestate.api.StepProtocol;
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * One version of the Perl modules of the step runtime. Immutable.
+ *
+ * @param texts by their paths below Perl's {@code @INC}
+ */
+record StepModules(SortedMap<String, String> texts) {
+    private static final List<String> NAMES = List.of(
+            "Batch",
+            "Container",
+            "Container/Confine",
+            "Container/Entry",
+            "Container/Monitor",
+            "Container/Rootfs",
+            "Container/Start",
+            "Directory",
+            "Files",
+            "Gpus",
+            "Input",
+            "Interactive",
+            "Job",
+            "Launcher",
+            "Limits",
+            "LocalSrun",
+            "Mode/Attach",
+            "Mode/Feed",
+            "Mode/Prepare",
+            "Mode/Pump",
+            "Mode/Run",
+            "Mode/Stop",
+            "Mode/Terminal",
+            "OpenMpi",
+            "Output",
+            "Pmi",
+            "Process",
+            "Protocol",
+            "Supervisor");
+    private static final String PLACEHOLDER = "        # The agent replaces this line.\n";
+
+    StepModules {
+        texts = Collections.unmodifiableSortedMap(new TreeMap<>(texts));
+    }
+
+    /** Returns those that are shipped with this agent. */
+    static StepModules shipped() throws IOException {
+        SortedMap<String, String> texts = new TreeMap<>();
+        for (String name : NAMES) {
+            texts.put("Step/" + name + ".pm", read("Step/" + name + ".pm"));
+        }
+        texts.computeIfPresent("Step/Protocol.pm", (path, text) -> text.replace(PLACEHOLDER, constants()));
+        // The launcher makes the same system calls.
+        texts.put("Syscalls.pm", read("/io/surestate/agent/launch/syscalls.pl"));
+        return new StepModules(texts);
+    }
+
+    private static String read(String resource) throws IOException {
+        return new String(Scripts.read(StepModules.class, resource), UTF_8);
+    }
+
+    private static String constants() {
+        return Stream.of(StepProtocol.class.getFields())
+                .sorted(Comparator.comparing(Field::getName))
+                .map(field -> "        " + field.getName() + " => " + literal(field) + ",\n")
+                .collect(Collectors.joining());
+    }
+
+    private static String literal(Field constant) {
+        try {
+            Object value = constant.get(null);
+            return value instanceof String text ? "'" + text.replaceAll("['\\\\]", "\\\\$0") + "'" : value.toString();
+        } catch (IllegalAccessException impossible) {
+            throw new LinkageError(constant + " is public", impossible);
+        }
+    }
+
+    /** Returns a name that differs whenever a module does. */
+    String version() {
+        return UUID.nameUUIDFromBytes(texts.toString().getBytes(UTF_8)).toString();
+    }
+}

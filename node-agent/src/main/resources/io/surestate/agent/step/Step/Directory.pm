@@ -1,0 +1,67 @@
+# The directory of one step on this node, through which the step's processes talk to each other.
+package Step::Directory;
+use strict;
+use warnings;
+use Step::Files qw(slurp touch write_file);
+use Step::Job qw(fail state_directory step_directory);
+use Step::Protocol qw(STOP_FILE);
+
+my $JOB_STOPS_FILE = 'job-stops';
+
+# Any call may be the first to arrive, also that which stops the step.
+sub create {
+    my ($class, $id) = @_;
+    my $self = bless { id => $id, path => step_directory($id) }, $class;
+    mkdir $_, 0700 for state_directory(), $self->{path};
+    return $self;
+}
+
+sub id {
+    my ($self) = @_;
+    return $self->{id};
+}
+
+sub path {
+    my ($self, @name) = @_;
+    return join '/', $self->{path}, @name;
+}
+
+sub has {
+    my ($self, $name) = @_;
+    return -e $self->path($name);
+}
+
+# The directory is deleted when the job's script ends.
+sub is_gone {
+    my ($self) = @_;
+    return !-d $self->{path};
+}
+
+sub load {
+    my ($self, $name) = @_;
+    return scalar slurp($self->path($name));
+}
+
+sub store {
+    my ($self, $name, @content) = @_;
+    write_file($self->path($name), @content) or fail($self->path($name) . ": $!");
+    return;
+}
+
+sub is_stop_requested {
+    my ($self) = @_;
+    return $self->has(STOP_FILE);
+}
+
+sub mark_job_stopping {
+    my ($self) = @_;
+    touch($self->path($JOB_STOPS_FILE));
+    return;
+}
+
+sub is_job_stopping {
+    my ($self) = @_;
+    return $self->has($JOB_STOPS_FILE);
+}
+
+1;

@@ -1,0 +1,51 @@
+# Reads and writes whole files, and the fields that many of them hold. A field is "KIND VALUE" and ends with NUL.
+package Step::Files;
+use strict;
+use warnings;
+use Exporter qw(import);
+
+our @EXPORT_OK = qw(slurp write_file touch encode_fields read_fields by_kind);
+
+# Returns nothing if the file cannot be opened.
+sub slurp {
+    my ($path) = @_;
+    open my $file, '<', $path or return;
+    local $/ = undef;
+    return scalar <$file>;
+}
+
+# Returns whether it succeeded, and otherwise leaves the reason in $!.
+sub write_file {
+    my ($path, @content) = @_;
+    open my $file, '>', $path or return 0;
+    return print({$file} @content) && close $file;
+}
+
+# Creates an empty file, unless its directory has gone with the job.
+sub touch {
+    my ($path) = @_;
+    write_file($path);
+    return;
+}
+
+sub encode_fields {
+    my (@fields) = @_;
+    return join '', map { "$_\0" } @fields;
+}
+
+sub read_fields {
+    my ($handle) = @_;
+    local $/ = "\0";
+    chomp(my @fields = <$handle>);
+    return @fields;
+}
+
+# Returns a hash with the list of values of each kind.
+sub by_kind {
+    my (@fields) = @_;
+    my %values;
+    /\A(\S+) (.*)\z/s and push @{ $values{$1} }, $2 for @fields;
+    return \%values;
+}
+
+1;

@@ -1,0 +1,60 @@
+# Tells a program about the sbatch job that it runs in.
+package Step::Job;
+use strict;
+use warnings;
+use Exporter qw(import);
+use Step::Protocol qw(DEFAULT_STOP_GRACE_MILLIS STATE_DIRECTORY STEP_DIRECTORY_PREFIX);
+
+our @EXPORT_OK = qw(PIDS_FILE scripts_directory state_directory step_directory stop_grace_seconds expand_file_name report fail);
+
+# This file of a step lists its ranks that run on this node.
+use constant PIDS_FILE => 'pids';
+
+my $STATE = ($ENV{SURESTATE_HOSTFILE} // '') =~ s{[^/]+/[^/]+\z}{STATE_DIRECTORY}er;
+
+# Returns the directory with the programs, which is above that of this version's modules.
+sub scripts_directory {
+    return __FILE__ =~ s{/[^/]+/Step/Job[.]pm\z}{}r;
+}
+
+# Returns the directory in which the job's programs on this node keep their files.
+sub state_directory {
+    return $STATE;
+}
+
+sub step_directory {
+    my ($id) = @_;
+    return "$STATE/" . STEP_DIRECTORY_PREFIX . $id;
+}
+
+# Returns the time between SIGTERM and SIGKILL when the task is stopped.
+sub stop_grace_seconds {
+    return ($ENV{SURESTATE_STOP_GRACE_MILLIS} // DEFAULT_STOP_GRACE_MILLIS) / 1000;
+}
+
+# Expands a pattern of Slurm, such as %x-%4j.out, for the first task. Letters without a value stay as they are.
+sub expand_file_name {
+    my ($pattern, %further) = @_;
+    my %values = ('%' => '%', t => 0, n => 0, j => $ENV{SLURM_JOB_ID}, A => $ENV{SLURM_ARRAY_JOB_ID} // $ENV{SLURM_JOB_ID},
+        a => $ENV{SLURM_ARRAY_TASK_ID}, x => $ENV{SLURM_JOB_NAME}, u => $ENV{USER}, N => $ENV{SURESTATE_NODE}, %further);
+    return $pattern =~ s{(%(\d{0,2})(.))}{
+        my ($field, $width, $value) = ($1, $2, $values{$3});
+        !defined $value ? $field : $value =~ /\A\d+\z/ ? sprintf("%0${width}s", $value) : $value
+    }ger;
+}
+
+# Prints an error or a warning of this node, as Slurm's srun does.
+sub report {
+    my ($level, $message) = @_;
+    warn "srun: $level: $ENV{SURESTATE_NODE}: $message\n";
+    return;
+}
+
+# Ends this process, by default with exit code 1.
+sub fail {
+    my ($message, $code) = @_;
+    warn "srun: $ENV{SURESTATE_NODE}: $message\n";
+    exit($code // 1);
+}
+
+1;

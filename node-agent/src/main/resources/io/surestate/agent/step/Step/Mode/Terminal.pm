@@ -1,0 +1,18 @@
+# surestate-step terminal ID: becomes the only rank of a step with --pty, on the terminal of an Exec.
+package Step::Mode::Terminal;
+use strict;
+use warnings;
+use Step::Launcher;
+
+sub main {
+    my (undef, $directory) = @_;
+    my $launcher = Step::Launcher->new($directory);
+    $launcher->enter_directory;
+    $launcher->renumber_gpus;
+    my $container = $launcher->join_container;
+    $container->hold_across_exec if $container;
+    alarm $_ for @{ $launcher->plan->{seconds} // [] };
+    return $launcher->exec_rank(($launcher->ranks)[0]);
+}
+
+1;

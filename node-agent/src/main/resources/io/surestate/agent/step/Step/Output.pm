@@ -1,0 +1,107 @@
+# Copies what the ranks print to their files, or to this process's streams, in whole lines with their labels.
+package Step::Output;
+use strict;
+use warnings;
+use IO::Handle;
+use IO::Select;
+use Step::Files qw(touch);
+use Step::Job qw(fail state_directory);
+use Step::Process qw(READ_BYTES pause);
+use Step::Protocol qw(PRINTED_FILE);
+
+use constant FIRST_EXIT_POLL_SECONDS => 0.0005;
+
+# A PMI server, if there is one, is served in the same wait and sees the ranks' errors.
+sub new {
+    my ($class, $pmi) = @_;
+    return bless { pmi => $pmi, streams => IO::Select->new, printed_at => 0, exit_poll_seconds => 0 }, $class;
+}
+
+# Returns the pipe to which the rank writes its "output" or its "error".
+sub open_stream {
+    my ($self, $rank, $kind) = @_;
+    my $to = $kind eq 'output' ? \*STDOUT : \*STDERR;
+    # Unlike a label, a prefix is not written to files.
+    my $label = $rank->{label}[0] // ($rank->{$kind} ? undef : $rank->{prefix}[0]);
+    if (my ($path) = @{ $rank->{$kind} // [] }) {
+        undef $to;
+        open $to, '>>', $path or fail("$path: $!");
+    }
+    $to->autoflush(1);
+    pipe my $from, my $end or fail("pipe: $!");
+    $self->{streams}->add([ $from, { from => $from, to => $to, label => $label // '', pending => '', kind => $kind } ]);
+    return $end;
+}
+
+sub is_open {
+    my ($self) = @_;
+    return $self->{streams}->count > 0;
+}
+
+# Output is progress to the agent, which does not see what goes to a rank's own file, or to a pipe of the script.
+sub mark_printed {
+    my ($self) = @_;
+    return if $self->{printed_at} == time;
+    $self->{printed_at} = time;
+    my $mark = state_directory() . '/' . PRINTED_FILE;
+    utime undef, undef, $mark or touch($mark);
+    return;
+}
+
+# Writes whole lines, so that ranks do not garble each other's. With $all, it also writes the rest.
+sub emit {
+    my ($self, $stream, $all) = @_;
+    my $length = $stream->{pending} =~ /.*[\n\r]/s ? $+[0] : 0;
+    $length = length $stream->{pending} if $all || length($stream->{pending}) - $length >= READ_BYTES;
+    my $text = substr $stream->{pending}, 0, $length, '';
+    return if !length $text;
+    if (length $stream->{label}) {
+        $text =~ s/^/$stream->{label}/mg;
+        $text =~ s/(?<![\n\r])\z/\n/;
+    }
+    print { $stream->{to} } $text;
+    $self->mark_printed;
+    return;
+}
+
+# A rank closes its streams a moment before its exit code is there, so the waits are short at first once all are closed.
+sub next_wait {
+    my ($self, $seconds) = @_;
+    if ($self->is_open) {
+        $self->{exit_poll_seconds} = 0;
+        return $seconds;
+    }
+    my $doubled = 2 * $self->{exit_poll_seconds} + FIRST_EXIT_POLL_SECONDS;
+    return $self->{exit_poll_seconds} = $doubled < $seconds / 4 ? $doubled : $seconds / 4;
+}
+
+# Waits at most so long for output and PMI requests, and handles what has come.
+sub copy {
+    my ($self, $seconds_max) = @_;
+    my ($streams, $pmi) = @{$self}{qw(streams pmi)};
+    my $sources = $pmi ? IO::Select->new($streams->handles, $pmi->sockets) : $streams;
+    my $seconds = $self->next_wait($seconds_max);
+    pause($seconds) if !$sources->count;
+    for my $source ($sources->can_read($seconds)) {
+        my $stream = $source->[1];
+        if (ref $stream eq 'CODE') {
+            $stream->();
+            next;
+        }
+        my $read = sysread $stream->{from}, $stream->{pending}, READ_BYTES, length $stream->{pending};
+        $pmi->read_errors($stream->{pending}) if $pmi && $stream->{kind} eq 'error';
+        $self->emit($stream, !$read);
+        $streams->remove($source) if !$read;
+    }
+    return;
+}
+
+# One read empties a pipe. This does not wait for its end, because daemons that a rank left behind may keep it open.
+sub finish {
+    my ($self) = @_;
+    $self->copy(0);
+    $self->emit($_->[1], 1) for $self->{streams}->handles;
+    return;
+}
+
+1;

@@ -1,0 +1,54 @@
+# Translates how a process ended into an exit code, and has the small tools of a process that waits for others.
+package Step::Process;
+use strict;
+use warnings;
+use Exporter qw(import);
+use Step::Protocol qw(NOT_FOUND SIGNAL_BASE);
+
+our @EXPORT_OK = qw(HUNG_UP INTERRUPTED KILLED TERMINATED POLL_SECONDS READ_BYTES WNOHANG
+    signal_of exit_code_of exec_failure_code pause read_input reset_signals);
+
+use constant { HUNG_UP => SIGNAL_BASE + 1, INTERRUPTED => SIGNAL_BASE + 2, KILLED => SIGNAL_BASE + 9, TERMINATED => SIGNAL_BASE + 15 };
+use constant { NOT_EXECUTABLE => 126, POLL_SECONDS => 0.1, READ_BYTES => 65536 };
+# POSIX has this constant of linux/wait.h too, but loading that module would slow the start of every step.
+use constant WNOHANG => 1;
+
+# Returns 0 for the wait status of a process that exited.
+sub signal_of {
+    my ($status) = @_;
+    return $status & 127;
+}
+
+# Returns what a shell would make of a wait status.
+sub exit_code_of {
+    my ($status) = @_;
+    return signal_of($status) ? SIGNAL_BASE + signal_of($status) : $status >> 8;
+}
+
+# Returns what a shell would exit with for the error in $!.
+sub exec_failure_code {
+    return $!{ENOENT} ? NOT_FOUND : NOT_EXECUTABLE;
+}
+
+# A signal ends the pause early.
+sub pause {
+    my ($seconds) = @_;
+    select undef, undef, undef, $seconds;
+    return;
+}
+
+# Returns so many bytes of standard input. If that ends first, the caller is gone, and this process exits.
+sub read_input {
+    my ($bytes) = @_;
+    my $data;
+    read(STDIN, $data, $bytes) == $bytes or exit KILLED;
+    return $data;
+}
+
+# Undoes what the supervisor set, in a child that is about to run another program.
+sub reset_signals {
+    $SIG{$_} = 'DEFAULT' for qw(TERM INT HUP);
+    return;
+}
+
+1;

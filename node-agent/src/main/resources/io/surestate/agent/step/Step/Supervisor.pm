@@ -1,0 +1,254 @@
+# Runs one node's ranks of a step as its children: it starts them, decides when they must die, and collects their exit codes.
+package Step::Supervisor;
+use strict;
+use warnings;
+use Step::Job qw(PIDS_FILE fail report stop_grace_seconds);
+use Step::Launcher;
+use Step::Output;
+use Step::Process qw(POLL_SECONDS TERMINATED WNOHANG exit_code_of pause signal_of);
+use Step::Protocol qw(INPUT_FILE);
+
+# In a stop of the job, srun gets its signal up to so much earlier than this process.
+use constant JOB_STOP_LEAD_SECONDS => 3 * POLL_SECONDS;
+
+# $srun is the pid of srun if that is this process's parent, and false on the step's other nodes.
+sub new {
+    my ($class, $directory, $srun) = @_;
+    my $launcher = Step::Launcher->new($directory);
+    return bless {
+        directory => $directory,
+        srun      => $srun,
+        launcher  => $launcher,
+        plan      => $launcher->plan,
+        running   => {},    # This maps pids to rank numbers.
+        deadlines => {},    # This maps the option that set a limit to the time at which it is reached.
+        exit_code => 0,
+    }, $class;
+}
+
+# Returns the exit code of the step on this node.
+sub run {
+    my ($self) = @_;
+    $self->handle_signals;
+    $self->{launcher}->enter_directory;
+    $self->{launcher}->renumber_gpus if !$self->{srun};
+    return TERMINATED if $self->is_job_stopping;
+    $self->start_helpers;
+    $self->start_ranks;
+    # In a stop of the job, a rank's children may still save their work when the rank has ended.
+    while ($self->has_ranks || $self->is_job_stopping && $self->{output}->is_open) {
+        $self->{output}->copy(POLL_SECONDS);
+        $self->reap;
+        $self->terminate_ranks if $self->may_terminate_ranks && $self->must_end;
+        $self->signal_ranks('KILL') if $self->is_grace_over;
+    }
+    $self->finish;
+    return $self->mpi_failure || $self->{exit_code};
+}
+
+# Any one of these conditions ends the ranks that still run.
+sub must_end {
+    my ($self) = @_;
+    return $self->reached_limit || $self->is_cancelled || $self->mpi_failure || $self->has_fatal_exit;
+}
+
+# Returns the option, --time or --wait, whose limit has passed.
+sub reached_limit {
+    my ($self) = @_;
+    my ($option) = grep { time > $self->{deadlines}{$_} } sort keys %{ $self->{deadlines} };
+    return $option;
+}
+
+# srun has asked for the stop, or was killed before it could.
+sub is_cancelled {
+    my ($self) = @_;
+    return $self->{directory}->is_stop_requested || $self->{srun} && getppid != $self->{srun};
+}
+
+# Returns the step's exit code once a rank on any node has aborted MPI, or has left the others waiting.
+sub mpi_failure {
+    my ($self) = @_;
+    return $self->{pmi} && $self->{pmi}->failure;
+}
+
+sub has_fatal_exit {
+    my ($self) = @_;
+    return $self->{exit_code} && $self->{plan}{'kill-on-bad-exit'};
+}
+
+# Ranks get SIGTERM only once, since a second one would interrupt their handlers.
+sub may_terminate_ranks {
+    my ($self) = @_;
+    return $self->has_ranks && !$self->were_ranks_terminated;
+}
+
+sub were_ranks_terminated {
+    my ($self) = @_;
+    return $self->{kill_at} || $self->is_job_stopping;
+}
+
+# The agent stops the whole job: it has sent SIGTERM to the ranks too, and kills them after the grace period.
+sub is_job_stopping {
+    my ($self) = @_;
+    return $self->{job_stops};
+}
+
+sub is_grace_over {
+    my ($self) = @_;
+    return $self->{kill_at} && time > $self->{kill_at};
+}
+
+sub has_ranks {
+    my ($self) = @_;
+    return scalar %{ $self->{running} };
+}
+
+# In a process group of its own, this process gets SIGTERM only from the agent.
+sub handle_signals {
+    my ($self) = @_;
+    setpgrp if $self->{srun};
+    $SIG{TERM} = sub { $self->{job_stops} = 1; $self->{directory}->mark_job_stopping };
+    $SIG{$_} = 'IGNORE' for qw(INT HUP);
+    return;
+}
+
+# Each helper is loaded only if the plan asks for it.
+sub start_helpers {
+    my ($self) = @_;
+    my ($plan, $launcher) = @{$self}{qw(plan launcher)};
+    my @ranks = $launcher->ranks;
+    if ($plan->{'pmi-size'}) {
+        require Step::Pmi;
+        $self->{pmi} = Step::Pmi->new($plan, scalar @ranks);
+    }
+    $self->{output} = Step::Output->new($self->{pmi});
+    $self->start_pump(grep { !$_->{input} } @ranks) if $plan->{stream};
+    $self->{container} = $launcher->join_container;
+    if ($self->{pmi} && $plan->{mpirun}) {
+        require Step::OpenMpi;
+        $self->{open_mpi} = Step::OpenMpi->new($plan, $self->{pmi}, $self->{directory}, sub { $launcher->enter_as_helper });
+        $self->{open_mpi}->await_slots(sub { $self->is_job_stopping || $self->is_cancelled }, map { $_->{rank}[0] } @ranks);
+    }
+    return;
+}
+
+# Forks the process that copies the streamed input to a pipe for each of these ranks.
+sub start_pump {
+    my ($self, @ranks) = @_;
+    require Step::Input;
+    $self->{input} = Step::Input->new($self->{directory});
+    my @ends;
+    for my $rank (@ranks) {
+        pipe $self->{pipes}{ $rank->{rank}[0] }, my $end or fail("pipe: $!");
+        push @ends, $end;
+    }
+    $self->{pump} = fork // fail("fork: $!");
+    return if $self->{pump};
+    delete $self->{pipes};
+    $self->{input}->pump(@ends);
+    exit 0;
+}
+
+sub start_ranks {
+    my ($self) = @_;
+    my $ended_in_wait_for_mpirun = $self->{open_mpi} && ($self->is_job_stopping || $self->is_cancelled || $self->mpi_failure);
+    if (!$ended_in_wait_for_mpirun) {
+        $self->start_rank($_) for $self->{launcher}->ranks;
+    }
+    $self->publish_pids;
+    $self->{deadlines}{'--time'} = time + $_ for @{ $self->{plan}{seconds} // [] };
+    return;
+}
+
+sub start_rank {
+    my ($self, $rank) = @_;
+    my ($number, $pmi, $open_mpi) = ($rank->{rank}[0], @{$self}{qw(pmi open_mpi)});
+    my %extra = (
+        pipe      => delete $self->{pipes}{$number},
+        pmi       => $pmi && $pmi->socket_for($number),
+        variables => $open_mpi && $open_mpi->variables_for($number),
+    );
+    my ($output, $error) = map { $self->{output}->open_stream($rank, $_) } qw(output error);
+    my $pid = fork // fail("fork: $!");
+    # Parent and child both create the rank's process group, so that it exists whichever runs first.
+    setpgrp $pid, $pid;
+    if (!$pid) {
+        open STDOUT, '>&', $output;
+        open STDERR, '>&', $error;
+        $self->{launcher}->exec_rank($rank, %extra);
+    }
+    $pmi->rank_started($number, $pid) if $pmi;
+    $self->{running}{$pid} = $number;
+    return;
+}
+
+# Step::Batch sends the job's signals to these processes.
+sub publish_pids {
+    my ($self) = @_;
+    $self->{directory}->store(PIDS_FILE, map { "$_\n" } keys %{ $self->{running} });
+    return;
+}
+
+sub reap {
+    my ($self) = @_;
+    while ((my $pid = waitpid -1, WNOHANG) > 0) {
+        my $status = $?;
+        $self->{open_mpi}->process_ended($pid, $status) if $self->{open_mpi} && !$self->is_job_stopping;
+        delete $self->{pump} if $pid == ($self->{pump} // 0);
+        $self->rank_ended(delete $self->{running}{$pid}, $status) if exists $self->{running}{$pid};
+    }
+    return;
+}
+
+sub rank_ended {
+    my ($self, $number, $status) = @_;
+    my ($code, $signal) = (exit_code_of($status), signal_of($status));
+    report(error => "task $number: " . ($signal ? "Killed by signal $signal" : "Exited with exit code $code")) if $status;
+    # The code of a rank that this process terminated must not hide the failure that was the cause.
+    my $keeps_cause = $self->{kill_at} && $self->{exit_code};
+    $self->{exit_code} = $code if $code > $self->{exit_code} && !$keeps_cause;
+    $self->{pmi}->rank_ended($number, $code) if $self->{pmi} && !$self->were_ranks_terminated;
+    $self->{open_mpi}->rank_ended($number, $code) if $self->{open_mpi};
+    $self->{deadlines}{'--wait'} //= time + $_ for @{ $self->{plan}{wait} // [] };
+    $self->publish_pids if !$self->{directory}->is_gone && !$self->is_job_stopping;
+    return;
+}
+
+sub terminate_ranks {
+    my ($self) = @_;
+    my $limit = $self->reached_limit;
+    pause(JOB_STOP_LEAD_SECONDS);
+    return if $self->is_job_stopping;
+    report(error => "the step has reached its $limit") if $limit;
+    $self->{kill_at} = time + stop_grace_seconds();
+    $self->signal_ranks('TERM');
+    return;
+}
+
+# The signal goes to the process group of each rank.
+sub signal_ranks {
+    my ($self, $signal) = @_;
+    kill "-$signal", keys %{ $self->{running} };
+    return;
+}
+
+# A step that is ending early does not wait for the ranks of other nodes.
+sub is_ending_early {
+    my ($self) = @_;
+    return $self->{exit_code} || $self->were_ranks_terminated || $self->is_cancelled || $self->reached_limit;
+}
+
+sub finish {
+    my ($self) = @_;
+    if ($self->{pump}) {
+        kill KILL => $self->{pump};
+        $self->{input}->mark_closed;
+    }
+    $self->{output}->finish;
+    unlink $self->{directory}->path(INPUT_FILE);
+    $self->{open_mpi}->finish(sub { $self->is_ending_early }) if $self->{open_mpi};
+    $self->{container}->leave if $self->{container};
+    return;
+}
+
+1;

@@ -1,0 +1,77 @@
+package io.surestate.api;
+
+import io.surestate.api.limits.JobLimits;
+
+/**
+ * The constants that srun, the agent and the agent's Perl programs for steps share. The agent copies each into the Perl
+ * module {@code Step::Protocol}, so all are numbers or strings. Programs of different releases meet in a rolling upgrade,
+ * so names and exit codes must not change. docs/develop/steps.md describes the protocol.
+ */
+public final class StepProtocol {
+    public static final String STEP_PROGRAM = "surestate-step";
+    public static final String CONTAINER_PROGRAM = "surestate-container";
+    public static final String INTERACTIVE_PROGRAM = "surestate-interactive";
+
+    /** This directory, inside the task's own, holds the files below and the directories of the steps. */
+    public static final String STATE_DIRECTORY = ".surestate-batch";
+
+    public static final String ALLOCATION_FILE = "allocation";
+    public static final String HOST_FILE = "hostfile";
+    public static final String SLOTS_FILE = "slots";
+    public static final String PRINTED_FILE = "printed";
+
+    /** The directory of a step has this name, followed by the step's id, and holds the files below. */
+    public static final String STEP_DIRECTORY_PREFIX = "step-";
+
+    public static final String PLAN_FILE = "plan";
+    public static final String INPUT_FILE = "input";
+    public static final String STOP_FILE = "stop";
+
+    /** The chunks of a streamed input go to the step's id followed by this. */
+    public static final String INPUT_SUFFIX = ".input";
+
+    /** The input of a job's script is streamed as if it were that of a step with this id. */
+    public static final String SCRIPT_INPUT_ID = "job";
+
+    /** The mode {@code feed} exits with this once the chunk has been taken. */
+    public static final int FEED_TAKEN = 10;
+
+    /** The mode {@code feed} exits with this if no task reads the input any more. */
+    public static final int FEED_CLOSED = 11;
+
+    /** The start of a container exits with this after it has printed the image that the Exec must name. */
+    public static final int NEEDS_IMAGE = 75;
+
+    /** The start of a container exits with this while the agent pulls the image. */
+    public static final int PULLING = 76;
+
+    /** As in a shell, this is the exit code for a program that does not exist. */
+    public static final int NOT_FOUND = 127;
+
+    /** As in a shell, signal N is reported as the exit code of this number plus N. */
+    public static final int SIGNAL_BASE = 128;
+
+    /** A job's main process sends signal N to the tasks of srun when it gets the real-time signal of this number plus N. */
+    public static final int RANK_SIGNAL_BASE = 33;
+
+    /** A step that waits for CPUs or GPUs tries again at this interval, and prints the message after so many tries. */
+    public static final int SLOT_POLL_MILLIS = 250;
+
+    public static final int SLOT_SILENT_POLLS = 20;
+    public static final String SLOT_WAIT_MESSAGE =
+            "srun: waiting for CPUs or GPUs that other steps use; --overlap shares them";
+
+    /** This is the grace period of a step whose agent states none. */
+    public static final long DEFAULT_STOP_GRACE_MILLIS = JobLimits.STOP_GRACE_MILLIS_SBATCH;
+
+    /** The output of a stopped step is still copied for so long after its grace period. */
+    public static final int STOP_MARGIN_SECONDS = 5;
+
+    /** The PMI server announces this limit of a value, with its terminating NUL. */
+    public static final int PMI_VALUE_BYTES_MAX = 1_024;
+
+    /** These variables, separated by spaces, belong to a surrounding step and mean nothing in a new one. */
+    public static final String OUTER_STEP_VARIABLES = "PMI_FD PMI_RANK PMI_SIZE PMIX_NAMESPACE PMIX_RANK SLURM_STEP_ID";
+
+    private StepProtocol() {}
+}
