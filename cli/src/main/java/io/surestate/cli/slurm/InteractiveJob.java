@@ -28,7 +28,6 @@ final class InteractiveJob {
     static final List<String> CONTAINER_COMMAND =
             List.of("sh", "-c", "trap 'exit 0' USR1; trap 'exit 1' USR2; trap 'exit 143' TERM; sleep infinity & wait");
 
-    private static final int SIGNAL_BASE = 128;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
 
     private final CliContext context;
@@ -82,7 +81,7 @@ final class InteractiveJob {
                 answer = call.next();
             }
             // The end of the job may kill this command too.
-            if (answer.getEnd().getExitCode() != 0 && answer.getEnd().getExitCode() <= SIGNAL_BASE) {
+            if (answer.getEnd().getExitCode() != 0 && answer.getEnd().getExitCode() <= StepProtocol.SIGNAL_BASE) {
                 submission.cancel(job, "its command ended");
             }
         } catch (SurestateException ended) {
