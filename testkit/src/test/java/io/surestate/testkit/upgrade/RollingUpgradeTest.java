@@ -132,7 +132,7 @@ class RollingUpgradeTest {
 
     private void changeServicesAndConsumables(ClusterLayout layout, String name) throws IOException {
         Path file = Files.writeString(directory.resolve(name + ".yaml"), """
-                service: {name: NAME, replicas: 1, template: {command: sleep 3600, resources: {cpu: 100m, memory: 16Mi}}}
+                service: {name: NAME, replicas: 1, template: {command: sleep 3600, ports: [http], resources: {cpu: 100m, memory: 16Mi}}}
                 ---
                 consumable: {name: licenses/NAME, total: 2}
                 """.replace("NAME", name));
