@@ -613,6 +613,22 @@
   </build>
 
   <profiles>
+    <!-- What CI adds. It comes first, so that the profiles below can select other tests. -->
+    <profile>
+      <id>ci</id>
+      <activation>
+        <property>
+          <name>env.CI</name>
+        </property>
+      </activation>
+      <properties>
+        <!-- One pass keeps both cores busy: tests of clusters wait while other modules compile. -->
+        <groups>none() | safety | smoke</groups>
+        <!-- Tests need no annotations. -->
+        <lint.tests>-Xplugin:ErrorProne -Xep:FutureReturnValueIgnored:OFF -Xep:NullAway:OFF ${lint.foreign}</lint.tests>
+        <release.skip>false</release.skip>
+      </properties>
+    </profile>
     <!-- Every test: mvn verify -Plong -->
     <profile>
       <id>long</id>
@@ -639,19 +655,6 @@
       <modules>
         <module>image</module>
       </modules>
-    </profile>
-    <profile>
-      <id>ci</id>
-      <activation>
-        <property>
-          <name>env.CI</name>
-        </property>
-      </activation>
-      <properties>
-        <!-- Tests need no annotations. -->
-        <lint.tests>-Xplugin:ErrorProne -Xep:FutureReturnValueIgnored:OFF -Xep:NullAway:OFF ${lint.foreign}</lint.tests>
-        <release.skip>false</release.skip>
-      </properties>
     </profile>
     <!-- A test class that is named with -Dtest runs whole. -->
     <profile>

@@ -71,14 +71,16 @@ public final class UserShell {
     }
 
     /** A copy of the class path that every account can read. */
-    public static String publicClassPath(Path root) throws Exception {
+    public static String publicClassPath(Path root) throws IOException {
         List<String> copies = new ArrayList<>();
         for (String entry : System.getProperty("java.class.path").split(":", -1)) {
             if (!entry.isEmpty() && !entry.contains("rocksdb") && Files.exists(Path.of(entry))) {
                 String copy = root.resolve("classes-" + copies.size()).toString();
                 assertThat(new ProcessBuilder("cp", "-rL", "--no-preserve=mode", entry, copy)
                                 .start()
-                                .waitFor())
+                                .onExit()
+                                .join()
+                                .exitValue())
                         .isZero();
                 copies.add(copy);
             }

@@ -38,7 +38,8 @@ final class SlurmSite implements AutoCloseable {
     SlurmSite(Path root, ClusterLayout server) throws IOException {
         layout = server.with(ClusterLayout.Timing.ofLease(Duration.ofMinutes(1)))
                 .secured(AuthConfig.withBootstrapToken(Tokens.generate()));
-        shell = new UserShell(layout);
+        // Jobs have a /tmp of their own, which hides a checkout that lies there.
+        shell = new UserShell(layout, UserShell.publicClassPath(root));
         commands = Files.createDirectories(root.resolve("slurm"));
         for (String command : COMMANDS.split(" ", -1)) {
             UserShell.script(commands.resolve(command), "exec ssctl slurm " + command + " \"$@\"");
