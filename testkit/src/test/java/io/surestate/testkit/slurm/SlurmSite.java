@@ -56,6 +56,27 @@ final class SlurmSite implements AutoCloseable {
         cluster.addAgentConfig(node, line);
     }
 
+    /** Runs the agent of a node that is started later from the class path of a release. */
+    void useRelease(String node, String classPath) {
+        cluster.useClassPath(node, classPath);
+    }
+
+    /** Replaces such an agent with one of this version, and waits until it has registered. */
+    void upgradeAgent(String node) {
+        try (Api api = Api.of(layout)) {
+            String before = api.node(node).getNode().getStatus().getIncarnation();
+            cluster.stopAgent(node);
+            cluster.useOwnClassPath(node);
+            cluster.restartAgent(node);
+            await().atMost(Duration.ofMinutes(3))
+                    .until(() -> !api.node(node)
+                            .getNode()
+                            .getStatus()
+                            .getIncarnation()
+                            .equals(before));
+        }
+    }
+
     /** All on this host. */
     void startNodes(int count) {
         for (int number = 1; number <= count; number++) {
