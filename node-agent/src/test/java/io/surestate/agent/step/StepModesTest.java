@@ -107,6 +107,23 @@ class StepModesTest {
     }
 
     @Test
+    void theJobsPerlUnicodeChangesNoBytes() throws IOException, InterruptedException {
+        String plan = plan("cat", 1);
+        String input = "grün\n";
+
+        Process attach = start(
+                Map.of("PERL_UNICODE", "SDA"),
+                plan + input + "more",
+                task + "/lib/surestate-step",
+                "attach",
+                "s",
+                Integer.toString(plan.length()),
+                Integer.toString(input.getBytes(UTF_8).length));
+
+        assertThat(result(attach)).isEqualTo(new Result(0, "0: grün"));
+    }
+
+    @Test
     void aStopThatArrivesFirstKeepsTheRanksFromStarting() throws IOException, InterruptedException {
         assertThat(result(step("", "stop", "s"))).isEqualTo(new Result(0, ""));
 
