@@ -24,7 +24,7 @@ is_stale() {
 build() {
   command -v mvn >/dev/null || missing mvn "Maven 3.8.7 or newer" maven
   [ -n "${JAVA_HOME:-}" ] || command -v javac >/dev/null || missing javac "JDK 17 or newer" openjdk-17-jdk
-  echo "$program: building Surestate; this takes a few minutes the first time" >&2
+  echo "$program: building Surestate; this takes a minute or two, and longer while Maven downloads" >&2
   started=$(mktemp)
   if ! (cd "$top" && mvn -q -B -ntp -Dstyle.color=never -Dmaven.test.skip=true -Dspotless.check.skip=true -Denforcer.skip=true -Dforbiddenapis.skip=true -Dlint.sources=-Xlint:none -pl "$module" -am package) >&2; then
     rm -f "$started"

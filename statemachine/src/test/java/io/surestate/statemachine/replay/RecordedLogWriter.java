@@ -10,7 +10,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Records logs for {@link RecordedLogsTest}. Run it on the commit of a release, with {@code -Dtest=RecordedLogWriter
+ * Records logs for {@link RecordedLogsTest}. Run it at a release, or for a new transition, with {@code -Dtest=RecordedLogWriter
  * -Dlogs.release=0.4.0 -Dlogs.level=9 -Dlogs.seeds=scripted,1,2}. It never replaces a log, since what a release computed
  * does not change.
  */
