@@ -129,7 +129,7 @@ class AgentConfigTest {
                 "drivers: {controlGroupParent: a/../b}|drivers.controlGroupParent",
                 "drivers: {images: [i]}|drivers.images: \"i\" (expected: an absolute path)",
                 "drivers: {processesMax: -1}|drivers.processesMax: \"-1\" (expected: 0-4194304",
-                "drivers: {users: [\"a b\"]}|drivers.users: \"a b\" (expected: an account's name",
+                "drivers: {users: [\"a/b\"]}|drivers.users: \"a/b\" (expected: an account's name",
                 "discovery: {plugins: [qpus]}|discovery.plugins: \"qpus\" (expected: an absolute path",
                 "discovery: {plugins: [/a/x, /b/x]}|discovery.plugins: \"/b/x\" (expected: an absolute path",
                 "discovery: {programLimit: 2h}|discovery.programLimit",

@@ -20,7 +20,7 @@ public final class Names {
     private static final Pattern DNS_SUBDOMAIN = Pattern.compile(LABEL + "(\\." + LABEL + ")*");
     private static final Pattern REQUEST_ID =
             Pattern.compile("[A-Za-z0-9._-]{1," + ApiLimits.REQUEST_ID_CHARS_MAX + "}");
-    private static final Pattern ACCOUNT = Pattern.compile("[A-Za-z_][A-Za-z0-9._-]{0,31}");
+    private static final Pattern ACCOUNT = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9._@$+'\\\\ -]{0,254}(?<! )");
     private static final Pattern ENV_NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,255}");
     private static final Pattern CONSUMABLE = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._/-]{0,127}");
     private static final Pattern VISIBLE = Pattern.compile("[ \\p{L}\\p{M}\\p{N}\\p{P}\\p{S}]");
@@ -56,14 +56,14 @@ public final class Names {
                 : problem(field, value, "letters, digits and '_', not beginning with a digit");
     }
 
-    /** Accounts of a machine, as POSIX has portable ones, and with a dot for those of directories. */
+    /** Accounts of a machine or a directory, such as {@code jd@ad.example.org}, {@code AD\jd} and {@code 470011}, which is no uid. */
     public static Optional<String> accountProblem(String field, String value) {
         return ACCOUNT.matcher(value).matches()
                 ? Optional.empty()
                 : problem(
                         field,
                         value,
-                        "an account's name: letters, digits, '.', '_' and '-', beginning with a letter or '_', 1-32 characters");
+                        "an account's name: letters, digits, inner spaces and ._-@$+'\\, beginning with a letter, a digit or '_', 1-255 characters");
     }
 
     /** Countables: {@code licenses/ansys}. */

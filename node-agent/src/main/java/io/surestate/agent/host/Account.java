@@ -18,8 +18,9 @@ import java.util.stream.Stream;
 /** An account of this machine, from its name service. Lookups may block. */
 public record Account(String name, long uid, long gid, List<Long> groups, String home) {
     private static final Program.Bounds BOUNDS = Program.Bounds.ofSystem(Duration.ofSeconds(30));
-    /** Prints nothing for an unknown name, for which getent exits with 2. */
-    private static final String LOOKUP = "if getent passwd \"$0\"; then id -G \"$0\"; else [ $? = 2 ]; fi";
+    /** Prints nothing for an unknown name. getent would take a name of digits for a uid; id prefers an account of that name. */
+    private static final String LOOKUP =
+            "@entry = getpwnam $ARGV[0] or exit; print join(':', @entry[0, 2, 3, 7]), $/; exec qw(id -G --), $entry[0] or exit 1";
 
     private static final Path LOGIN_DEFS = Path.of("/etc/login.defs");
     private static final Pattern UID_MIN = Pattern.compile("(?m)^\\s*UID_MIN\\s+([1-9]\\d{0,9})\\s*$");
@@ -33,18 +34,18 @@ public record Account(String name, long uid, long gid, List<Long> groups, String
         if (Names.accountProblem("account", name).isPresent()) {
             return Optional.empty();
         }
-        Program.Result result = new Program("sh", BOUNDS).run(List.of("-c", LOOKUP, name));
+        Program.Result result = new Program("perl", BOUNDS).run(List.of("-e", LOOKUP, name));
         if (!(result instanceof Program.Output output)) {
-            throw new IOException("account " + name + ": lookup failed (expected: a working getent and name service)");
+            throw new IOException("account " + name + ": lookup failed (expected: a working name service)");
         }
         List<String> lines = output.text().lines().toList();
         if (lines.isEmpty()) {
             return Optional.empty();
         }
-        String[] entry = lines.get(0).split(":", -1);
+        String[] entry = lines.get(0).split(":", 4);
         List<Long> groups =
                 Stream.of(lines.get(1).split(" ", -1)).map(Long::valueOf).toList();
-        return Optional.of(new Account(entry[0], Long.parseLong(entry[2]), Long.parseLong(entry[3]), groups, entry[5]));
+        return Optional.of(new Account(entry[0], Long.parseLong(entry[1]), Long.parseLong(entry[2]), groups, entry[3]));
     }
 
     /** Neither root, nor in its group, nor a system account. */
@@ -62,12 +63,28 @@ public record Account(String name, long uid, long gid, List<Long> groups, String
                 .collect(Collectors.joining(" "));
     }
 
+    /** Makes it and its primary group the owners of a file. Needs root. */
+    public void own(Path file) throws IOException {
+        Files.setAttribute(file, "unix:gid", (int) gid);
+        Files.setAttribute(file, "unix:uid", (int) uid);
+    }
+
     /** Whether it can read everything in a directory, following links. Needs root. */
     public boolean canReadTree(Path directory) {
-        List<String> arguments =
-                new ArrayList<>(List.of("--reuid", name, "--regid", Long.toString(gid), "--init-groups"));
-        arguments.addAll(List.of("find", "-L", directory.toString(), "!", "-readable", "-print", "-quit"));
-        return new Program("setpriv", BOUNDS).run(arguments) instanceof Program.Output unreadable
+        return run("find", "-L", directory.toString(), "!", "-readable", "-print", "-quit")
+                        instanceof Program.Output unreadable
                 && unreadable.text().isEmpty();
+    }
+
+    /** Needs root. */
+    public boolean canWrite(Path file) {
+        return run("test", "-w", file.toString()) instanceof Program.Output;
+    }
+
+    /** setpriv looks for a name first, and no name begins with a plus sign. */
+    private Program.Result run(String... command) {
+        List<String> arguments = new ArrayList<>(List.of("--reuid", name, "--regid", "+" + gid, "--init-groups"));
+        arguments.addAll(List.of(command));
+        return new Program("setpriv", BOUNDS).run(arguments);
     }
 }

@@ -1,13 +1,11 @@
 package io.surestate.agent.host;
 
 import io.surestate.api.Names;
-import io.surestate.daemon.Program;
 import java.io.IOException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.UserPrincipalNotFoundException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,8 +17,6 @@ import java.util.Optional;
  * @param allowed that tasks may name
  */
 public record Accounts(String ordinary, List<String> allowed) {
-    private static final Duration CHOWN_LIMIT = Duration.ofSeconds(30);
-
     public Accounts {
         allowed = List.copyOf(allowed);
     }
@@ -37,6 +33,23 @@ public record Accounts(String ordinary, List<String> allowed) {
     }
 
     /**
+     * Looks up the account of {@link #of}. May block.
+     *
+     * @throws IOException if the machine has none of that name; {@link #check} accepts a name of digits without one
+     */
+    public Optional<Account> find(String named) throws IOException {
+        Optional<String> name = of(named);
+        if (name.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(Account.find(name.get()).orElseThrow(() -> new IOException(unknown(name.get()))));
+    }
+
+    private static String unknown(String account) {
+        return Names.message("user", account, "an account of this node");
+    }
+
+    /**
      * Validates the account that a task names.
      *
      * @throws IllegalArgumentException if a task may not name it, or the machine has none of that name
@@ -50,7 +63,7 @@ public record Accounts(String ordinary, List<String> allowed) {
             try {
                 FileSystems.getDefault().getUserPrincipalLookupService().lookupPrincipalByName(account);
             } catch (UserPrincipalNotFoundException e) {
-                throw new IllegalArgumentException(Names.message("user", account, "an account of this node"), e);
+                throw new IllegalArgumentException(unknown(account), e);
             } catch (IOException e) {
                 throw new IllegalArgumentException("user: " + account + ": " + e.getMessage(), e);
             }
@@ -64,11 +77,5 @@ public record Accounts(String ordinary, List<String> allowed) {
             return new Numbers(
                     (Integer) attributes.getOrDefault("uid", 0), (Integer) attributes.getOrDefault("gid", 0));
         }
-    }
-
-    /** Makes the account, and its first group, the directory's owner. */
-    public static void give(Path directory, String account) throws IOException {
-        new Program("chown", Program.Bounds.ofSystem(CHOWN_LIMIT))
-                .execute(List.of(account + ":", directory.toString()));
     }
 }

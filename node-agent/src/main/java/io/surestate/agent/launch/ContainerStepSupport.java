@@ -11,7 +11,7 @@ import java.util.Optional;
 /** Finds out whether the accounts of jobs could start steps in containers on this node. For an agent that is root. */
 public final class ContainerStepSupport {
     private static final Duration PROBE_LIMIT = Duration.ofSeconds(10);
-    private static final String NOBODY = "65534";
+    private static final String NOBODY = "+65534";
     private static final String OVERLAY =
             "mount -t tmpfs probe /tmp && cd /tmp && mkdir a b c && mount -t overlay -o userxattr,lowerdir=a:b probe c";
 

@@ -2,13 +2,12 @@ package io.surestate.agent.launch;
 
 import io.surestate.agent.device.MpsDaemon;
 import io.surestate.agent.environment.GrantedDevices;
+import io.surestate.agent.host.Account;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceShare;
-import io.surestate.daemon.Program;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,9 +26,6 @@ public record MpsLimits(Map<String, String> environment, List<Path> mounts) {
     private static final MpsLimits NONE = new MpsLimits(Map.of(), List.of());
     private static final int WHOLE_MILLI = 1_000;
     private static final int MILLI_PER_PERCENT = 10;
-    private static final Duration ACCESS_LIMIT = Duration.ofSeconds(30);
-    private static final String ACCESS =
-            "exec setpriv --reuid \"$1\" --regid \"$(id -g \"$1\")\" --init-groups test -w \"$2\"";
 
     /**
      * Probes the daemon if the task needs it; may be slow.
@@ -39,7 +35,7 @@ public record MpsLimits(Map<String, String> environment, List<Path> mounts) {
      * @throws IOException if its share should be enforced and would not be
      */
     public static MpsLimits of(
-            DesiredTask task, GrantedDevices granted, Optional<String> account, DriverSettings settings)
+            DesiredTask task, GrantedDevices granted, Optional<Account> account, DriverSettings settings)
             throws IOException {
         Map<Integer, Integer> held = task.getAllocation().getClaim().getDevicesList().stream()
                 .collect(Collectors.toMap(DeviceShare::getOrdinal, DeviceShare::getMilli, Integer::sum));
@@ -94,12 +90,10 @@ public record MpsLimits(Map<String, String> environment, List<Path> mounts) {
     }
 
     /** The socket's name is from the daemon's log in https://github.com/NVIDIA/k8s-device-plugin/issues/764. */
-    private static void checkAccess(String account, Path pipeDirectory) throws IOException {
-        String socket = pipeDirectory.resolve("control").toString();
-        Program.Result result = new Program("sh", Program.Bounds.ofSystem(ACCESS_LIMIT))
-                .run(List.of("-c", ACCESS, "sh", account, socket));
-        if (!(result instanceof Program.Output)) {
-            throw new IOException("CUDA MPS: user " + account + " cannot write to " + socket);
+    private static void checkAccess(Account account, Path pipeDirectory) throws IOException {
+        Path socket = pipeDirectory.resolve("control");
+        if (!account.canWrite(socket)) {
+            throw new IOException("CUDA MPS: user " + account.name() + " cannot write to " + socket);
         }
     }
 

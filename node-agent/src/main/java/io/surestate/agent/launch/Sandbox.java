@@ -76,8 +76,7 @@ final class Sandbox {
             prepareCheckpoints();
         }
         if (settings.tools().privileged()) {
-            Files.setAttribute(directory.work(), "unix:gid", (int) account.gid());
-            Files.setAttribute(directory.work(), "unix:uid", (int) account.uid());
+            account.own(directory.work());
         }
     }
 

@@ -8,6 +8,7 @@ import io.surestate.agent.environment.HostFiles;
 import io.surestate.agent.environment.RankVariables;
 import io.surestate.agent.environment.TaskEnvironment;
 import io.surestate.agent.environment.VisibleDevices;
+import io.surestate.agent.host.Account;
 import io.surestate.agent.host.Accounts;
 import io.surestate.agent.host.DurableFiles;
 import io.surestate.agent.host.Tools;
@@ -109,10 +110,9 @@ public final class TaskStart {
             throws IOException {
         Optional<Sandbox> sandbox =
                 task.getPrincipal().isEmpty() ? Optional.empty() : Optional.of(new Sandbox(settings, task, directory));
-        Optional<String> account = sandbox.isEmpty()
-                ? settings.accounts().of(task.getGroup().getUser())
-                : sandbox.map(own -> own.account().name())
-                        .filter(name -> settings.tools().privileged());
+        Optional<Account> account = sandbox.isEmpty()
+                ? settings.accounts().find(task.getGroup().getUser())
+                : sandbox.map(Sandbox::account).filter(own -> settings.tools().privileged());
         MpsLimits mps = MpsLimits.of(task, settings.isolation().devices(task), account, settings);
         if (sandbox.isPresent()) {
             sandbox.get().prepare(hostFiles(directory));
@@ -137,12 +137,12 @@ public final class TaskStart {
         Launch launch = new Launch(task, directory.work());
         prestart.run(launch);
         String home = sandbox.map(own -> own.account().home()).orElse(account.isPresent() ? "" : settings.home());
-        String user = account.orElseGet(() -> System.getProperty("user.name"));
+        String user = account.map(Account::name).orElseGet(() -> System.getProperty("user.name"));
         LaunchPlan plan = task.getGroup().getImage().isEmpty()
                 ? plan(
                         task,
                         directory,
-                        sandbox.isPresent() ? Optional.empty() : account,
+                        sandbox.isPresent() ? Optional.empty() : account.map(Account::name),
                         control,
                         deviceFilter,
                         mps.applyTo(
@@ -165,7 +165,7 @@ public final class TaskStart {
             DesiredTask task,
             TaskDirectory directory,
             Optional<CheckpointDirectory> checkpoints,
-            Optional<String> account)
+            Optional<Account> account)
             throws IOException {
         directory.make();
         if (checkpoints.isPresent()) {
@@ -184,9 +184,9 @@ public final class TaskStart {
             }
         }
         if (account.isPresent()) {
-            Accounts.give(directory.work(), account.get());
+            account.get().own(directory.work());
             if (checkpoints.isPresent()) {
-                Accounts.give(checkpoints.get().path(), account.get());
+                account.get().own(checkpoints.get().path());
             }
         }
     }
@@ -264,7 +264,7 @@ public final class TaskStart {
     private List<LaunchPlan.Field> copierFields(
             DesiredTask task,
             TaskDirectory directory,
-            Optional<String> account,
+            Optional<Account> account,
             MpsLimits mps,
             Optional<Sandbox> sandbox)
             throws IOException {
@@ -280,7 +280,7 @@ public final class TaskStart {
         if (sandbox.isPresent()) {
             fields.addAll(sandbox.get().hostFields(mps));
         } else {
-            account.ifPresent(name -> fields.add(new LaunchPlan.Field("account", name)));
+            account.ifPresent(own -> fields.add(new LaunchPlan.Field("account", own.name())));
         }
         return fields.stream()
                 .map(field -> new LaunchPlan.Field("copier", field.kind() + " " + field.value()))

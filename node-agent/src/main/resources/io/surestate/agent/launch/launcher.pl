@@ -122,10 +122,10 @@ sub guard {
     bpf(ATTACH_PROGRAM, pack 'LLLL', fileno $group, $loaded, AT_DEVICES, BESIDE_OTHERS);
 }
 
-# Runs a command as the plan's account; nothing if it has none.
+# Runs a command as the plan's account; nothing if it has none. Without a plus sign, setpriv would prefer a name of these digits.
 sub as_account {
     my ($plan) = @_;
-    return map { ('setpriv', '--reuid', $_, '--regid', (getpwnam $_)[3] // fail("no such account: $_"), '--init-groups') } @{ $plan->{account} };
+    return map { ('setpriv', '--reuid', $_, '--regid', '+' . ((getpwnam $_)[3] // fail("no such account: $_")), '--init-groups') } @{ $plan->{account} };
 }
 
 # Moves on to the submit directory if the task's account can. While this process is not yet that account, returns options with which env does.
@@ -476,7 +476,7 @@ sub forward_container {
     my %plan = plan();
     open my $status, '<', "/proc/$pid/status" or fail('the task has ended');
     my %id = map { /\A([UG]id):\s+(\d+)/ } <$status>;
-    my @enter = ('nsenter', "--net=/proc/$pid/ns/net", 'setpriv', '--reuid', $id{Uid}, '--regid', $id{Gid}, '--clear-groups', '--no-new-privs');
+    my @enter = ('nsenter', "--net=/proc/$pid/ns/net", 'setpriv', '--reuid', "+$id{Uid}", '--regid', "+$id{Gid}", '--clear-groups', '--no-new-privs');
     my %own = ((map { $_ => [] } keys %plan), (map { $_ => $plan{$_} } qw(oom variable)), folder => ['/'], door => [ @doors, @{ $plan{door} } ]);
     lead();
     become(\%own, [ @enter, forwarder($port) ]);

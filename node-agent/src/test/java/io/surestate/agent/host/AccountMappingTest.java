@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.surestate.api.Names;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,6 +57,25 @@ class AccountMappingTest {
                         .resolve(name.get(), "default", "")
                         .name())
                 .isEqualTo(name.get());
+    }
+
+    @Test
+    void aNameOfDigitsIsNoUid() throws IOException {
+        assertThat(Account.find("0")).isEmpty();
+        assertThatThrownBy(() -> new AccountMapping(Map.of("alice", "1"), Map.of(), "").resolve("alice", "ml", ""))
+                .hasMessageContaining("an account of this node");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"jd@ad.example.org", "470011", "JDoe", "AD\\jd", "AD+jd", "Jo O'Neil", "host$"})
+    void acceptsTheNamesOfDirectories(String name) {
+        assertThat(Names.accountProblem("user", name)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "-x", "+0", "..", "a/b", "a:b", "a,b", "a\nb", " a", "a "})
+    void refusesNamesThatAreOptionsPathsOrLists(String name) {
+        assertThat(Names.accountProblem("user", name)).isPresent();
     }
 
     @Test

@@ -23,6 +23,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AccountsTest {
     private final String nodeId = UUID.randomUUID().toString();
@@ -39,7 +41,7 @@ class AccountsTest {
                         root,
                         nodeId,
                         "one",
-                        new Accounts("", List.of("nobody", "no-such-account")),
+                        new Accounts("", List.of("nobody", "no-such-account", "0")),
                         Isolation.none(NodeSpec::getDefaultInstance)),
                 new ProcessScans(new ProcessTable(Path.of("/proc")), System::nanoTime),
                 new ProcessDriver.Workers(Runnable::run, Runnable::run, Runnable::run));
@@ -87,12 +89,13 @@ class AccountsTest {
         assertThat(report.getState()).isEqualTo(TaskState.TASK_STATE_FAILED);
         assertThat(report.getReason())
                 .isEqualTo("cannot be started: user: \"root\" (expected: one of drivers.users of this node's agent:"
-                        + " nobody, no-such-account)");
+                        + " nobody, no-such-account, 0)");
     }
 
-    @Test
-    void anAccountThatTheMachineDoesNotHaveIsNamed() {
-        assertThat(ended(Tasks.shell(1, "true"), "no-such-account").getReason())
-                .isEqualTo("cannot be started: user: \"no-such-account\" (expected: an account of this node)");
+    @ParameterizedTest
+    @ValueSource(strings = {"no-such-account", "0"})
+    void anAccountThatTheMachineDoesNotHaveIsNamed(String name) {
+        assertThat(ended(Tasks.shell(1, "true"), name).getReason())
+                .isEqualTo("cannot be started: user: \"" + name + "\" (expected: an account of this node)");
     }
 }

@@ -61,7 +61,7 @@ class MpsLimitsTest {
         return MpsLimits.of(
                         task.build(),
                         isolation.devices(task.build()),
-                        accounts.of(""),
+                        accounts.find(""),
                         RealProcesses.settings(
                                 root, "n", "one", accounts, isolation, Optional.empty(), Optional.of(daemon)))
                 .environment();
