@@ -52,7 +52,8 @@ record HooksAssembly(Optional<TaskStage> prolog, AttachStage attach, NodeHealthS
         Path directory = agent.data("hooks");
         Map<String, String> environment =
                 config.equals(HooksConfig.NONE) ? Map.of() : publishAccounts(settings, agent.data("accounts"));
-        JobFacts facts = new JobFacts(node, task -> account(settings, task));
+        JobFacts facts =
+                new JobFacts(node, task -> account(settings, task).map(own -> own.withRequestedGroup(task.getGroup())));
         AttachStage attach = new AttachStage(new PoolScripts(
                 new HookHost(
                         nodeName,

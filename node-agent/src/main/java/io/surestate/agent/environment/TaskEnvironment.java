@@ -2,6 +2,7 @@ package io.surestate.agent.environment;
 
 import io.surestate.agent.checkpoint.CheckpointDirectory;
 import io.surestate.agent.proc.ProcessTable;
+import io.surestate.api.SubmitterIds;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.TaskRef;
 import java.util.LinkedHashMap;
@@ -42,6 +43,7 @@ public final class TaskEnvironment {
                 Integer.toString(task.hasElement() ? task.getElement().getIndex() : ref.getIndex()));
         env.putAll(usual);
         task.getGroup().getEnvList().forEach(variable -> env.put(variable.getName(), variable.getValue()));
+        env.remove(SubmitterIds.VARIABLE);
         env.put("SURESTATE_JOB", task.getJobName());
         env.put("SURESTATE_TENANT", task.getTenant());
         env.put("SURESTATE_JOB_UID", ref.getJobUid());

@@ -1,6 +1,8 @@
 package io.surestate.agent.host;
 
 import io.surestate.api.Names;
+import io.surestate.api.SubmitterIds;
+import io.surestate.api.v1.TaskGroup;
 import io.surestate.daemon.Program;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -54,6 +56,19 @@ public record Account(String name, long uid, long gid, List<Long> groups, String
                 Files.isReadable(LOGIN_DEFS) ? Files.readString(LOGIN_DEFS, StandardCharsets.ISO_8859_1) : "");
         long first = configured.find() ? Long.parseLong(configured.group(1)) : UID_MIN_DEFAULT;
         return uid >= first && (uid < RESERVED_FIRST || uid > RESERVED_LAST) && !groups.contains(0L);
+    }
+
+    /** The group that the submitter was in, if the submitter has this uid; the numbers of other accounts mean nothing here. */
+    public Optional<Long> requestedGroup(TaskGroup task) {
+        return SubmitterIds.of(task).filter(ids -> ids.uid() == uid).map(SubmitterIds::gid);
+    }
+
+    /** With the {@link #requestedGroup} as its primary group, if it is a member. */
+    public Account withRequestedGroup(TaskGroup task) {
+        return requestedGroup(task)
+                .filter(groups::contains)
+                .map(chosen -> new Account(name, uid, chosen, groups, home))
+                .orElse(this);
     }
 
     /** {@code UID GID GROUP...}, for the launcher. */

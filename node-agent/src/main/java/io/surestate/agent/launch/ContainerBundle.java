@@ -16,6 +16,7 @@ import io.surestate.api.v1.TaskGroup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -75,9 +76,12 @@ record ContainerBundle(int position, Path path, Path upper, Path overlayWork) {
         Files.setPosixFilePermissions(upper, PosixFilePermissions.fromString("rwxr-xr-x"));
         RootFs image = unpacked.forAccount(start.account());
         TaskGroup group = withImageEnv(image.process().applyTo(requested), image);
-        String home = start.directories().get(0).toString();
-        List<Mount> all =
-                new ArrayList<>(AccountFiles.write(image.directory(), path, start.user(), start.account(), home));
+        Path work = start.directories().get(0);
+        String home = work.toString();
+        String primaryGroup =
+                Files.readAttributes(work, PosixFileAttributes.class).group().getName();
+        List<Mount> all = new ArrayList<>(
+                AccountFiles.write(image.directory(), path, start.user(), primaryGroup, start.account(), home));
         all.addAll(mounts);
         Map<String, String> variables = new LinkedHashMap<>(start.environment().apply(group, image.environment()));
         Launch.Container added = start.launch().container(position);

@@ -1,13 +1,14 @@
 package io.surestate.agent.launch;
 
 import io.surestate.agent.environment.FilePattern;
+import io.surestate.agent.host.Account;
 import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.TaskGroup;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The launcher's instructions about a task's submit directory, logs and output files. Pure. */
+/** The launcher's instructions about a task's group, submit directory, logs and output files. Pure. */
 final class LaunchOptions {
     private LaunchOptions() {}
 
@@ -29,6 +30,21 @@ final class LaunchOptions {
             fields.addAll(file("stderr", new FilePattern(group.getError()), task, user));
         }
         return fields;
+    }
+
+    /** The primary group, and a warning if the submitter had another. */
+    static List<LaunchPlan.Field> of(DesiredTask task, Account account) {
+        List<LaunchPlan.Field> fields = new ArrayList<>(List.of(group(account)));
+        account.requestedGroup(task.getGroup())
+                .filter(gid -> gid != account.gid())
+                .map(gid -> "account " + account.name() + " cannot have group " + gid
+                        + " on this node; running with group " + account.gid())
+                .ifPresent(warning -> fields.add(new LaunchPlan.Field("warning", warning)));
+        return fields;
+    }
+
+    static LaunchPlan.Field group(Account account) {
+        return new LaunchPlan.Field("group", Long.toString(account.gid()));
     }
 
     private static List<LaunchPlan.Field> file(String stream, FilePattern pattern, DesiredTask task, String user) {

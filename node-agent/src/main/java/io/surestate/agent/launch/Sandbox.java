@@ -45,8 +45,9 @@ final class Sandbox {
         this.policy = settings.sandbox();
         this.task = task;
         this.directory = directory;
-        this.account = policy.accounts()
+        Account mapped = policy.accounts()
                 .resolve(task.getPrincipal(), task.getTenant(), task.getGroup().getUser());
+        this.account = settings.tools().privileged() ? mapped.withRequestedGroup(task.getGroup()) : mapped;
         if (policy.isolate() && !settings.tools().privileged()) {
             throw new TaskDeniedException(
                     "drivers.isolateJobs: true (expected: false, as this node's agent is not root)");

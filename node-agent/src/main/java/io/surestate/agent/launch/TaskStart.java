@@ -111,7 +111,9 @@ public final class TaskStart {
         Optional<Sandbox> sandbox =
                 task.getPrincipal().isEmpty() ? Optional.empty() : Optional.of(new Sandbox(settings, task, directory));
         Optional<Account> account = sandbox.isEmpty()
-                ? settings.accounts().find(task.getGroup().getUser())
+                ? settings.accounts()
+                        .find(task.getGroup().getUser())
+                        .map(own -> own.withRequestedGroup(task.getGroup()))
                 : sandbox.map(Sandbox::account).filter(own -> settings.tools().privileged());
         MpsLimits mps = MpsLimits.of(task, settings.isolation().devices(task), account, settings);
         if (sandbox.isPresent()) {
@@ -156,7 +158,12 @@ public final class TaskStart {
         Journal.write(
                 directory,
                 new Journal.Start(task.toBuilder().clearGang().build(), settings.incarnation(), settings.bootId()),
-                plan.with(LaunchOptions.of(task, user, settings.retention())).with(ofStages));
+                plan.with(LaunchOptions.of(task, user, settings.retention()))
+                        .with(sandbox.map(Sandbox::account)
+                                .or(() -> account)
+                                .map(own -> LaunchOptions.of(task, own))
+                                .orElse(List.of()))
+                        .with(ofStages));
         DurableFiles.sync(settings.tasksDir());
         spawner.launch(directory, settings.incarnation());
     }
@@ -280,7 +287,8 @@ public final class TaskStart {
         if (sandbox.isPresent()) {
             fields.addAll(sandbox.get().hostFields(mps));
         } else {
-            account.ifPresent(own -> fields.add(new LaunchPlan.Field("account", own.name())));
+            account.ifPresent(own ->
+                    fields.addAll(List.of(new LaunchPlan.Field("account", own.name()), LaunchOptions.group(own))));
         }
         return fields.stream()
                 .map(field -> new LaunchPlan.Field("copier", field.kind() + " " + field.value()))

@@ -32,14 +32,16 @@ public final class AccountFiles {
      * Copies the image's {@code passwd} and {@code group} with one more line, unless they have the id.
      *
      * @param directory gets the copies
+     * @param group the name of the primary group
      * @return their mounts
      */
-    public static List<Mount> write(Path image, Path directory, String name, Accounts.Numbers ids, String home)
+    public static List<Mount> write(
+            Path image, Path directory, String name, String group, Accounts.Numbers ids, String home)
             throws IOException {
         List<Mount> mounts = new ArrayList<>();
         String entry = ids.uid() + ":" + ids.gid() + "::" + home.replaceAll("[:\n]", "_") + ":/bin/sh";
         extend(image, directory.resolve("passwd"), name, ids.uid(), entry).ifPresent(mounts::add);
-        extend(image, directory.resolve("group"), name, ids.gid(), ids.gid() + ":")
+        extend(image, directory.resolve("group"), group, ids.gid(), ids.gid() + ":")
                 .ifPresent(mounts::add);
         return mounts;
     }

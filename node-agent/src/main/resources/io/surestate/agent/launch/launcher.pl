@@ -81,8 +81,8 @@ sub readable {
 sub plan {
     open my $file, '<', 'task.journal' or fail("task.journal: $!");
     local $/ = "\0";
-    my %plan = map { $_ => [] } qw(oom door filter folder cores account network variable word ids sandbox private share hide expose pin
-        secrets submit stdout stderr truncate parts copier);
+    my %plan = map { $_ => [] } qw(oom door filter folder cores account group network variable word ids sandbox private share hide expose pin
+        secrets submit stdout stderr truncate parts copier warning);
     while (my $field = <$file>) {
         # What follows the last of them is for the agent.
         push @{ $plan{$1} }, $2 if $field =~ /\A(\w+) (.*)\0\z/s;
@@ -125,7 +125,16 @@ sub guard {
 # Runs a command as the plan's account; nothing if it has none. Without a plus sign, setpriv would prefer a name of these digits.
 sub as_account {
     my ($plan) = @_;
-    return map { ('setpriv', '--reuid', $_, '--regid', '+' . ((getpwnam $_)[3] // fail("no such account: $_")), '--init-groups') } @{ $plan->{account} };
+    my ($account) = @{ $plan->{account} } or return;
+    my $primary = (getpwnam $account)[3] // fail("no such account: $account");
+    return ('setpriv', '--reuid', $account, '--regid', '+' . ($plan->{group}[0] // $primary), '--init-groups');
+}
+
+# Gives this process's pipes and terminal to the plan's account. Only their owner can open them by a name such as /dev/stderr.
+sub give_streams {
+    my ($plan) = @_;
+    my ($uid) = ((map { /\A(\d+)/ } @{ $plan->{ids} }), map { scalar getpwnam $_ } @{ $plan->{account} });
+    chown $uid, -1, grep { -p $_ || -t $_ } \*STDIN, \*STDOUT, \*STDERR if $uid;
 }
 
 # Moves on to the submit directory if the task's account can. While this process is not yet that account, returns options with which env does.
@@ -173,7 +182,9 @@ sub become {
     if (open my $score, '>', '/proc/self/oom_score_adj') {
         syswrite $score, $plan->{oom}[0] // 0;
     }
-    my @secrets = $context{record} || $context{leader} ? secret_variables($plan, $context{record}) : ();
+    my $is_program = $context{record} || $context{leader};
+    give_streams($plan) if $is_program;
+    my @secrets = $is_program ? secret_variables($plan, $context{record}) : ();
     my $authenticated = @{ $plan->{ids} };
     if ($authenticated) {
         my $error = attempt(sub { @{ $plan->{pin} } ? Sandbox::pin_sources($plan) : Sandbox::confine($plan, @context{qw(namespaces leader add_mounts)}) });
@@ -343,6 +354,7 @@ sub launch {
         $error = '';
         1 while sysread $file_errors, $error, READ_BYTES, length $error;
         refuse($record, 'output file: ' . $error =~ s/\A\w+: (\d+: )?|\n//gr) if length $error;
+        syswrite STDERR, "surestate: $_\n" for @{ $plan{warning} };
         guard($plan{door}[0], $_) for @{ $plan{filter} };
         become(\%plan, $plan{word}, namespaces => $namespaces, record => $record);
     }

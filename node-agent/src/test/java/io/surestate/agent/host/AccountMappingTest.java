@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.surestate.api.Names;
+import io.surestate.api.SubmitterIds;
+import io.surestate.api.v1.TaskGroup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class AccountMappingTest {
@@ -57,6 +60,17 @@ class AccountMappingTest {
                         .resolve(name.get(), "default", "")
                         .name())
                 .isEqualTo(name.get());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2001:3000,3000", "2001:0,100", "2002:3000,100", "2001:proj,100", "2001:99999999999999999999,100"})
+    void takesTheSubmittersGroupOnlyForTheSameUidAndAMember(String ids, long gid) {
+        TaskGroup.Builder group = TaskGroup.newBuilder();
+        group.addEnvBuilder().setName(SubmitterIds.VARIABLE).setValue(ids);
+        assertThat(new Account("a", 2_001, 100, List.of(100L, 3_000L), "/")
+                        .withRequestedGroup(group.build())
+                        .ids())
+                .isEqualTo("2001 " + gid + " 100 3000");
     }
 
     @Test

@@ -136,7 +136,7 @@ class ContainerRuntimeTest {
                         .setImage(image.toString())
                         .setUser("nobody")
                         .addMounts(Mount.newBuilder().setSource("/usr").setReadOnly(true)));
-        assertThat(output("stdout").lines()).as(output("stderr")).containsExactly("nobody", "nobody", "root", "1");
+        assertThat(output("stdout").lines()).as(output("stderr")).containsExactly("nobody", "nogroup", "root", "1");
     }
 
     @Test

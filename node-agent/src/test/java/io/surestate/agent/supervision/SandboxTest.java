@@ -22,6 +22,7 @@ import io.surestate.agent.oci.AllowedDirectories;
 import io.surestate.agent.oci.CdiSpecs;
 import io.surestate.agent.oci.ContainerDrivers;
 import io.surestate.agent.proc.ProcessTable;
+import io.surestate.api.SubmitterIds;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.ExecStart;
 import io.surestate.api.v1.NetworkMode;
@@ -161,6 +162,36 @@ class SandboxTest {
         assertThat(exec(script, false)).containsExactly(expected);
         assertThat(exec(script, true)).containsExactly(expected);
         assertThat(run(task("admin", "id -u"))).containsExactly("0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"authenticated", "anonymous", "container"})
+    void theAccountOpensItsStreamsAndItsTerminalByName(String kind) throws Exception {
+        String streams = ": </dev/stdin && echo out >/dev/stdout && echo err >/dev/stderr";
+        DesiredTask.Builder task = task("alice", streams + STAY);
+        if (kind.equals("anonymous")) {
+            task.clearPrincipal().getGroupBuilder().setUser("daemon");
+        } else if (kind.equals("container")) {
+            assumeTrue(settings.containers().isPresent(), "runc is not installed");
+            groups = Optional.of(KernelGroups.orSkip(real.nodeId()));
+            real.restart("two");
+            task = container(streams + STAY, directory("image", "rwxr-xr-x"));
+            task.getAllocationBuilder().setId("a-1");
+        }
+        assertThat(run(task)).containsExactly("out", "ready");
+        real.await(driver -> real.output("a-1", "stderr").endsWith("\n"));
+        assertThat(real.output("a-1", "stderr")).isEqualTo("err\n");
+        assertThat(exec(streams + " && echo done", false)).containsExactly("out", "done");
+        assertThat(exec(streams + "; echo own >/dev/tty; test -O $(tty) && echo named >$(tty)", true))
+                .containsExactly("out", "err", "own", "named");
+    }
+
+    @Test
+    void warnsOfAGroupThatTheAccountIsNotIn() {
+        DesiredTask.Builder task = task("alice", "id -G; printenv " + SubmitterIds.VARIABLE + "; true");
+        new SubmitterIds(65_534, 0).addTo(task.getGroupBuilder());
+        assertThat(run(task)).containsExactly("65534");
+        assertThat(real.output("a-1", "stderr")).contains("account nobody cannot have group 0");
     }
 
     @Test

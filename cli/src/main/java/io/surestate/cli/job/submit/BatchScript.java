@@ -4,6 +4,7 @@ import io.surestate.api.v1.Job;
 import io.surestate.cli.CliException;
 import io.surestate.cli.input.GeneratedName;
 import io.surestate.cli.input.Submitter;
+import io.surestate.cli.slurm.batch.CallerLimits;
 import io.surestate.cli.slurm.batch.Script;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,6 +74,7 @@ final class BatchScript {
                 .setSubmitDir(submitter.directory().toString());
         directives.applyTo(job, submitter);
         commandLine.applyTo(job, submitter);
+        CallerLimits.passGroup(submitter, job.getSpecBuilder().getGroupsBuilder(0));
         return new Submission(job.build(), !directives.hasMemory() && !commandLine.hasMemory());
     }
 

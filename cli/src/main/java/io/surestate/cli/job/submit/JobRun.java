@@ -14,6 +14,7 @@ import io.surestate.cli.input.Submitter;
 import io.surestate.cli.job.follow.JobWaiter;
 import io.surestate.cli.job.follow.OutputFollower;
 import io.surestate.cli.job.follow.TaskSelector;
+import io.surestate.cli.slurm.batch.CallerLimits;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -82,6 +83,7 @@ public final class JobRun extends ClusterCommand {
         Job.Builder request = JobOptions.newJob(
                 GeneratedName.of(command.isEmpty() ? "container" : command.get(0), context.random()), command);
         options.applyTo(request, submitter);
+        CallerLimits.passGroup(submitter, request.getSpecBuilder().getGroupsBuilder(0));
         if (command.isEmpty()) {
             request.getSpecBuilder()
                     .getGroupsBuilder(0)

@@ -1,6 +1,8 @@
 package io.surestate.cli.slurm.batch;
 
 import io.surestate.api.Names;
+import io.surestate.api.SubmitterIds;
+import io.surestate.api.v1.TaskGroup;
 import io.surestate.cli.input.Submitter;
 import io.surestate.cli.input.Values;
 import java.io.IOException;
@@ -17,12 +19,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The umask and soft limits that sbatch and srun pass on. Without {@code /proc}, there are none.
+ * The umask, soft limits and group that sbatch and srun pass on. Without {@code /proc}, there are none.
  *
  * @param umask in octal
  * @param soft by Slurm's names; a number or {@code unlimited}
  */
-public record CallerLimits(Optional<String> umask, Map<String, String> soft) {
+public record CallerLimits(Optional<String> umask, Map<String, String> soft, Optional<SubmitterIds> ids) {
     /** By Slurm's name, that in /proc/PID/limits. */
     private static final Map<String, String> LABELS = new TreeMap<>(Map.of(
             "AS",
@@ -64,6 +66,11 @@ public record CallerLimits(Optional<String> umask, Map<String, String> soft) {
                         "ignored: " + Names.message(UMASK_VARIABLE, mask, "an octal number up to 0777")));
     }
 
+    /** Lets the tasks have the group that the submitter chose with newgrp or sg. */
+    public static void passGroup(Submitter submitter, TaskGroup.Builder group) {
+        read(submitter.proc(), submitter.environment()).ids().ifPresent(ids -> ids.addTo(group));
+    }
+
     public static CallerLimits read(Path proc, Map<String, String> environment) {
         return parse(text(proc.resolve("status")), text(proc.resolve("limits")), environment);
     }
@@ -86,7 +93,10 @@ public record CallerLimits(Optional<String> umask, Map<String, String> soft) {
         return new CallerLimits(
                 find("(" + UMASK + ")$", environment.getOrDefault(UMASK_VARIABLE, ""))
                         .or(() -> find("Umask:\\s*([0-7]+)", status)),
-                soft);
+                soft,
+                find("Uid:\\s*([0-9]+)", status)
+                        .flatMap(uid -> find("Gid:\\s*([0-9]+)", status)
+                                .map(gid -> new SubmitterIds(Long.parseLong(uid), Long.parseLong(gid)))));
     }
 
     private static Optional<String> find(String line, String text) {

@@ -156,6 +156,7 @@ public final class SbatchJob {
         limits.umask().ifPresent(mask -> environment.putIfAbsent("SLURM_UMASK", mask));
         environment.putAll(variables);
         environment.forEach((name, value) -> group.addEnvBuilder().setName(name).setValue(value));
+        limits.ids().ifPresent(ids -> ids.addTo(group));
         group.addAllCommand(supervisor(
                         share,
                         UnsetVariables.of(

@@ -2,6 +2,7 @@ package io.surestate.cli.job.submit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.surestate.api.SubmitterIds;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.DeviceRequest;
 import io.surestate.api.v1.EnvVar;
@@ -149,7 +150,13 @@ class JobOptionsTest {
                         ? submit("#!/bin/sh\n#SURESTATE " + options, "job submit -f -")
                         : submit("", "job run " + options + " -- x"))
                 .toBuilder();
-        spec.getGroupsBuilder(0).clearCommand().addCommand("x").clearSubmitDir().clearTopology();
+        assertThat(SubmitterIds.of(spec.getGroups(0))).isPresent();
+        spec.getGroupsBuilder(0)
+                .clearCommand()
+                .addCommand("x")
+                .clearSubmitDir()
+                .clearTopology()
+                .removeEnv(1);
 
         assertThat(spec.build()).isEqualTo(submit("""
     name: same

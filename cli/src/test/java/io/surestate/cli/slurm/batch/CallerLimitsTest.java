@@ -2,6 +2,7 @@ package io.surestate.cli.slurm.batch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.surestate.api.SubmitterIds;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -38,5 +39,12 @@ class CallerLimitsTest {
         assertThat(CallerLimits.parse(STATUS, "", Map.of("SLURM_UMASK", "0002")).umask())
                 .contains("0002");
         assertThat(CallerLimits.parse("", "", Map.of()).umask()).isEmpty();
+    }
+
+    @Test
+    void readsTheUidAndTheCurrentGroup() {
+        String status = "Tgid:\t7\nUid:\t2001\t2001\t2001\t2001\nGid:\t3000\t3000\t3000\t3000\nGroups:\t2001 3000\n";
+        assertThat(CallerLimits.parse(status, "", Map.of()).ids()).contains(new SubmitterIds(2_001, 3_000));
+        assertThat(CallerLimits.parse("", "", Map.of()).ids()).isEmpty();
     }
 }
