@@ -68,5 +68,10 @@
     <file>
       <source>../node-agent/src/main/resources/io/surestate/agent/watchdog/keeper.pl</source>
     </file>
+    <file>
+      <source>../node-agent/src/main/resources/io/surestate/agent/launch/surestate-pam-adopt</source>
+      <outputDirectory>bin</outputDirectory>
+      <fileMode>0755</fileMode>
+    </file>
   </files>
 </assembly>

@@ -15,6 +15,8 @@ final class LaunchOptions {
     static List<LaunchPlan.Field> of(DesiredTask task, String user, RetentionPolicy retention) {
         TaskGroup group = task.getGroup();
         List<LaunchPlan.Field> fields = new ArrayList<>();
+        // For the greeting of surestate-pam-adopt.
+        fields.add(new LaunchPlan.Field("job", task.getJobName()));
         fields.add(new LaunchPlan.Field(
                 "parts", Long.toString(retention.streamBytes() / AgentLimits.OUTPUT_FILE_BYTES_MAX)));
         if (group.getImage().isEmpty()

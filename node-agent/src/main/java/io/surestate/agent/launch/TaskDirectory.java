@@ -12,7 +12,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * One allocation's directory and what its files mean. The launcher and the watchdog (both Perl) read and write here too.
+ * One allocation's directory and what its files mean. The launcher and the watchdog (both Perl) read and write here too, and
+ * {@code surestate-pam-adopt} reads here.
  *
  * @param path absolute
  */
