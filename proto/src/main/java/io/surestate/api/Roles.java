@@ -14,8 +14,11 @@ public final class Roles {
     /** The principal of the cluster's own decisions. */
     public static final String LEADER = "leader";
 
+    /** The principal of the bootstrap token. */
+    public static final String BOOTSTRAP = "admin";
+
     /** The roles of people and programs, for messages and help texts. */
-    public static final String CLIENT_ROLES = "admin, operator, scheduler, user, viewer or metrics";
+    public static final String CLIENT_ROLES = "admin, operator, scheduler, user, member, viewer or metrics";
 
     private static final Pattern PRINCIPAL = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9._@-]{0,63}");
 
@@ -27,14 +30,26 @@ public final class Roles {
     }
 
     public static Optional<Role> named(String name) {
-        return EnumSet.range(Role.ROLE_ADMIN, Role.ROLE_METRICS).stream()
+        return EnumSet.range(Role.ROLE_ADMIN, Role.ROLE_LOGIN).stream()
                 .filter(role -> name(role).equals(name))
                 .findFirst();
     }
 
+    /** Why a Unix account of this name cannot be a principal. */
+    public static Optional<String> accountProblem(String field, String name) {
+        return isClientName(name) && !name.equals(BOOTSTRAP) && !name.equals("root")
+                ? Optional.empty()
+                : Optional.of(Names.message(
+                        field, name, "1-64 letters, digits or . _ @ -, other than root, admin, anonymous and leader"));
+    }
+
+    private static boolean isClientName(String name) {
+        return PRINCIPAL.matcher(name).matches() && !name.equals(ANONYMOUS) && !name.equals(LEADER);
+    }
+
     /** Why a person or program cannot have this identity. Names have no colon, which marks nodes, servers and OIDC users. */
     public static Optional<String> clientProblem(String name, Role role, String tenant) {
-        if (!PRINCIPAL.matcher(name).matches() || name.equals(ANONYMOUS) || name.equals(LEADER)) {
+        if (!isClientName(name)) {
             return Optional.of(Names.message(
                     "name", name, "1-64 letters, digits or . _ @ -, other than " + ANONYMOUS + " and " + LEADER));
         }
@@ -45,7 +60,7 @@ public final class Roles {
                         : Optional.of(Names.message("tenant", tenant, "none: role " + name(role) + " is cluster-wide"));
             case ROLE_SCHEDULER, ROLE_VIEWER ->
                 tenant.isEmpty() ? Optional.empty() : Names.subdomainProblem("tenant", tenant);
-            case ROLE_USER ->
+            case ROLE_USER, ROLE_MEMBER ->
                 tenant.isEmpty()
                         ? Optional.of("tenant: absent (expected: the tenant of the user)")
                         : Names.subdomainProblem("tenant", tenant);

@@ -2,6 +2,7 @@ package io.surestate.api;
 
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.Service;
 import io.surestate.api.v1.ServiceOrBuilder;
@@ -13,6 +14,9 @@ import java.util.stream.Stream;
 /** The names, versions and probed tasks of services. Pure. */
 public final class Services {
     private static final char SEPARATOR = '/';
+
+    /** The annotation of a template that {@code ssctl service rollout --restart} changes. */
+    public static final String RESTARTED = "surestate.io/restarted";
 
     private Services() {}
 
@@ -49,6 +53,7 @@ public final class Services {
                 .setPort(service.getPort())
                 .setReadiness(service.getReadiness())
                 .setPrincipal(service.getPrincipal())
+                .setLogin(service.getLogin())
                 .build();
     }
 
@@ -57,6 +62,26 @@ public final class Services {
         return service.getTemplate().equals(version.getTemplate())
                 && service.getPort().equals(version.getPort())
                 && service.getReadiness().equals(version.getReadiness());
+    }
+
+    /** Whether the spec describes this version, except perhaps for a restart. Apply calls this. */
+    public static boolean restarts(Service service, ServiceVersion version) {
+        return describes(
+                service.toBuilder()
+                        .setTemplate(withoutRestart(service.getTemplate()))
+                        .build(),
+                version.toBuilder()
+                        .setTemplate(withoutRestart(version.getTemplate()))
+                        .build());
+    }
+
+    private static JobSpec withoutRestart(JobSpec template) {
+        return template.toBuilder()
+                .clearAnnotations()
+                .addAllAnnotations(template.getAnnotationsList().stream()
+                        .filter(note -> !note.getKey().equals(RESTARTED))
+                        .toList())
+                .build();
     }
 
     /** The version to go back to: during a rollout the stable one, and otherwise the one before it. */

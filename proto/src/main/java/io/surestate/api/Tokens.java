@@ -15,8 +15,8 @@ public final class Tokens {
     private static final Pattern SHA256 = Pattern.compile("[0-9a-f]{64}");
     private static final Pattern ID = Pattern.compile("[0-9a-f]{16}");
 
-    private static final Pattern SECRET =
-            Pattern.compile("ss[tj]_[0-9a-fA-F]{16,}+|eyJ[\\w.-]{30,}+|-----BEGIN [A-Z ]*PRIVATE KEY-----[^-]*+");
+    private static final Pattern SECRET = Pattern.compile(
+            "ss[tj]_[0-9a-fA-F]{16,}+|ssu_[\\w.-]{100,}+|eyJ[\\w.-]{30,}+|-----BEGIN [A-Z ]*PRIVATE KEY-----[^-]*+");
 
     private Tokens() {}
 

@@ -13,6 +13,7 @@ import io.surestate.server.access.auth.AccessControl;
 import io.surestate.server.access.auth.AccessService;
 import io.surestate.server.access.auth.AuthConfig;
 import io.surestate.server.access.auth.JobTokenKeys;
+import io.surestate.server.access.login.LoginVerifier;
 import io.surestate.server.access.oidc.OidcVerifier;
 import io.surestate.server.api.Callers;
 import io.surestate.server.api.Reads;
@@ -22,6 +23,7 @@ import io.surestate.server.subsystem.Subsystem;
 import io.surestate.server.thread.ServerThreads;
 import io.surestate.server.transport.http.HttpAccess;
 import io.surestate.server.transport.rest.Route;
+import io.surestate.tls.TlsStore;
 import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
@@ -45,9 +47,10 @@ final class AccessAssembly implements Subsystem {
     private final AuditLog auditLog;
     private final JobTokenKeys jobTokenKeys;
     private final OidcVerifier oidc;
+    private final LoginVerifier logins;
     private final Optional<AccessControl> control;
 
-    AccessAssembly(ServerConfig config, ServerContext server) {
+    AccessAssembly(ServerConfig config, Optional<TlsStore> tls, ServerContext server) {
         this.server = server;
         Reads reads = server.api().reads();
         auth = Optional.ofNullable(config.auth());
@@ -60,10 +63,12 @@ final class AccessAssembly implements Subsystem {
                 new JobTokenKeys(() -> reads.newest().state(), server.api().leader());
         oidc = new OidcVerifier(
                 auth.map(AuthConfig::oidc).orElse(List.of()), HttpsProxy.of(System.getenv()), Clock.systemUTC());
+        logins = new LoginVerifier(() -> tls.map(TlsStore::authorities).orElse(List.of()), Clock.systemUTC());
         control = auth.map(settings -> new AccessControl(
                 settings,
                 reads,
                 oidc::verify,
+                logins,
                 jobTokenKeys,
                 auditLog,
                 server.threads().requests()));
@@ -119,5 +124,6 @@ final class AccessAssembly implements Subsystem {
         auditReader.shutdown();
         auditLog.flush();
         oidc.close();
+        logins.close();
     }
 }

@@ -100,7 +100,7 @@ public final class ServerAssembly implements AutoCloseable {
         StateMemoryLimit memory = new StateMemoryLimit(stateBytesMax);
         ServerContext server = context(memory);
 
-        AccessAssembly access = new AccessAssembly(config, server);
+        AccessAssembly access = new AccessAssembly(config, tls.map(ServerTls::store), server);
         NodeSubsystem nodes = new NodeSubsystem(server, core.agents(), core.migration()::reason, access.jobTokenKeys());
         DivergenceMonitor divergence = replication.divergenceMonitor();
         MonitoringSubsystem monitoring = new MonitoringSubsystem(server, replication.metrics(stateBytesMax));

@@ -95,7 +95,7 @@ public final class Core {
     }
 
     private Decision decideAccepted(ClusterState state, Envelope envelope, ApplyContext context) {
-        StateTransaction txn = new StateTransaction(state, context);
+        StateTransaction txn = new StateTransaction(state, context, envelope.getPrincipal());
         Outcome outcome;
         try {
             outcome = handlers.decide(txn, envelope);

@@ -153,7 +153,7 @@ final class StandardHandlers implements CommandHandlers {
             case DELETE_HISTORY -> history.delete(txn, envelope.getDeleteHistory());
             case COUNT_HISTORY -> history.count(txn, envelope.getCountHistory());
             case PUT_RESOURCES -> resources.put(txn, caller, envelope.getPutResources());
-            case DELETE_RESOURCES -> resources.delete(txn, envelope.getDeleteResources());
+            case DELETE_RESOURCES -> resources.delete(txn, caller, envelope.getDeleteResources());
             case RECONCILE_SERVICE -> services.decide(txn, envelope.getReconcileService());
             case CREATE_TOKEN -> tokens.create(txn, caller, envelope.getCreateToken());
             case REVOKE_TOKEN -> tokens.revoke(txn, caller, envelope.getRevokeToken());

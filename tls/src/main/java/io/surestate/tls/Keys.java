@@ -2,6 +2,7 @@ package io.surestate.tls;
 
 import java.io.ByteArrayOutputStream;
 import java.security.GeneralSecurityException;
+import java.security.Key;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.PublicKey;
@@ -35,7 +36,7 @@ final class Keys {
         return key;
     }
 
-    static String signatureAlgorithm(PrivateKey key) {
+    static String signatureAlgorithm(Key key) {
         return switch (key.getAlgorithm()) {
             case "EC" -> "SHA256withECDSA";
             case "RSA" -> "SHA256withRSA";

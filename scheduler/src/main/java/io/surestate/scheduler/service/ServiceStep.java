@@ -3,6 +3,7 @@ package io.surestate.scheduler.service;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.limits.ServiceLimits;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobLogin;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.JobType;
 import io.surestate.api.v1.ReplicaOf;
@@ -32,8 +33,9 @@ public record ServiceStep(Service service, ReconcileService command, ServiceVers
                     .limit(Math.max(0, JobLimits.SELECTOR_CONDITIONS_MAX - group.getNodeSelectorCount()))
                     .forEach(node -> group.addNodeSelector("name!=" + node));
         }
-        return Job.newBuilder()
-                .setName(service.getName())
+        Job.Builder job =
+                version.getLogin() ? Job.newBuilder().setLogin(JobLogin.getDefaultInstance()) : Job.newBuilder();
+        return job.setName(service.getName())
                 .setTenant(service.getTenant())
                 .setPrincipal(version.getPrincipal())
                 .setSpec(spec)

@@ -46,11 +46,21 @@ public final class Authorizer {
             }
             return;
         }
-        if (!permission.roles().contains(caller.getRole())) {
+        boolean asMember = isLoginOperator(caller) && permission.roles().contains(Role.ROLE_MEMBER);
+        if (!asMember && !permission.roles().contains(caller.getRole())) {
             String roles = permission.roles().stream().map(Roles::name).collect(Collectors.joining(" or "));
             throw denied(action + ": " + caller.getPrincipal() + " has role " + Roles.name(caller.getRole())
                     + " (expected: " + (roles.isEmpty() ? "an action that exists" : roles) + ")");
         }
+    }
+
+    /** An operator by Unix login is also a person who submits jobs, and may change and read those of others. */
+    public static boolean isLoginOperator(Identity caller) {
+        return caller.getRole() == Role.ROLE_OPERATOR && isLogin(caller);
+    }
+
+    public static boolean isLogin(Identity caller) {
+        return caller.getMethod() == AuthMethod.AUTH_METHOD_LOGIN;
     }
 
     /** For tokens: otherwise anybody could plant an admin token before the cluster is secured. */
@@ -77,7 +87,10 @@ public final class Authorizer {
 
     /** The tenant that a request acts on; empty asks for the caller's own, or else the default tenant. */
     public static String tenant(String requested) {
-        return tenantName(within(Callers.current().getTenant(), requested));
+        Identity caller = Callers.current();
+        return requested.isEmpty() && caller.getTenantsCount() > 0
+                ? caller.getTenants(0)
+                : tenantName(within(caller, requested));
     }
 
     /** Whether an id may mean something of any tenant: the caller is confined to none, and has named none. */
@@ -93,18 +106,32 @@ public final class Authorizer {
     /** The tenant that a list is limited to; empty = all. A scheduler reads all tenants, since it must know what is free. */
     public static String tenantFilter(String requested) {
         Identity caller = Callers.current();
-        return caller.getRole() == Role.ROLE_SCHEDULER ? requested : within(caller.getTenant(), requested);
+        return caller.getRole() == Role.ROLE_SCHEDULER ? requested : within(caller, requested);
     }
 
-    private static String within(String own, String requested) {
-        if (own.isEmpty()) {
+    /**
+     * As {@link #tenantFilter}, for jobs and allocations. A Unix login may get all tenants here, so the result must also pass
+     * {@link Visibility}; the redaction of replies does that for entries that name their tenant.
+     */
+    public static String queueFilter(String requested) {
+        Visibility visibility = Visibility.current();
+        return visibility.isLoginMember() && (requested.isEmpty() || visibility.showsTenant(requested))
+                ? requested
+                : tenantFilter(requested);
+    }
+
+    private static String within(Identity caller, String requested) {
+        String own = caller.getTenant();
+        if (own.isEmpty() || caller.getTenantsList().contains(requested)) {
             return requested;
         }
         if (!requested.isEmpty() && !requested.equals(own)) {
             throw denied(Names.message(
                     "tenant",
                     requested,
-                    own + ", the tenant of " + Callers.current().getPrincipal()));
+                    caller.getTenantsCount() > 1
+                            ? String.join(" or ", caller.getTenantsList()) + ", the tenants of " + caller.getPrincipal()
+                            : own + ", the tenant of " + caller.getPrincipal()));
         }
         return own;
     }
@@ -120,9 +147,32 @@ public final class Authorizer {
         if (caller.getRole() != Role.ROLE_ADMIN
                 && !ofCallingRegion
                 && !caller.getPrincipal().equals(job.getPrincipal())) {
-            throw denied("job: " + job.getName() + " belongs to " + job.getPrincipal() + " (expected: a job of "
-                    + caller.getPrincipal() + ")");
+            throw notOwner(job);
         }
+    }
+
+    /** As {@link #requireOwner}, for a command that is to run in the job. */
+    public static void requireExec(Job job) {
+        requireOwner(job);
+        Identity caller = Callers.current();
+        // The agent may have mapped the principal of such a job to another account, even to root.
+        if (isLogin(caller) && !job.hasLogin()) {
+            throw denied("job: " + job.getName()
+                    + " was submitted with a token or certificate (expected: the same to enter it)");
+        }
+        if (caller.getHost().startsWith(NODE_PREFIX) && job.getSpec().getTrusted()) {
+            throw denied("job: " + job.getName() + " is trusted (expected: to enter it from a login host)");
+        }
+    }
+
+    /** Why the caller must not change this job or read its output, although it may see it. */
+    public static Optional<Refused> memberRefusal(Job job) {
+        return Visibility.current().hasAccessTo(job.getPrincipal()) ? Optional.empty() : Optional.of(notOwner(job));
+    }
+
+    private static Refused notOwner(Job job) {
+        return denied("job: " + job.getName() + " belongs to " + job.getPrincipal() + " (expected: a job of "
+                + Callers.current().getPrincipal() + ")");
     }
 
     /** A job token acts on its own job only, named by its uid. */

@@ -11,11 +11,15 @@ import java.util.stream.Stream;
 
 /** The access policy: each RPC and HTTP route needs one permission, and each permission names the roles that have it. */
 public enum Permission {
-    STATUS("admin operator scheduler user viewer server", "Cluster/GetStatus Cluster/ListServers Cluster/GetDigest"),
-    HEALTH("admin operator scheduler user viewer agent server metrics", "Health/Check Health/Watch /healthz /readyz /"),
+    STATUS(
+            "admin operator scheduler user member viewer server",
+            "Cluster/GetStatus Cluster/ListServers Cluster/GetDigest"),
+    HEALTH(
+            "admin operator scheduler user member viewer agent server metrics",
+            "Health/Check Health/Watch /healthz /readyz /"),
     METRICS("admin operator viewer metrics", "/metrics /metrics/nodes /metrics/agents"),
-    IDENTITY("admin operator scheduler user viewer agent server metrics", "Access/WhoAmI"),
-    READ("admin operator scheduler user viewer", """
+    IDENTITY("admin operator scheduler user member viewer agent server metrics", "Access/WhoAmI"),
+    READ("admin operator scheduler user member viewer", """
             Jobs/GetJob Jobs/ListJobs Jobs/ListJobEvents Accounting/ListLiveUsage Accounting/ListUsage
             Accounting/GetLosses
             Nodes/GetNode Nodes/ListNodes Nodes/ListTelemetry Nodes/ListRefusedAgents
@@ -24,14 +28,14 @@ public enum Permission {
             Forecasts/GetForecast Regions/ListRegions Endpoints/ListEndpoints
             Configuration/GetResource Configuration/ListResources Configuration/DiffResources Secrets/ListSecrets
             Watch/WatchChanges ServerReflection/ServerReflectionInfo"""),
-    OWN_REQUESTS("admin operator scheduler user", "Requests/GetOutcome Requests/AcknowledgeOutcomes"),
+    OWN_REQUESTS("admin operator scheduler user member", "Requests/GetOutcome Requests/AcknowledgeOutcomes"),
     JOBS(
-            "admin user",
+            "admin user member",
             "Jobs/SubmitJob Jobs/ResizeJob Jobs/UpdateJob Jobs/SignalJob Jobs/ReadOutput Jobs/FetchFiles Staging/PutUploadPart"),
-    SECRETS("admin user", "Secrets/SetSecret Secrets/DeleteSecret"),
-    CANCEL("admin operator user", "Jobs/CancelJob"),
-    REQUEUE("admin user", "Jobs/RequeueJob"),
-    EXEC("admin user", "Jobs/Exec"),
+    SECRETS("admin user member", "Secrets/SetSecret Secrets/DeleteSecret"),
+    CANCEL("admin operator user member", "Jobs/CancelJob"),
+    REQUEUE("admin user member", "Jobs/RequeueJob"),
+    EXEC("admin user member", "Jobs/Exec"),
     PLANS(
             "admin scheduler",
             "Ledger/CommitPlan Ledger/HoldPlan Ledger/ConfirmHold Ledger/ReleaseHold Ledger/ReleaseAllocations Jobs/SetPendingReason"),
@@ -43,7 +47,7 @@ public enum Permission {
             Scheduling/CreateTenant Scheduling/UpdateTenant Scheduling/DeleteTenant
             Scheduling/CreateReservation Scheduling/DeleteReservation Scheduling/SetQueueSettings"""),
     /** Each kind needs a further permission: a service that of jobs, and any other {@link #OPERATE}. */
-    RESOURCES("admin operator user", "Configuration/ApplyResources Configuration/DeleteResources"),
+    RESOURCES("admin operator user member", "Configuration/ApplyResources Configuration/DeleteResources"),
     DIAGNOSTICS("admin operator server", "Diagnostics/GetDiagnostics"),
     TOKENS("admin", "Access/CreateToken Access/ListTokens Access/RevokeToken"),
     AUDIT("admin server", "Access/ListAuditRecords"),

@@ -5,20 +5,24 @@ import io.surestate.api.ConfigResources;
 import io.surestate.api.Names;
 import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.ConfigResource.KindCase;
+import io.surestate.api.v1.Secret;
+import io.surestate.api.v1.Service;
+import io.surestate.api.v1.WebhookDelivery;
 import io.surestate.statemachine.resource.ResourceKind;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
  * The objects of some resource kinds, as one caller may see them.
  *
- * @param tenant to which the caller is bound; empty = none
+ * @param tenants to which the caller is bound; the empty name = none
  */
-public record VisibleResources(List<ResourceKind<?>> kinds, String tenant) {
-    public static final VisibleResources NONE = new VisibleResources(List.of(), "");
+public record VisibleResources(List<ResourceKind<?>> kinds, List<String> tenants, Visibility visibility) {
+    public static final VisibleResources NONE = new VisibleResources(List.of(), List.of(""), Visibility.ALL);
 
     /** For the current caller; refuses a kind that does not exist or that it may not read. */
     public static VisibleResources of(String field, List<String> names) {
@@ -26,24 +30,27 @@ public record VisibleResources(List<ResourceKind<?>> kinds, String tenant) {
                 .distinct()
                 .<ResourceKind<?>>map(name -> kind(field, name))
                 .toList();
+        return ofCaller(ResourceKinds.ALL.stream().filter(named::contains).toList());
+    }
+
+    private static VisibleResources ofCaller(List<ResourceKind<?>> kinds) {
+        Visibility visibility = Visibility.current();
         return new VisibleResources(
-                ResourceKinds.ALL.stream().filter(named::contains).toList(), Authorizer.tenantFilter(""));
+                kinds, visibility.isMember() ? visibility.tenants() : List.of(Authorizer.tenantFilter("")), visibility);
     }
 
     /** All kinds that files describe and that the current caller may read. */
     public static VisibleResources all() {
-        return new VisibleResources(
-                ResourceKinds.ALL.stream()
-                        .filter(ResourceKind::isDeclarative)
-                        .filter(kind -> !kind.isAdminOnly() || Authorizer.isAuthenticatedAdmin())
-                        .toList(),
-                Authorizer.tenantFilter(""));
+        return ofCaller(ResourceKinds.ALL.stream()
+                .filter(ResourceKind::isDeclarative)
+                .filter(kind -> !kind.isAdminOnly() || Authorizer.isAuthenticatedAdmin())
+                .toList());
     }
 
     /** Without the kinds that came after this feature level, which the clients of that level refuse in a list. */
     public VisibleResources upTo(int level) {
         return new VisibleResources(
-                kinds.stream().filter(kind -> kind.level() <= level).toList(), tenant);
+                kinds.stream().filter(kind -> kind.level() <= level).toList(), tenants, visibility);
     }
 
     /** Refuses a kind that does not exist, or that is closed to the current caller. */
@@ -64,8 +71,13 @@ public record VisibleResources(List<ResourceKind<?>> kinds, String tenant) {
     }
 
     private <T extends Message> Stream<ConfigResource> in(ClusterState state, ResourceKind<T> kind) {
+        List<Function<T, Optional<T>>> views =
+                tenants.stream().map(tenant -> kind.visibleIn(state, tenant)).toList();
         return kind.in(state).values().stream()
-                .map(kind.visibleIn(state, tenant))
+                .filter(this::isListed)
+                .map(object -> views.stream()
+                        .flatMap(view -> view.apply(object).stream())
+                        .findFirst())
                 .flatMap(Optional::stream)
                 .map(visible -> wrapped(kind, visible));
     }
@@ -77,7 +89,21 @@ public record VisibleResources(List<ResourceKind<?>> kinds, String tenant) {
 
     private <T extends Message> Optional<ConfigResource> shown(
             ClusterState state, ResourceKind<T> kind, Message object) {
-        return kind.visible(state, kind.cast(object), tenant).map(visible -> wrapped(kind, visible));
+        return tenants.stream()
+                .filter(tenant -> isListed(object))
+                .flatMap(tenant -> kind.visible(state, kind.cast(object), tenant).stream())
+                .findFirst()
+                .map(visible -> wrapped(kind, visible));
+    }
+
+    private boolean isListed(Message object) {
+        if (object instanceof Secret secret) {
+            return secret.getOwner().isEmpty() || visibility.hasAccessTo(secret.getOwner());
+        }
+        if (object instanceof WebhookDelivery delivery) {
+            return visibility.hasAccessTo(delivery.getOwner());
+        }
+        return !(object instanceof Service service && visibility.hides(service.getPrincipal()));
     }
 
     private static <T extends Message> ConfigResource wrapped(ResourceKind<T> kind, T object) {

@@ -7,10 +7,15 @@ import io.surestate.log.v1.RequestKey;
  * The identity behind a command.
  *
  * @param tenant whose resources it may modify; empty = all, for the leader's internal commands only
+ * @param ownServicesOnly whether it may put and delete only the services that it owns
  */
-public record Caller(String tenant, String principal) {
+public record Caller(String tenant, String principal, boolean ownServicesOnly) {
+    public Caller(String tenant, String principal) {
+        this(tenant, principal, false);
+    }
+
     public static Caller of(Envelope envelope) {
-        return new Caller(envelope.getTenant(), envelope.getPrincipal());
+        return new Caller(envelope.getTenant(), envelope.getPrincipal(), envelope.getOwnServicesOnly());
     }
 
     /** The key of one of its requests. */

@@ -158,6 +158,12 @@ public final class FeatureLevels {
     /** Services submit replicas, and no voluntary stop breaks their {@code minReady}. */
     public static final int SERVICES = 9;
 
+    /** Tenants name Unix members, the role {@code member} exists, and services and secrets can be private. */
+    public static final int MEMBERS = 10;
+
+    /** A job records who cancelled, signalled, changed or requeued it, and a restart keeps the owner of a service. */
+    public static final int ACTING_PRINCIPALS = 10;
+
     /** Highest level whose entries this build applies; of new clusters. */
     public static final int NEWEST = 10;
 

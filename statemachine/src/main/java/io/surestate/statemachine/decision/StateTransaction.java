@@ -1,5 +1,6 @@
 package io.surestate.statemachine.decision;
 
+import io.surestate.api.Roles;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.Hold;
@@ -18,11 +19,18 @@ import java.util.List;
  */
 public final class StateTransaction {
     private final ApplyContext context;
+    private final String principal;
     private final List<Change> changes = new ArrayList<>();
     private ClusterState state;
     private int nextOrdinal;
 
     public StateTransaction(ClusterState state, ApplyContext context) {
+        this(state, context, "");
+    }
+
+    /** @param principal of the command */
+    public StateTransaction(ClusterState state, ApplyContext context, String principal) {
+        this.principal = principal;
         this.state = state;
         this.context = context;
         this.nextOrdinal = context.firstOrdinal();
@@ -61,6 +69,15 @@ public final class StateTransaction {
     /** Whether the cluster's feature level was raised to this one. */
     public boolean hasLevel(int level) {
         return state.meta().getFeatureLevel() >= level;
+    }
+
+    /** Who sent the command; empty for the cluster itself, without authentication, and below {@link FeatureLevels#ACTING_PRINCIPALS}. */
+    public String actingPrincipal() {
+        return hasLevel(FeatureLevels.ACTING_PRINCIPALS)
+                        && !principal.equals(Roles.LEADER)
+                        && !principal.equals(Roles.ANONYMOUS)
+                ? principal
+                : "";
     }
 
     /** A live view of the changes made so far. */
@@ -126,7 +143,8 @@ public final class StateTransaction {
         return new StateTransaction(
                 state,
                 new ApplyContext(
-                        context.index(), context.term(), context.timeMillis(), context.wallMillis(), nextOrdinal));
+                        context.index(), context.term(), context.timeMillis(), context.wallMillis(), nextOrdinal),
+                principal);
     }
 
     /** Commits a nested transaction of this one. */

@@ -54,7 +54,10 @@ public final class CancelJobHandler {
         JobEdit edit = new JobEdit(txn, job);
         String reason = Tasks.cut(command.getReason());
         edit.job().setGeneration(job.getGeneration() + 1);
-        edit.transition(JobTransition.CANCEL).setPlannedStop(false).setReason(reason.isEmpty() ? "cancelled" : reason);
+        edit.transition(JobTransition.CANCEL)
+                .setPlannedStop(false)
+                .setCancelledBy(txn.actingPrincipal())
+                .setReason(reason.isEmpty() ? "cancelled" : reason);
         edit.terminate(
                 job.getStatus().getEndCause() == EndCause.END_CAUSE_DEPENDENCY
                         ? EndCode.END_CODE_DEPENDENCY

@@ -78,8 +78,8 @@ public final class JobArrays {
                 .getWaitingFor()
                 .getAfterCorrespondingList()
                 .forEach(other -> spec.getDependenciesBuilder().addAfterOk(new ElementName(other, index).toString()));
-        return Job.newBuilder()
-                .setName(new ElementName(array.getName(), index).toString())
+        Job.Builder element = array.hasLogin() ? Job.newBuilder().setLogin(array.getLogin()) : Job.newBuilder();
+        return element.setName(new ElementName(array.getName(), index).toString())
                 .setTenant(array.getTenant())
                 .setPrincipal(array.getPrincipal())
                 .setSpec(spec)

@@ -92,6 +92,7 @@ public final class JobEdit {
                 .setAttempt(status().getAttempt())
                 .setTask(task.getGroup().isEmpty() ? "" : Tasks.label(task))
                 .setNode(task.getNode())
+                .setPrincipal(isRequested(kind) ? txn.actingPrincipal() : "")
                 .setMessage(message);
         if (status().hasTermination() && followsAttempt(kind)) {
             event.setTermination(status().getTermination())
@@ -107,6 +108,19 @@ public final class JobEdit {
         WebhookDeliveries.store(txn, done);
         txn.add(new Change.JobPut(done));
         return done;
+    }
+
+    private static boolean isRequested(JobEventKind kind) {
+        return switch (kind) {
+            case JOB_EVENT_KIND_CANCEL_REQUESTED,
+                    JOB_EVENT_KIND_SIGNALLED,
+                    JOB_EVENT_KIND_UPDATED,
+                    JOB_EVENT_KIND_HELD,
+                    JOB_EVENT_KIND_RELEASED,
+                    JOB_EVENT_KIND_RESIZED,
+                    JOB_EVENT_KIND_REQUEUED -> true;
+            default -> false;
+        };
     }
 
     private static boolean followsAttempt(JobEventKind kind) {

@@ -123,6 +123,9 @@ public final class SubmitJobHandler {
         if (request.hasOrigin()) {
             edit.job().setOrigin(request.getOrigin());
         }
+        if (request.hasLogin() && txn.hasLevel(FeatureLevels.MEMBERS)) {
+            edit.job().setLogin(request.getLogin());
+        }
         edit.status().setDeferred(request.getSpec().getNotBeforeMillis() > txn.timestampMillis());
         if (request.getSpec().hasDependencies()) {
             edit.waitFor(Dependency.listOf(request.getSpec().getDependencies()).stream()

@@ -36,8 +36,10 @@ public final class ResourceHandler {
             Optional<Outcome> stale = resource.hasExpectedRevision()
                     ? mismatch(trial.state(), kind, ConfigResources.name(resource), resource.getExpectedRevision())
                     : Optional.empty();
-            if (stale.isPresent()) {
-                return stale.get();
+            Optional<Outcome> refusal = checkOwner(trial, caller, kind, ConfigResources.name(resource))
+                    .or(() -> stale);
+            if (refusal.isPresent()) {
+                return refusal.get();
             }
             actions.addActions(put(trial, caller, kind, ConfigResources.object(resource)));
         }
@@ -56,7 +58,7 @@ public final class ResourceHandler {
         return before.isPresent() ? ResourceAction.RESOURCE_ACTION_UPDATED : ResourceAction.RESOURCE_ACTION_CREATED;
     }
 
-    public Outcome delete(StateTransaction txn, DeleteResources command) {
+    public Outcome delete(StateTransaction txn, Caller caller, DeleteResources command) {
         if (!txn.hasLevel(FeatureLevels.RESOURCE_KINDS)) {
             return Outcomes.needsLevel(txn.state().meta(), FeatureLevels.RESOURCE_KINDS);
         }
@@ -78,8 +80,10 @@ public final class ResourceHandler {
             Optional<Outcome> stale = exists && ref.hasExpectedRevision()
                     ? mismatch(trial.state(), kind, ref.getName(), ref.getExpectedRevision())
                     : Optional.empty();
-            if (stale.isPresent()) {
-                return stale.get();
+            Optional<Outcome> refusal =
+                    checkOwner(trial, caller, kind, ref.getName()).or(() -> stale);
+            if (refusal.isPresent()) {
+                return refusal.get();
             }
             int changes = trial.changes().size();
             delete(trial, kind, ref.getName());
@@ -93,6 +97,12 @@ public final class ResourceHandler {
 
     private static <T extends Message> void delete(StateTransaction txn, ResourceKind<T> kind, String name) {
         Optional.ofNullable(kind.in(txn.state()).get(name)).ifPresent(object -> kind.delete(txn, object));
+    }
+
+    private static <T extends Message> Optional<Outcome> checkOwner(
+            StateTransaction txn, Caller caller, ResourceKind<T> kind, String name) {
+        return Optional.ofNullable(kind.in(txn.state()).get(name))
+                .flatMap(present -> kind.checkOwner(txn, caller, present));
     }
 
     private static <T extends Message> Optional<Outcome> mismatch(

@@ -102,6 +102,11 @@ public abstract class ResourceKind<T extends Message> {
         return admitted;
     }
 
+    /** Why this caller must not put or delete an object that exists. */
+    protected Optional<Outcome> checkOwner(StateTransaction txn, Caller caller, T present) {
+        return Optional.empty();
+    }
+
     /** Why a command must not have stored these objects. The transaction holds all its changes. */
     protected Optional<Outcome> checkPut(ClusterState before, StateTransaction txn, List<T> changed) {
         return Optional.empty();

@@ -29,9 +29,12 @@ public final class ResourceKinds {
     public static final RulesKind RULES = new RulesKind();
     public static final HistoryLimitsKind HISTORY_LIMITS = new HistoryLimitsKind();
     public static final QueueSettingsKind QUEUE_SETTINGS = new QueueSettingsKind();
+    public static final AccessKind ACCESS = new AccessKind();
+    public static final UserKind USER = new UserKind();
 
     /** By name. */
     public static final List<ResourceKind<?>> ALL = List.of(
+            ACCESS,
             ATTESTATION,
             BUDGET,
             CONSUMABLE,
@@ -49,7 +52,8 @@ public final class ResourceKinds {
             SETTINGS,
             TENANT,
             TOKEN,
-            UNITS);
+            UNITS,
+            USER);
 
     private ResourceKinds() {}
 

@@ -3,6 +3,7 @@ package io.surestate.statemachine.resource;
 import io.surestate.api.limits.SecretLimits;
 import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Secret;
 import io.surestate.log.v1.Outcome;
 import io.surestate.statemachine.decision.Outcomes;
@@ -14,24 +15,27 @@ import java.util.SortedMap;
 
 /** The secrets of tenants. The leader encrypts their values before it proposes them, so apply needs no key. */
 public final class SecretKind extends ResourceKind<Secret> {
-    /** No name contains it. */
+    /** No name of a tenant or secret contains it. */
     private static final char SEPARATOR = '_';
 
     SecretKind() {
         super(ConfigResource.KindCase.SECRET, Secret.class, Secret.parser(), Secret::getId, SecretLimits.SECRETS_MAX);
     }
 
-    public static String id(String tenant, String name) {
-        return tenant + SEPARATOR + name;
+    /** @param owner empty = the secret is shared by the tenant */
+    public static String id(String tenant, String name, String owner) {
+        return tenant + SEPARATOR + name + (owner.isEmpty() ? "" : SEPARATOR + owner);
     }
 
-    public Optional<Secret> find(ClusterState state, String tenant, String name) {
-        return Optional.ofNullable(in(state).get(id(tenant, name)));
+    /** The secret that this job gets under a name: that of its owner, or else the shared one. */
+    public Optional<Secret> find(ClusterState state, Job job, String name) {
+        return Optional.ofNullable(in(state).get(id(job.getTenant(), name, job.getPrincipal())))
+                .or(() -> Optional.ofNullable(in(state).get(id(job.getTenant(), name, ""))));
     }
 
     /** By id. */
     public SortedMap<String, Secret> ofTenant(ClusterState state, String tenant) {
-        return in(state).subMap(id(tenant, ""), tenant + (char) (SEPARATOR + 1));
+        return in(state).subMap(tenant + SEPARATOR, tenant + (char) (SEPARATOR + 1));
     }
 
     @Override

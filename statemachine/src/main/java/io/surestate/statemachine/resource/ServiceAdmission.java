@@ -35,6 +35,7 @@ final class ServiceAdmission {
         template(template);
         Service.Builder admitted = service.toBuilder()
                 .clearPrincipal()
+                .clearLogin()
                 .clearStatus()
                 .clearRevision()
                 .setUnknownFields(UnknownFieldSet.getDefaultInstance())

@@ -47,8 +47,10 @@ public final class ServiceKind extends ResourceKind<Service> {
     @Override
     protected Service merge(StateTransaction txn, Caller caller, Optional<Service> before, Service admitted) {
         Service old = before.orElseGet(Service::getDefaultInstance);
-        Service.Builder merged =
-                admitted.toBuilder().setPrincipal(old.getPrincipal()).setStatus(old.getStatus());
+        Service.Builder merged = admitted.toBuilder()
+                .setPrincipal(old.getPrincipal())
+                .setLogin(old.getLogin())
+                .setStatus(old.getStatus());
         ServiceStatus.Builder status = merged.getStatusBuilder();
         if (before.isEmpty() || !Services.describes(admitted, Services.version(old))) {
             // The stable version keeps its number, so that going back to it replaces none of its replicas.
@@ -56,7 +58,13 @@ public final class ServiceKind extends ResourceKind<Service> {
             if (!isStable) {
                 status.setLastVersion(status.getLastVersion() + 1);
             }
-            merged.setPrincipal(isStable ? status.getStable().getPrincipal() : caller.principal());
+            if (isStable) {
+                merged.setPrincipal(status.getStable().getPrincipal())
+                        .setLogin(status.getStable().getLogin());
+            } else if (!txn.hasLevel(FeatureLevels.ACTING_PRINCIPALS)
+                    || !Services.restarts(admitted, Services.version(old))) {
+                merged.setPrincipal(caller.principal()).setLogin(admitted.getLogin());
+            }
             status.setVersion(isStable ? status.getStable().getNumber() : status.getLastVersion())
                     .setRollout(RolloutState.ROLLOUT_STATE_PROGRESSING)
                     .clearFailures()
@@ -70,6 +78,19 @@ public final class ServiceKind extends ResourceKind<Service> {
                         ? Math.max(scaling.getMin(), Math.min(scaling.getMax(), status.getDesired()))
                         : admitted.getReplicas());
         return merged.build();
+    }
+
+    @Override
+    protected Optional<Outcome> checkOwner(StateTransaction txn, Caller caller, Service present) {
+        return txn.hasLevel(FeatureLevels.MEMBERS)
+                        && caller.ownServicesOnly()
+                        && !present.getPrincipal().equals(caller.principal())
+                ? Optional.of(rejected(
+                        ErrorCode.ERROR_CODE_PERMISSION_DENIED,
+                        nameOf(present),
+                        "belongs to " + present.getPrincipal() + " (expected: a service of " + caller.principal()
+                                + ", or a new name)"))
+                : Optional.empty();
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.surestate.api.v1.Quota;
 import io.surestate.api.v1.Tenant;
 import io.surestate.log.v1.Outcome;
 import io.surestate.statemachine.decision.Caller;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.ClusterState;
@@ -51,8 +52,14 @@ public final class TenantKind extends ResourceKind<Tenant> {
                 .setNetwork(NetworkPolicy.newBuilder()
                         .setIsolate(tenant.getNetwork().getIsolate())
                         .addAllAllow(tenant.getNetwork().getAllowList()))
+                .setMembers(UnixMembersAdmission.admit("members", tenant.getMembers()))
                 .setPreallocate(tenant.getPreallocate())
                 .setPreemptLowerPriority(tenant.getPreemptLowerPriority()));
+    }
+
+    @Override
+    public int levelOf(Tenant tenant) {
+        return tenant.hasMembers() ? FeatureLevels.MEMBERS : level();
     }
 
     private static IdlePolicy idlePolicy(IdlePolicy requested) {
@@ -116,6 +123,9 @@ public final class TenantKind extends ResourceKind<Tenant> {
         }
         if (tenant.getIdlePolicy().getSerializedSize() == 0) {
             tenant.clearIdlePolicy();
+        }
+        if (tenant.getMembers().getSerializedSize() == 0) {
+            tenant.clearMembers();
         }
         if (!tenant.getNetwork().getIsolate()) {
             tenant.clearNetwork();

@@ -5,9 +5,11 @@ import io.surestate.api.Tokens;
 import io.surestate.api.limits.AccessLimits;
 import io.surestate.api.v1.ConfigResource.KindCase;
 import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.Role;
 import io.surestate.api.v1.Token;
 import io.surestate.log.v1.Outcome;
 import io.surestate.statemachine.decision.Caller;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.Comparator;
@@ -44,6 +46,11 @@ public final class TokenKind extends ResourceKind<Token> {
                 .setRevoked(token.getRevoked())
                 .setSha256(token.getSha256())
                 .build();
+    }
+
+    @Override
+    public int levelOf(Token token) {
+        return token.getRole() == Role.ROLE_MEMBER ? FeatureLevels.MEMBERS : level();
     }
 
     @Override

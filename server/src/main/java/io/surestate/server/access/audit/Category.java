@@ -24,7 +24,8 @@ enum Category {
             case JOBS, SECRETS, CANCEL, REQUEUE, EXEC, PLANS -> Optional.of(WORKLOAD);
             case OPERATE, TOKENS, AUDIT, BACKUP, DIAGNOSTICS -> Optional.of(ADMINISTRATION);
             // A user can change only services.
-            case RESOURCES -> Optional.of(role == Role.ROLE_USER ? WORKLOAD : ADMINISTRATION);
+            case RESOURCES ->
+                Optional.of(role == Role.ROLE_USER || role == Role.ROLE_MEMBER ? WORKLOAD : ADMINISTRATION);
             case AGENT -> Optional.of(AGENTS);
             case STATUS, HEALTH, METRICS, IDENTITY, READ, OWN_REQUESTS, PEER, REGION, NONE -> Optional.empty();
         };

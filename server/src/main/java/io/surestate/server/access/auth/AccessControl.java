@@ -11,10 +11,14 @@ import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Identity;
 import io.surestate.server.access.audit.AuditLog;
 import io.surestate.server.access.audit.CallAudit;
+import io.surestate.server.access.login.LoginVerifier;
+import io.surestate.server.access.privacy.RedactingCall;
+import io.surestate.server.access.privacy.Redaction;
 import io.surestate.server.api.Authorizer;
 import io.surestate.server.api.Callers;
 import io.surestate.server.api.Permission;
 import io.surestate.server.api.Reads;
+import io.surestate.server.api.Visibility;
 import io.surestate.server.error.Refused;
 import java.util.Map;
 import java.util.Optional;
@@ -31,6 +35,7 @@ import org.slf4j.LoggerFactory;
 public final class AccessControl implements ServerInterceptor {
     private static final Logger LOG = LoggerFactory.getLogger(AccessControl.class);
 
+    private final TokenLookup tokens;
     private final Authenticator authenticator;
     private final PrincipalLimits limits;
     private final AuditLog auditLog;
@@ -43,13 +48,16 @@ public final class AccessControl implements ServerInterceptor {
             AuthConfig config,
             Reads reads,
             Function<String, CompletableFuture<Identity>> oidc,
+            LoginVerifier logins,
             JobTokenKeys jobs,
             AuditLog auditLog,
             Executor executor) {
+        this.tokens = new TokenLookup(() -> reads.newest().state(), config.bootstrapToken());
         this.authenticator = new Authenticator(
-                new TokenLookup(() -> reads.newest().state(), config.bootstrapToken()),
+                tokens,
                 new Freshness(() -> reads.linearizable(), System::nanoTime),
                 oidc,
+                logins::verify,
                 jobs::identify,
                 System::currentTimeMillis);
         this.limits = new PrincipalLimits(config.requestsPerSecond(), config.streamsPerPrincipal(), System::nanoTime);
@@ -84,7 +92,7 @@ public final class AccessControl implements ServerInterceptor {
                             guarded.start(
                                     outbound -> Contexts.interceptCall(
                                             Callers.with(context, caller, credentials.certificate()),
-                                            outbound,
+                                            redacting(outbound, caller),
                                             headers,
                                             next),
                                     () -> {
@@ -99,6 +107,11 @@ public final class AccessControl implements ServerInterceptor {
                     }
                 });
         return guarded;
+    }
+
+    private <Q, R> ServerCall<Q, R> redacting(ServerCall<Q, R> call, Identity caller) {
+        Visibility visibility = new Visibility(caller);
+        return visibility.isMember() ? new RedactingCall<>(call, new Redaction(visibility, tokens::ownerOf)) : call;
     }
 
     /** Why a request for a page of the HTTP port is refused; empty if it is allowed. */

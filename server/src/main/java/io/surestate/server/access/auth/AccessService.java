@@ -70,9 +70,11 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
                     Authorizer.tenant(request.getHeader().getTenant()),
                     Envelope.newBuilder()
                             .setCreateToken(CreateToken.newBuilder().setToken(validated(request))),
-                    view -> request.getRole() == Role.ROLE_METRICS
-                            ? Problems.belowLevel(view, FeatureLevels.METRICS_ROLE)
-                            : Optional.empty(),
+                    view -> switch (request.getRole()) {
+                        case ROLE_METRICS -> Problems.belowLevel(view, FeatureLevels.METRICS_ROLE);
+                        case ROLE_MEMBER -> Problems.belowLevel(view, FeatureLevels.MEMBERS);
+                        default -> Optional.empty();
+                    },
                     done -> CreateTokenResponse.newBuilder()
                             .setToken(done.outcome().getToken())
                             .setRevision(done.revision())
@@ -149,8 +151,9 @@ public final class AccessService extends AccessGrpc.AccessImplBase {
         Problems.range("certificate (characters)", pem.length(), 1, CERTIFICATE_CHARS_MAX);
         Identity holder = CertificateIdentities.ofPem(pem);
         if (holder.getRole() == Role.ROLE_SERVER) {
-            throw Problems.invalid("certificate: of " + holder.getPrincipal()
-                    + " (expected: of a client or agent; to exclude a server, replace the certificate authority)");
+            throw Problems.invalid(
+                    "certificate: of " + holder.getPrincipal()
+                            + " (expected: of a client, agent or login host; to exclude a server, replace the certificate authority)");
         }
         return RevokeToken.newBuilder()
                 .setId(holder.getCredentialId())

@@ -1,6 +1,7 @@
 package io.surestate.server.access.auth;
 
 import io.surestate.api.Names;
+import io.surestate.api.Roles;
 import io.surestate.api.Tokens;
 import io.surestate.api.limits.WatchLimits;
 import io.surestate.api.v1.Role;
@@ -83,7 +84,7 @@ public record AuthConfig(
                 .map(hash -> Token.newBuilder()
                         .setId(Tokens.id(hash))
                         .setSha256(hash)
-                        .setName("admin")
+                        .setName(Roles.BOOTSTRAP)
                         .setRole(Role.ROLE_ADMIN)
                         .build());
     }

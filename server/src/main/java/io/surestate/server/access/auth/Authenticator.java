@@ -10,6 +10,7 @@ import io.surestate.api.v1.Role;
 import io.surestate.server.api.Permission;
 import io.surestate.server.error.Refused;
 import io.surestate.server.federation.RegionTokens;
+import io.surestate.tls.LoginToken;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -29,6 +30,7 @@ final class Authenticator {
     private final TokenLookup tokens;
     private final Freshness freshness;
     private final Function<String, CompletableFuture<Identity>> oidc;
+    private final Function<String, CompletableFuture<LoginToken>> logins;
     private final Function<String, Identity> jobs;
     private final LongSupplier wallMillis;
     private final CertificateIdentities certificates = new CertificateIdentities();
@@ -37,8 +39,10 @@ final class Authenticator {
             TokenLookup tokens,
             Freshness freshness,
             Function<String, CompletableFuture<Identity>> oidc,
+            Function<String, CompletableFuture<LoginToken>> logins,
             Function<String, Identity> jobs,
             LongSupplier wallMillis) {
+        this.logins = logins;
         this.jobs = jobs;
         this.tokens = tokens;
         this.freshness = freshness;
@@ -57,7 +61,8 @@ final class Authenticator {
                     .map(header -> bearer(header, permission))
                     .or(() -> credentials.certificate().map(certificates::of).map(CompletableFuture::completedFuture))
                     .orElseThrow(
-                            () -> refusal("credentials: absent (expected: a bearer token or a client certificate)"));
+                            () -> refusal("credentials: absent (expected: a bearer token or a client certificate)"))
+                    .thenCompose(caller -> confirmingRefusal(() -> tokens.withPolicy(caller)));
         } catch (Refused refused) {
             return CompletableFuture.failedFuture(refused);
         }
@@ -70,6 +75,9 @@ final class Authenticator {
         String token = header.substring(BEARER.length()).strip();
         if (token.startsWith(JobTokens.PREFIX)) {
             return confirmingRefusal(() -> jobs.apply(token));
+        }
+        if (token.startsWith(LoginToken.PREFIX)) {
+            return logins.apply(token).thenCompose(verified -> login(verified, permission));
         }
         if (token.startsWith(RegionTokens.PREFIX)) {
             return confirmingRefusal(() -> tokens.peer(token, wallMillis.getAsLong()));
@@ -94,7 +102,15 @@ final class Authenticator {
                                         + " is unknown (expected: a token of this cluster)"))));
     }
 
-    /** The job or region behind a token may be so new that this server has not applied it yet. */
+    /** A server that has lost touch with the others could miss that the account was disabled or has left its tenant. */
+    private CompletableFuture<Identity> login(LoginToken token, Permission permission) {
+        Supplier<Identity> identity = () -> tokens.login(token, certificates.of(token.issuer()));
+        return permission.isDiagnostic() || freshness.isFresh()
+                ? confirmingRefusal(identity)
+                : freshness.confirm().thenApply(confirmed -> identity.get());
+    }
+
+    /** The job, region or membership behind a token may be so new that this server has not applied it yet. */
     private CompletableFuture<Identity> confirmingRefusal(Supplier<Identity> check) {
         try {
             return CompletableFuture.completedFuture(check.get());
@@ -132,7 +148,12 @@ final class Authenticator {
         if (tokens.isRevoked(caller)) {
             return Optional.of(refusal(describe(caller) + " is revoked (expected: a new one from an admin)"));
         }
-        long expires = caller.getExpiresMillis();
+        if (tokens.isDisabled(caller)) {
+            return Optional.of(
+                    refusal("user " + caller.getPrincipal() + ": disabled (expected: an admin to enable it)"));
+        }
+        // A login token is checked when a call begins. An attached srun outlasts it by days.
+        long expires = caller.getMethod() == AuthMethod.AUTH_METHOD_LOGIN ? 0 : caller.getExpiresMillis();
         long now = wallMillis.getAsLong();
         long grace = caller.getMethod() == AuthMethod.AUTH_METHOD_OIDC ? OIDC_STREAM_GRACE_MILLIS : 0;
         if (expires == 0
@@ -151,6 +172,9 @@ final class Authenticator {
     }
 
     private static String describe(Identity caller) {
+        if (caller.getMethod() == AuthMethod.AUTH_METHOD_LOGIN) {
+            return "certificate: " + caller.getCredentialId() + " of " + caller.getHost();
+        }
         return (caller.getMethod() == AuthMethod.AUTH_METHOD_CERTIFICATE ? "certificate: " : "token: ")
                 + caller.getCredentialId() + " of " + caller.getPrincipal();
     }

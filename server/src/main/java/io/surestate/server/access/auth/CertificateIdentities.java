@@ -53,6 +53,7 @@ final class CertificateIdentities {
         String prefix = switch (role.get()) {
             case ROLE_AGENT -> Authorizer.NODE_PREFIX;
             case ROLE_SERVER -> "server:";
+            case ROLE_LOGIN -> "login:";
             default -> "";
         };
         Optional<String> problem = prefix.isEmpty()

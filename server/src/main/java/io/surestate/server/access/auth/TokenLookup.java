@@ -5,18 +5,25 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.surestate.api.Tokens;
 import io.surestate.api.v1.AuthMethod;
 import io.surestate.api.v1.Identity;
+import io.surestate.api.v1.JobVisibility;
+import io.surestate.api.v1.Role;
 import io.surestate.api.v1.Token;
+import io.surestate.server.access.login.LoginIdentities;
 import io.surestate.server.federation.RegionTokens;
+import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
+import io.surestate.tls.LoginToken;
 import java.security.MessageDigest;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Finds tokens and revocations in this server's state and configuration. Thread-safe. */
+/** Finds tokens, logins and revocations in this server's state and configuration. Thread-safe. */
 final class TokenLookup {
     private final Supplier<ClusterState> state;
     private final Optional<Token> bootstrap;
+    private final LoginIdentities logins = new LoginIdentities();
 
     TokenLookup(Supplier<ClusterState> state, Optional<Token> bootstrap) {
         this.state = state;
@@ -43,6 +50,39 @@ final class TokenLookup {
     /** The peer region behind a region token. Throws if it is not valid. */
     Identity peer(String token, long nowMillis) {
         return RegionTokens.identify(state.get(), token, nowMillis);
+    }
+
+    /** The Unix account behind a verified login token. Throws if the host may not vouch for it. */
+    Identity login(LoginToken token, Identity host) {
+        return logins.of(state.get(), token, host);
+    }
+
+    /** Adds what the access policy lets a member see. Throws while some server may not know that role. */
+    Identity withPolicy(Identity caller) {
+        if (caller.getRole() != Role.ROLE_MEMBER) {
+            return caller;
+        }
+        ClusterState now = state.get();
+        if (now.meta().getFeatureLevel() < FeatureLevels.MEMBERS) {
+            throw Authenticator.refusal(
+                    "role: member (expected: a cluster at feature level " + FeatureLevels.MEMBERS + " for it)");
+        }
+        JobVisibility configured = ResourceKinds.ACCESS.of(now).getJobVisibility();
+        return caller.toBuilder()
+                .setJobVisibility(
+                        configured == JobVisibility.JOB_VISIBILITY_UNSPECIFIED
+                                ? JobVisibility.JOB_VISIBILITY_ALL
+                                : configured)
+                .build();
+    }
+
+    boolean isDisabled(Identity caller) {
+        return ResourceKinds.USER.of(state.get(), caller.getPrincipal()).getDisabled();
+    }
+
+    /** The principal of a live job; empty for any other uid. */
+    String ownerOf(String jobUid) {
+        return state.get().job(jobUid).map(entry -> entry.job().getPrincipal()).orElse("");
     }
 
     boolean isRevoked(Identity caller) {

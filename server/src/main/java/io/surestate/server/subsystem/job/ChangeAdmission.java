@@ -35,8 +35,9 @@ final class ChangeAdmission {
             return target -> Envelope.newBuilder()
                     .setUpdateJob(hold.setTenant(target.tenant()).setJob(target.job()));
         }
-        AmendJob.Builder command =
-                AmendJob.newBuilder().setMayExtend(Callers.current().getRole() == Role.ROLE_ADMIN);
+        AmendJob.Builder command = AmendJob.newBuilder()
+                .setMayExtend(Callers.current().getRole() == Role.ROLE_ADMIN
+                        || Authorizer.isLoginOperator(Callers.current()));
         if (request.hasHeld()) {
             command.setHeld(request.getHeld());
         }

@@ -11,6 +11,7 @@ import io.surestate.api.v1.PageInfo;
 import io.surestate.server.api.PageFill;
 import io.surestate.server.api.Pages;
 import io.surestate.server.api.Problems;
+import io.surestate.server.api.Visibility;
 import io.surestate.server.subsystem.job.batch.JobScope;
 import io.surestate.statemachine.state.HeapSize;
 import io.surestate.statemachine.state.JobEntry;
@@ -36,9 +37,9 @@ final class JobLists {
         this.pages = pages;
     }
 
-    ListJobsResponse jobs(JobFilter requested, boolean includeFinished, Pages.Start start) {
+    ListJobsResponse jobs(JobFilter requested, Visibility visibility, boolean includeFinished, Pages.Start start) {
         LabelSelector labels = LabelSelector.of(requested.getLabelSelectorList());
-        Predicate<Job> filter = job -> passes(requested, job) && labels.matches(job);
+        Predicate<Job> filter = job -> passes(requested, job) && visibility.shows(job) && labels.matches(job);
         ListJobsResponse.Builder reply =
                 ListJobsResponse.newBuilder().setRevision(start.view().revision());
         PageFill fill = new PageFill(start);
@@ -107,7 +108,9 @@ final class JobLists {
             throw Problems.invalid("page.token: of another list (expected: one of this list of events)");
         }
         // The caller can edit a page token, so its uid is looked up within the tenant too.
-        String uid = scope.require(start.view(), first ? nameOrUid : key[0]).getUid();
+        Job job = scope.require(start.view(), first ? nameOrUid : key[0]);
+        String uid = job.getUid();
+        boolean whole = scope.visibility().hasAccessTo(job.getPrincipal());
         int from = first ? 0 : Integer.parseInt(key[1]);
         List<JobEvent> events = start.view().history().events(uid, from, start.size() + 1);
         ListJobEventsResponse.Builder reply =
@@ -119,7 +122,7 @@ final class JobLists {
                 reply.setPage(PageInfo.newBuilder().setNextPageToken(next));
                 break;
             }
-            reply.addEvents(event);
+            reply.addEvents(whole ? event : event.toBuilder().clearMessage().build());
             fill.add(event);
         }
         return reply.build();

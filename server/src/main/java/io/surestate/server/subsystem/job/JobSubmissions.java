@@ -1,7 +1,10 @@
 package io.surestate.server.subsystem.job;
 
+import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobLogin;
 import io.surestate.api.v1.JobSpec;
+import io.surestate.server.api.Authorizer;
 import io.surestate.server.error.Refused;
 import io.surestate.server.subsystem.scheduling.Feasibility;
 import io.surestate.statemachine.StateView;
@@ -19,6 +22,16 @@ public record JobSubmissions(Feasibility feasibility, BiFunction<ClusterState, J
     /** Checks what needs no state. */
     public static Job admit(Job request, String tenant, String principal) {
         return TypeAdmission.admit(request.getSpec(), JobAdmission.admit(request, tenant, principal));
+    }
+
+    /** As above, for a client's own job. */
+    static Job admit(Job request, String tenant, Identity caller) {
+        Job job = admit(request, tenant, caller.getPrincipal());
+        return Authorizer.isLogin(caller)
+                ? job.toBuilder()
+                        .setLogin(JobLogin.newBuilder().addAllTenants(caller.getTenantsList()))
+                        .build()
+                : job;
     }
 
     /** Fills in what depends on the cluster's state and history. */

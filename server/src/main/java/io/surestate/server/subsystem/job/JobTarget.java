@@ -4,6 +4,7 @@ import io.surestate.api.Dependency;
 import io.surestate.api.ElementRange;
 import io.surestate.api.Names;
 import io.surestate.api.v1.Job;
+import io.surestate.server.api.Authorizer;
 import io.surestate.server.api.Problems;
 import io.surestate.server.error.Refused;
 import io.surestate.server.subsystem.job.batch.JobResolver;
@@ -32,6 +33,9 @@ record JobTarget(String tenant, String job, Optional<Refused> refusal) {
                     id,
                     Optional.of(Problems.invalid(Names.message("job", id, "an array or one element of it"))));
         }
+        if (scope.visibility().isMember()) {
+            return ofMember(view, scope, id);
+        }
         if (scope.isLive(view, id)) {
             return new JobTarget(scope.tenant(), id, Optional.empty());
         }
@@ -39,6 +43,16 @@ record JobTarget(String tenant, String job, Optional<Refused> refusal) {
                 .map(job ->
                         new JobTarget(job.getTenant(), job.getName().equals(id) ? id : job.getUid(), Optional.empty()))
                 .orElseGet(() -> new JobTarget(scope.tenant(), id, scope.ambiguity(view, id)));
+    }
+
+    /** Always a uid: by the time of apply, a name may mean the job of somebody else. */
+    private static JobTarget ofMember(StateView view, JobScope scope, String id) {
+        try {
+            Job job = scope.require(view, id);
+            return new JobTarget(job.getTenant(), job.getUid(), Authorizer.memberRefusal(job));
+        } catch (Refused notFound) {
+            return new JobTarget(scope.tenant(), id, Optional.of(notFound));
+        }
     }
 
     /** Whether apply finds all of the job's dependencies by itself. */

@@ -55,6 +55,7 @@ import io.surestate.server.api.Pages;
 import io.surestate.server.api.Problems;
 import io.surestate.server.api.Reads;
 import io.surestate.server.api.Replies;
+import io.surestate.server.api.Visibility;
 import io.surestate.server.api.request.Mutations;
 import io.surestate.server.federation.RemoteJobs;
 import io.surestate.server.replication.commit.CommandOutcome;
@@ -121,8 +122,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                     request.getHeader().getTenant().isEmpty()
                             ? request.getJob().getTenant()
                             : request.getHeader().getTenant());
-            Job admitted = JobSubmissions.admit(
-                    request.getJob(), tenant, Callers.current().getPrincipal());
+            Job admitted = JobSubmissions.admit(request.getJob(), tenant, Callers.current());
             return mutations.submit(
                     JobsGrpc.getSubmitJobMethod(),
                     request,
@@ -391,13 +391,14 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
             Problems.require(LabelSelector.problem(
                     "filter.labelSelector", request.getFilter().getLabelSelectorList()));
             JobFilter filter = request.getFilter().toBuilder()
-                    .setTenant(Authorizer.tenantFilter(request.getFilter().getTenant()))
+                    .setTenant(Authorizer.queueFilter(request.getFilter().getTenant()))
                     .build();
             if (request.getIncludeWaitReasons() && !leader.leading() && canForward(request.getRead())) {
                 return leader.unary(JobsGrpc.getListJobsMethod(), request);
             }
+            Visibility visibility = Visibility.current();
             return pages.start(request.getRead(), request.getPage()).thenApply(start -> {
-                ListJobsResponse page = lists.jobs(filter, request.getIncludeFinished(), start);
+                ListJobsResponse page = lists.jobs(filter, visibility, request.getIncludeFinished(), start);
                 return request.getIncludeWaitReasons()
                         ? waits.addTo(page, start.view().state())
                         : page;
@@ -434,7 +435,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
             }
             return reads.linearizable().thenApply(Callers.bound(view -> {
                 JobLookup.Found found = JobLookup.find(view, scope, start.getJob());
-                Authorizer.requireOwner(found.job());
+                Authorizer.requireExec(found.job());
                 RemoteJobs.requireLocal(found.job());
                 Task task = ExecAdmission.task(found, start);
                 return new ExecRelay.Destination.OnNode(task.getNode(), task.getAllocationId());

@@ -69,7 +69,7 @@ final class SecretAdmission {
     /** Refuses a job whose secrets do not exist. */
     static Optional<Refused> refusal(ClusterState state, Job job) {
         return job.getSpec().getGroupsList().stream()
-                .flatMap(group -> SecretUse.missing(state, job.getTenant(), group).stream())
+                .flatMap(group -> SecretUse.missing(state, job, group).stream())
                 .findFirst()
                 .map(problem -> Refused.of(ErrorCode.ERROR_CODE_NOT_FOUND, problem));
     }

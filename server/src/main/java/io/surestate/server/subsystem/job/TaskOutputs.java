@@ -12,6 +12,7 @@ import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskRef;
 import io.surestate.server.api.ApiContext;
 import io.surestate.server.api.Authorizer;
+import io.surestate.server.api.Callers;
 import io.surestate.server.api.LeaderStreams;
 import io.surestate.server.federation.RemoteJobs;
 import io.surestate.server.subsystem.job.batch.JobScope;
@@ -33,6 +34,9 @@ final class TaskOutputs {
         streams.serve(JobsGrpc.getReadOutputMethod(), request, caller, (view, responses) -> {
             JobScope scope = JobScope.of(request.getTenant());
             JobLookup.Found found = JobLookup.find(view, scope, request.getJob());
+            Authorizer.memberRefusal(found.job()).ifPresent(refused -> {
+                throw refused;
+            });
             if (JobGates.isRemote(found.job())) {
                 remote.relay(
                         found.job(),
@@ -51,7 +55,9 @@ final class TaskOutputs {
             JobScope scope = JobScope.of(request.getTenant());
             String path = RuntimeEnvironmentAdmission.taskPath(request.getPath());
             JobLookup.Found found = JobLookup.find(view, scope, request.getJob());
-            Authorizer.requireOwner(found.job());
+            if (!Authorizer.isLoginOperator(Callers.current())) {
+                Authorizer.requireOwner(found.job());
+            }
             if (JobGates.isRemote(found.job())) {
                 remote.relay(
                         found.job(),

@@ -186,7 +186,7 @@ public final class LedgerService extends LedgerGrpc.LedgerImplBase {
     public void listAllocations(ListAllocationsRequest request, StreamObserver<ListAllocationsResponse> caller) {
         Replies.read(caller, () -> {
             AllocationFilter filter = request.getFilter().toBuilder()
-                    .setTenant(Authorizer.tenantFilter(request.getFilter().getTenant()))
+                    .setTenant(Authorizer.queueFilter(request.getFilter().getTenant()))
                     .build();
             return pages.start(request.getRead(), request.getPage())
                     .thenApply(start -> lists.allocations(
@@ -208,7 +208,7 @@ public final class LedgerService extends LedgerGrpc.LedgerImplBase {
     @Override
     public void listHistory(ListHistoryRequest request, StreamObserver<ListHistoryResponse> caller) {
         Replies.read(caller, () -> {
-            String tenant = Authorizer.tenantFilter("");
+            String tenant = Authorizer.queueFilter("");
             if (request.getSubjectCase() == ListHistoryRequest.SubjectCase.SUBJECT_NOT_SET
                     || (request.hasWithoutJob() && !request.getWithoutJob())) {
                 throw Problems.invalid("subject: empty (expected: allocation, device, node, jobUid or withoutJob)");

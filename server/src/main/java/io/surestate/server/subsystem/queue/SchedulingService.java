@@ -54,6 +54,7 @@ import io.surestate.statemachine.job.SubmissionLimits;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.resource.TenantHandler;
 import io.surestate.statemachine.state.ClusterState;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -128,11 +129,13 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
     public void listTenants(ListTenantsRequest request, StreamObserver<ListTenantsResponse> caller) {
         Replies.read(caller, () -> {
             String own = Authorizer.tenantFilter("");
+            List<String> memberships = Callers.current().getTenantsList();
             return reads.view(request.getRead())
                     .thenApply(view -> ListTenantsResponse.newBuilder()
                             .addAllTenants(view.state().policy().tenants().stream()
-                                    .filter(tenant ->
-                                            own.isEmpty() || tenant.getName().equals(own))
+                                    .filter(tenant -> own.isEmpty()
+                                            || tenant.getName().equals(own)
+                                            || memberships.contains(tenant.getName()))
                                     .toList())
                             .setRevision(view.revision())
                             .build());
@@ -235,7 +238,7 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
     @Override
     public void getQueue(GetQueueRequest request, StreamObserver<GetQueueResponse> caller) {
         Replies.read(caller, () -> {
-            String tenant = Authorizer.tenantFilter(request.getTenant());
+            String tenant = Authorizer.queueFilter(request.getTenant());
             Problems.range("limit", request.getLimit(), 0, SchedulingLimits.ESTIMATED_JOBS_MAX);
             return onLeader(
                     SchedulingGrpc.getGetQueueMethod(), request, view -> queries.queue(tenant, request.getLimit()));

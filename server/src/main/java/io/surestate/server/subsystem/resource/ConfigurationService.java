@@ -29,6 +29,7 @@ import io.surestate.server.api.Callers;
 import io.surestate.server.api.Problems;
 import io.surestate.server.api.Reads;
 import io.surestate.server.api.Replies;
+import io.surestate.server.api.Visibility;
 import io.surestate.server.api.VisibleResources;
 import io.surestate.server.api.request.Mutations;
 import io.surestate.server.error.Refused;
@@ -63,7 +64,8 @@ final class ConfigurationService extends ConfigurationGrpc.ConfigurationImplBase
                     request,
                     request.getHeader(),
                     Envelope.newBuilder()
-                            .setPutResources(PutResources.newBuilder().addAllResources(admitted)),
+                            .setPutResources(
+                                    PutResources.newBuilder().addAllResources(ResourceAccess.withLogin(admitted))),
                     admitted.stream()
                             .map(resource -> ResourceRef.newBuilder()
                                     .setKind(ConfigResources.kind(resource))
@@ -113,7 +115,7 @@ final class ConfigurationService extends ConfigurationGrpc.ConfigurationImplBase
                 method,
                 request,
                 Authorizer.tenant(header.getTenant()),
-                command,
+                command.setOwnServicesOnly(Visibility.current().isMember()),
                 view -> admission.refusal(view, put).or(() -> Problems.belowLevel(view, level)),
                 done -> {
                     ChangeResourcesResponse.Builder response =
@@ -126,10 +128,26 @@ final class ConfigurationService extends ConfigurationGrpc.ConfigurationImplBase
                         if (done.outcome().getResources().getActions(i) == ResourceAction.RESOURCE_ACTION_DELETED) {
                             deletionWarning(reads.after(done.revision()), objects.get(i))
                                     .ifPresent(response::addWarnings);
+                        } else if (done.outcome().getResources().getActions(i)
+                                == ResourceAction.RESOURCE_ACTION_UPDATED) {
+                            ownerWarning(reads.after(done.revision()), objects.get(i))
+                                    .ifPresent(response::addWarnings);
                         }
                     }
                     return response.build();
                 }));
+    }
+
+    /** Whoever changes what a service runs becomes its owner. */
+    private static Optional<String> ownerWarning(StateView view, ResourceRef changed) {
+        return Optional.ofNullable(ResourceKinds.SERVICE.in(view.state()).get(changed.getName()))
+                .filter(service -> changed.getKind().equals(ResourceKinds.SERVICE.name())
+                        && service.getStatus().hasStable())
+                .filter(service ->
+                        !service.getStatus().getStable().getPrincipal().equals(service.getPrincipal()))
+                .map(service -> "service " + changed.getName() + " belonged to "
+                        + service.getStatus().getStable().getPrincipal() + "; its new replicas run as "
+                        + service.getPrincipal());
     }
 
     private static Optional<String> deletionWarning(StateView view, ResourceRef deleted) {

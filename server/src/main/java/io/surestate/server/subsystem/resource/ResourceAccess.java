@@ -4,10 +4,13 @@ import io.surestate.api.ConfigResources;
 import io.surestate.api.Names;
 import io.surestate.api.Services;
 import io.surestate.api.v1.ConfigResource;
+import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ResourceRef;
 import io.surestate.server.api.Authorizer;
 import io.surestate.server.api.Callers;
 import io.surestate.server.api.Permission;
+import io.surestate.server.api.Visibility;
+import io.surestate.server.error.Refused;
 import io.surestate.statemachine.resource.ResourceKinds;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -23,6 +26,15 @@ final class ResourceAccess {
                 resource.hasService() ? Permission.JOBS : Permission.OPERATE,
                 "ApplyResources",
                 ConfigResources.kind(resource));
+        // Apply checks the owner. This refusal comes before the complaints about a template that was read in redacted
+        // form.
+        String owner = resource.getService().getPrincipal();
+        if (!owner.isEmpty() && !Visibility.current().hasAccessTo(owner)) {
+            throw Refused.of(
+                    ErrorCode.ERROR_CODE_PERMISSION_DENIED,
+                    Names.shown(ConfigResources.path(resource)) + ": belongs to " + Names.shown(owner)
+                            + " (expected: a service of your own)");
+        }
     }
 
     static void requireDelete(ResourceRef reference) {
@@ -51,7 +63,19 @@ final class ResourceAccess {
                 .toList();
     }
 
-    /** The same for the name of an object: returns that under which it is stored. */
+    /** Records in admitted services whether a Unix login applies them. */
+    static List<ConfigResource> withLogin(List<ConfigResource> admitted) {
+        boolean login = Authorizer.isLogin(Callers.current());
+        return admitted.stream()
+                .map(resource -> login && resource.hasService()
+                        ? resource.toBuilder()
+                                .setService(resource.getService().toBuilder().setLogin(true))
+                                .build()
+                        : resource)
+                .toList();
+    }
+
+    /** As {@link #inTenant} for the name of an object: returns that under which it is stored. */
     static String key(String kind, String name, String requested, UnaryOperator<String> tenants) {
         return kind.equals(SERVICE)
                 ? Services.key(tenants.apply(Services.tenantOf(name).orElse(requested)), Services.nameOf(name))

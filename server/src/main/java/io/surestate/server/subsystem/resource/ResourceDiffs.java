@@ -8,6 +8,7 @@ import io.surestate.api.v1.ResourceDiff;
 import io.surestate.log.v1.Outcome;
 import io.surestate.log.v1.PutResources;
 import io.surestate.server.api.Callers;
+import io.surestate.server.api.Visibility;
 import io.surestate.server.api.VisibleResources;
 import io.surestate.server.error.Refused;
 import io.surestate.statemachine.StateView;
@@ -36,7 +37,10 @@ final class ResourceDiffs {
         Outcome outcome = new ResourceHandler()
                 .put(
                         txn,
-                        new Caller("", Callers.current().getPrincipal()),
+                        new Caller(
+                                "",
+                                Callers.current().getPrincipal(),
+                                Visibility.current().isMember()),
                         PutResources.newBuilder().addAllResources(admitted).build());
         if (outcome.hasRejected()) {
             throw Refused.of(

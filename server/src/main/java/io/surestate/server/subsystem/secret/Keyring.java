@@ -112,7 +112,8 @@ final class Keyring {
     private static Cipher cipher(int mode, byte[] key, byte[] nonce, Secret secret) throws GeneralSecurityException {
         Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
         cipher.init(mode, new SecretKeySpec(derive(key, "encryption"), "AES"), new GCMParameterSpec(TAG_BITS, nonce));
-        cipher.updateAAD((secret.getTenant() + "/" + secret.getName()).getBytes(StandardCharsets.UTF_8));
+        String owner = secret.getOwner().isEmpty() ? "" : "/" + secret.getOwner();
+        cipher.updateAAD((secret.getTenant() + "/" + secret.getName() + owner).getBytes(StandardCharsets.UTF_8));
         return cipher;
     }
 

@@ -44,18 +44,18 @@ final class SecretDelivery implements StartData {
             return DesiredTask.getDefaultInstance();
         }
         return withheld(state, job, node)
-                .or(() -> SecretUse.missing(state, job.getTenant(), group))
+                .or(() -> SecretUse.missing(state, job, group))
                 .map(SecretDelivery::failure)
-                .orElseGet(() -> values(state, job.getTenant(), uses));
+                .orElseGet(() -> values(state, job, uses));
     }
 
-    private DesiredTask values(ClusterState state, String tenant, List<SecretUse> uses) {
+    private DesiredTask values(ClusterState state, Job job, List<SecretUse> uses) {
         Map<String, List<SecretUse>> byName =
                 uses.stream().collect(Collectors.groupingBy(SecretUse::name, TreeMap::new, Collectors.toList()));
         DesiredTask.Builder task = DesiredTask.newBuilder();
         long bytes = 0;
         for (Map.Entry<String, List<SecretUse>> named : byName.entrySet()) {
-            Optional<Secret> secret = ResourceKinds.SECRET.find(state, tenant, named.getKey());
+            Optional<Secret> secret = ResourceKinds.SECRET.find(state, job, named.getKey());
             if (secret.isEmpty()) {
                 continue;
             }

@@ -2,6 +2,7 @@ package io.surestate.server.subsystem.secret;
 
 import io.surestate.api.Names;
 import io.surestate.api.SecretRefs;
+import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Secret;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.statemachine.resource.ResourceKinds;
@@ -26,18 +27,18 @@ public record SecretUse(String name, Optional<String> key, boolean optional) {
                 .toList();
     }
 
-    /** The first secret or key that a group needs and its tenant does not have. */
-    public static Optional<String> missing(ClusterState state, String tenant, TaskGroup group) {
+    /** The first secret or key that a group needs and its job does not have. */
+    public static Optional<String> missing(ClusterState state, Job job, TaskGroup group) {
         return of(group).stream()
                 .filter(use -> !use.optional)
-                .flatMap(use -> use.missing(state, tenant).stream())
+                .flatMap(use -> use.missing(state, job).stream())
                 .findFirst();
     }
 
-    private Optional<String> missing(ClusterState state, String tenant) {
-        Optional<Secret> secret = ResourceKinds.SECRET.find(state, tenant, name);
+    private Optional<String> missing(ClusterState state, Job job) {
+        Optional<Secret> secret = ResourceKinds.SECRET.find(state, job, name);
         if (secret.isEmpty()) {
-            return Optional.of(notFound(tenant, name));
+            return Optional.of(notFound(job.getTenant(), name));
         }
         List<String> keys = secret.get().getKeysList();
         return key.filter(wanted -> !keys.contains(wanted))

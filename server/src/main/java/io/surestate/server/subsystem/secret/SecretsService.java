@@ -9,6 +9,7 @@ import io.surestate.api.limits.SecretLimits;
 import io.surestate.api.v1.DeleteSecretRequest;
 import io.surestate.api.v1.DeleteSecretResponse;
 import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.ListSecretsRequest;
 import io.surestate.api.v1.ListSecretsResponse;
 import io.surestate.api.v1.ReencryptSecretsRequest;
@@ -28,8 +29,10 @@ import io.surestate.server.api.Authorizer;
 import io.surestate.server.api.Callers;
 import io.surestate.server.api.PageFill;
 import io.surestate.server.api.Pages;
+import io.surestate.server.api.Permission;
 import io.surestate.server.api.Problems;
 import io.surestate.server.api.Replies;
+import io.surestate.server.api.Visibility;
 import io.surestate.server.api.request.Mutations;
 import io.surestate.server.error.Refused;
 import io.surestate.statemachine.StateView;
@@ -62,7 +65,8 @@ final class SecretsService extends SecretsGrpc.SecretsImplBase {
             String tenant = Authorizer.tenant(request.getHeader().getTenant());
             SecretValues values = admit(request);
             Secret secret = Secret.newBuilder()
-                    .setId(SecretKind.id(tenant, request.getName()))
+                    .setId(SecretKind.id(tenant, request.getName(), owner()))
+                    .setOwner(owner())
                     .setTenant(tenant)
                     .setName(request.getName())
                     .addAllKeys(values.getValuesList().stream()
@@ -89,6 +93,12 @@ final class SecretsService extends SecretsGrpc.SecretsImplBase {
                                 .build());
             });
         });
+    }
+
+    /** The secrets of members and of Unix logins are private. Empty = the caller's are shared by the tenant. */
+    private static String owner() {
+        Identity caller = Callers.current();
+        return Visibility.current().isMember() || Authorizer.isLogin(caller) ? caller.getPrincipal() : "";
     }
 
     private static SecretValues admit(SetSecretRequest request) {
@@ -121,9 +131,14 @@ final class SecretsService extends SecretsGrpc.SecretsImplBase {
             String tenant = Authorizer.tenant(request.getHeader().getTenant());
             String name = request.getName();
             Problems.require(Names.subdomainProblem("name", name));
+            if (!request.getOwner().isEmpty()) {
+                Authorizer.requireRole(Callers.current(), Permission.TOKENS, "DeleteSecret with an owner");
+                Problems.length("owner", request.getOwner(), ApiLimits.NAME_CHARS_MAX);
+            }
+            String id = SecretKind.id(tenant, name, request.getOwner().isEmpty() ? owner() : request.getOwner());
             ResourceRef.Builder secret = ResourceRef.newBuilder()
                     .setKind(ResourceKinds.SECRET.name())
-                    .setName(SecretKind.id(tenant, name));
+                    .setName(id);
             return mutations.submit(new Mutations.Mutation<>(
                     SecretsGrpc.getDeleteSecretMethod(),
                     request,
@@ -131,12 +146,17 @@ final class SecretsService extends SecretsGrpc.SecretsImplBase {
                     Envelope.newBuilder()
                             .setDeleteResources(DeleteResources.newBuilder().addResources(secret)),
                     view -> belowLevel(view)
-                            .or(() -> ResourceKinds.SECRET
-                                            .find(view.state(), tenant, name)
-                                            .isPresent()
+                            .or(() -> ResourceKinds.SECRET.in(view.state()).containsKey(id)
                                     ? Optional.empty()
                                     : Optional.of(Refused.of(
-                                            ErrorCode.ERROR_CODE_NOT_FOUND, SecretUse.notFound(tenant, name)))),
+                                            ErrorCode.ERROR_CODE_NOT_FOUND,
+                                            owner().isEmpty()
+                                                    ? SecretUse.notFound(tenant, name)
+                                                    : Names.message(
+                                                            "secret",
+                                                            name,
+                                                            "one of your own in tenant " + tenant
+                                                                    + "; see ssctl secret list")))),
                     done -> DeleteSecretResponse.newBuilder()
                             .setRevision(done.revision())
                             .build()));
@@ -147,17 +167,21 @@ final class SecretsService extends SecretsGrpc.SecretsImplBase {
     public void listSecrets(ListSecretsRequest request, StreamObserver<ListSecretsResponse> caller) {
         Replies.read(caller, () -> {
             String tenant = Authorizer.tenantFilter(request.getTenant());
-            return pages.start(request.getRead(), request.getPage()).thenApply(start -> page(tenant, start));
+            Visibility visibility = Visibility.current();
+            return pages.start(request.getRead(), request.getPage())
+                    .thenApply(start -> page(tenant, visibility, start));
         });
     }
 
-    private ListSecretsResponse page(String tenant, Pages.Start start) {
+    private ListSecretsResponse page(String tenant, Visibility visibility, Pages.Start start) {
         ClusterState state = start.view().state();
         ListSecretsResponse.Builder page = ListSecretsResponse.newBuilder();
         PageFill fill = new PageFill(start);
         for (Secret stored :
                 ResourceKinds.SECRET.in(state).tailMap(start.afterKey() + "\0").values()) {
-            Optional<Secret> shown = ResourceKinds.SECRET.visible(state, stored, tenant);
+            Optional<Secret> shown = ResourceKinds.SECRET
+                    .visible(state, stored, tenant)
+                    .filter(secret -> secret.getOwner().isEmpty() || visibility.hasAccessTo(secret.getOwner()));
             if (shown.isPresent() && fill.full()) {
                 page.getPageBuilder()
                         .setNextPageToken(pages.next(

@@ -39,7 +39,7 @@ public record ReplicaAdmission(JobSubmissions submissions, StateMemoryLimit memo
             throw Problems.invalid(
                     "network.isolate: set by the job or its tenant (expected: not in a service, since no request would reach it)");
         }
-        return job;
+        return request.hasLogin() ? job.toBuilder().setLogin(request.getLogin()).build() : job;
     }
 
     /** Why the cluster could not run the template of a service that is being applied. One that it has already is not checked again. */

@@ -64,7 +64,7 @@ final class AccountingService extends AccountingGrpc.AccountingImplBase {
     @Override
     public void listLiveUsage(ListLiveUsageRequest request, StreamObserver<ListLiveUsageResponse> caller) {
         Replies.read(caller, () -> {
-            String tenant = Authorizer.tenantFilter(request.getTenant());
+            String tenant = Authorizer.queueFilter(request.getTenant());
             JobScope scope = JobScope.toRead(request.getTenant());
             int size = size(request.getPage());
             Problems.length("job", request.getJob(), ApiLimits.REASON_CHARS_MAX);
@@ -104,7 +104,7 @@ final class AccountingService extends AccountingGrpc.AccountingImplBase {
     @Override
     public void listUsage(ListUsageRequest request, StreamObserver<ListUsageResponse> caller) {
         Replies.read(caller, () -> {
-            String tenant = Authorizer.tenantFilter(request.getTenant());
+            String tenant = Authorizer.queueFilter(request.getTenant());
             int size = size(request.getPage());
             Problems.range("endMillis", request.getEndMillis(), 0, Long.MAX_VALUE);
             Problems.range(

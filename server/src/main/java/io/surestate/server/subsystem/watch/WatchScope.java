@@ -118,7 +118,8 @@ final class WatchScope {
         return jobs()
                 && filter.getNode().isEmpty()
                 && ofJob(job.getUid())
-                && ofTenant(job.getTenant())
+                && (tenant.isEmpty() || tenant.equals(job.getTenant()))
+                && resources.visibility().shows(job)
                 && labels.matches(job);
     }
 
@@ -170,14 +171,18 @@ final class WatchScope {
     }
 
     private boolean ofTenant(String owner) {
-        return tenant.isEmpty() || tenant.equals(owner);
+        return (tenant.isEmpty() || tenant.equals(owner))
+                && resources.visibility().showsTenant(owner);
     }
 
+    /** The tasks and events of a job have messages that only its owner may read. */
     private boolean passesJobOf(String jobUid) {
-        return (tenant.isEmpty() && labels.isEmpty())
+        return (tenant.isEmpty() && labels.isEmpty() && !resources.visibility().isMember())
                 || jobsByUid
                         .of(jobUid)
-                        .filter(job -> ofTenant(job.getTenant()) && labels.matches(job))
+                        .filter(job -> (tenant.isEmpty() || tenant.equals(job.getTenant())) && labels.matches(job))
+                        .filter(job -> resources.visibility().shows(job)
+                                && resources.visibility().hasAccessTo(job.getPrincipal()))
                         .isPresent();
     }
 

@@ -91,7 +91,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
                             "a kind whose objects have revisions, such as tenant"));
                 }
             }
-            opening.watcher(request, Authorizer.tenantFilter(request.getFilter().getTenant()), resources)
+            opening.watcher(request, Authorizer.queueFilter(request.getFilter().getTenant()), resources)
                     .copy()
                     .orTimeout(RequestDeadline.WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS)
                     .whenComplete((watcher, failure) -> {

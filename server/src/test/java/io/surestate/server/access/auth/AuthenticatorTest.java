@@ -36,6 +36,7 @@ class AuthenticatorTest {
             new TokenLookup(() -> state, Optional.empty()),
             new Freshness(() -> quorum, () -> nanos),
             null,
+            null,
             job -> jobs.get(),
             () -> wallMillis);
 

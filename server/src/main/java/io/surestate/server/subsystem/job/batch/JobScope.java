@@ -8,6 +8,7 @@ import io.surestate.api.Names;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Job;
 import io.surestate.server.api.Authorizer;
+import io.surestate.server.api.Visibility;
 import io.surestate.server.error.Refused;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.state.Ids;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -24,29 +26,37 @@ import java.util.stream.Stream;
  *
  * @param anyTenant whether the caller may act on every tenant and has named none
  * @param origin not empty = the caller is this peer region, and finds only the jobs that it has sent, by uid
+ * @param visibility hides further jobs from a member
  */
-public record JobScope(String tenant, boolean anyTenant, String origin) {
+public record JobScope(String tenant, boolean anyTenant, String origin, Visibility visibility) {
     /** With more tenants, a name needs its tenant. */
     private static final int TENANTS_SEARCHED_MAX = 1_000;
 
     private static final int TENANTS_LISTED_MAX = 10;
 
     public JobScope(String tenant, boolean anyTenant) {
-        this(tenant, anyTenant, "");
+        this(tenant, anyTenant, "", Visibility.ALL);
     }
 
     /** The current caller's scope for a change or a stream. */
     public static JobScope of(String requestedTenant) {
-        return new JobScope(
-                Authorizer.tenant(requestedTenant), Authorizer.spansTenants(requestedTenant), Authorizer.region());
+        return ofCaller(requestedTenant, Authorizer::tenant);
     }
 
     /** The current caller's scope for a read. */
     public static JobScope toRead(String requestedTenant) {
+        return ofCaller(requestedTenant, Authorizer::tenantToRead);
+    }
+
+    /** The owner of a job decides what a Unix login may do with it, so a tenant only says where to look for a name first. */
+    private static JobScope ofCaller(String requested, UnaryOperator<String> tenants) {
+        Visibility visibility = Visibility.current();
+        if (visibility.isLoginMember()) {
+            boolean isOwn = visibility.tenants().contains(requested);
+            return new JobScope(tenants.apply(isOwn ? requested : ""), !isOwn, "", visibility);
+        }
         return new JobScope(
-                Authorizer.tenantToRead(requestedTenant),
-                Authorizer.spansTenants(requestedTenant),
-                Authorizer.region());
+                tenants.apply(requested), Authorizer.spansTenants(requested), Authorizer.region(), visibility);
     }
 
     /** For a filter by uid: the uid of the job that has this number, if any; other text unchanged. */
@@ -74,7 +84,7 @@ public record JobScope(String tenant, boolean anyTenant, String origin) {
         JobResolver own = new JobResolver(view, tenant);
         return JobResolver.byUid(view, head)
                 .filter(this::isVisible)
-                .or(() -> own.find(head))
+                .or(() -> own.find(head).filter(this::isVisible))
                 .or(() -> numbered(view, head).filter(this::isVisible).findFirst())
                 .or(() -> Optional.of(namesakes(view, head))
                         .filter(jobs -> jobs.size() == 1)
@@ -83,7 +93,7 @@ public record JobScope(String tenant, boolean anyTenant, String origin) {
                         ? Optional.of(job)
                         : new JobResolver(view, job.getTenant()).find(job.getUid() + index))
                 // An element may outlast its array in history.
-                .or(() -> index.isEmpty() ? Optional.empty() : own.find(id));
+                .or(() -> index.isEmpty() ? Optional.empty() : own.find(id).filter(this::isVisible));
     }
 
     /** Whether the id is the name or uid of a live job of the tenant, which apply finds by itself. */
@@ -120,7 +130,7 @@ public record JobScope(String tenant, boolean anyTenant, String origin) {
     }
 
     private boolean isVisible(Job job) {
-        return anyTenant || job.getTenant().equals(tenant);
+        return (anyTenant || job.getTenant().equals(tenant)) && visibility.shows(job);
     }
 
     /** Slurm's commands send a number as {@link JobNumbers#toUid}, so that form counts as a number too. */
@@ -144,6 +154,7 @@ public record JobScope(String tenant, boolean anyTenant, String origin) {
                 ? List.of()
                 : tenants.stream()
                         .flatMap(other -> new JobResolver(view, other).find(name).stream())
+                        .filter(job -> visibility.hasAccessTo(job.getPrincipal()))
                         .toList();
     }
 

@@ -216,7 +216,7 @@ final class DesiredTasks {
                 .setGraceMillis(graceMillis(job.getSpec()))
                 .setGraceExplicit(job.getSpec().getStopGraceMillis() != 0);
         if (!job.getPrincipal().equals(Roles.ANONYMOUS)) {
-            desired.setPrincipal(job.getPrincipal());
+            desired.setPrincipal(job.getPrincipal()).setLogin(job.hasLogin());
         }
         if (!desired.getStarted()) {
             addLaunchData(job, desired);

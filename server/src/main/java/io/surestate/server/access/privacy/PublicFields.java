@@ -1,0 +1,93 @@
+package io.surestate.server.access.privacy;
+
+import com.google.protobuf.Message;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.Service;
+import io.surestate.api.v1.ServiceStatus;
+import io.surestate.api.v1.TaskGroup;
+import java.util.Set;
+
+/** The parts of jobs and services that others may see: what they ask for and how far they are. A field that is added to a spec is private until it is listed here. Pure. */
+final class PublicFields {
+    private static final Set<String> OF_SPEC = Set.of(
+            "type",
+            "priority",
+            "scheduler",
+            "retry",
+            "on_lease_end",
+            "topology",
+            "movable",
+            "labels",
+            "time_limit_millis",
+            "not_before_millis",
+            "deadline_millis",
+            "dependencies",
+            "array",
+            "held",
+            "trusted",
+            "pools",
+            "regions");
+    private static final Set<String> OF_GROUP = Set.of(
+            "name",
+            "count",
+            "resources",
+            "topology",
+            "min_count",
+            "target_count",
+            "spares",
+            "device_sharing",
+            "node_selector",
+            "exclusive",
+            "leader",
+            "all_devices",
+            "sizing",
+            "pools");
+    /** Those that squeue shows. */
+    private static final Set<String> ANNOTATIONS = Set.of("slurm/job-name", "slurm/ntasks", "slurm/user");
+
+    private PublicFields() {}
+
+    /** The messages in a status can quote a command or its output. */
+    static Job of(Job job) {
+        Job.Builder shown = job.toBuilder().setRedacted(true).clearLogin().setSpec(of(job.getSpec()));
+        shown.getStatusBuilder().clearReason().clearImages().clearFailedNodes();
+        if (job.getStatus().hasStall()) {
+            shown.getStatusBuilder().getStallBuilder().clearDiagnosis().clearSuspects();
+        }
+        if (job.hasReplicaOf()) {
+            shown.getReplicaOfBuilder().clearReadiness();
+        }
+        return shown.build();
+    }
+
+    static Service of(Service service) {
+        Service.Builder shown =
+                service.toBuilder().setTemplate(of(service.getTemplate())).clearReadiness();
+        ServiceStatus.Builder status = shown.getStatusBuilder()
+                .clearStable()
+                .clearPrevious()
+                .clearLastFailure()
+                .clearMessage();
+        status.getReplicasBuilderList().forEach(replica -> replica.clearMessage());
+        return shown.build();
+    }
+
+    private static JobSpec of(JobSpec spec) {
+        JobSpec.Builder shown = copy(spec, OF_SPEC, JobSpec.newBuilder());
+        spec.getGroupsList().forEach(group -> shown.addGroups(copy(group, OF_GROUP, TaskGroup.newBuilder())));
+        spec.getAnnotationsList().stream()
+                .filter(note -> ANNOTATIONS.contains(note.getKey()))
+                .forEach(shown::addAnnotations);
+        return shown.build();
+    }
+
+    private static <B extends Message.Builder> B copy(Message from, Set<String> names, B to) {
+        from.getAllFields().forEach((field, value) -> {
+            if (names.contains(field.getName())) {
+                to.setField(field, value);
+            }
+        });
+        return to;
+    }
+}

@@ -1,0 +1,119 @@
+package io.surestate.server.access.privacy;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.GetJobResponse;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobUsage;
+import io.surestate.api.v1.LiveJobUsage;
+import io.surestate.api.v1.LossShare;
+import io.surestate.api.v1.QueueEntry;
+import io.surestate.api.v1.RemoteJob;
+import io.surestate.api.v1.Service;
+import io.surestate.api.v1.TenantStatus;
+import io.surestate.server.api.Visibility;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
+
+/**
+ * Prepares any reply for a member: wherever it has a job or service of somebody else, only the {@link PublicFields} remain, and
+ * lists lose the entries that the member may not see. So a new RPC cannot give away a command by oversight. Thread-safe.
+ *
+ * @param owners gives the principal of a live job by its uid, and otherwise the empty string
+ */
+public record Redaction(Visibility visibility, UnaryOperator<String> owners) {
+    private static final Set<Descriptor> GUARDED = Set.of(
+            Job.getDescriptor(),
+            Service.getDescriptor(),
+            Allocation.getDescriptor(),
+            QueueEntry.getDescriptor(),
+            TenantStatus.getDescriptor(),
+            LiveJobUsage.getDescriptor(),
+            JobUsage.getDescriptor(),
+            RemoteJob.getDescriptor(),
+            LossShare.getDescriptor());
+    /** For each type, the fields that can lead to a guarded one. */
+    private static final Map<Descriptor, List<FieldDescriptor>> PATHS = new ConcurrentHashMap<>();
+
+    public Message of(Message message) {
+        if (message instanceof Job job) {
+            return visibility.hasAccessTo(job.getPrincipal()) ? job : PublicFields.of(job);
+        }
+        if (message instanceof Service service) {
+            return visibility.hasAccessTo(service.getPrincipal()) ? service : PublicFields.of(service);
+        }
+        List<FieldDescriptor> paths = PATHS.computeIfAbsent(message.getDescriptorForType(), Redaction::paths);
+        if (paths.isEmpty()) {
+            return message;
+        }
+        Message.Builder shown = message.toBuilder();
+        for (FieldDescriptor field : paths) {
+            if (field.isRepeated()) {
+                shown.setField(
+                        field,
+                        ((List<?>) message.getField(field))
+                                .stream()
+                                        .map(Message.class::cast)
+                                        .filter(this::isListed)
+                                        .map(this::of)
+                                        .toList());
+            } else if (message.hasField(field)) {
+                shown.setField(field, of((Message) message.getField(field)));
+            }
+        }
+        if (shown instanceof GetJobResponse.Builder reply && reply.getJob().getRedacted()) {
+            reply.getTasksBuilderList().forEach(task -> task.clearReason());
+        }
+        return shown.build();
+    }
+
+    /** Jobs are not dropped here, because their lists have others in parallel. */
+    private boolean isListed(Message entry) {
+        if (entry instanceof Allocation allocation) {
+            return visibility.showsTenant(allocation.getTenant());
+        }
+        if (entry instanceof TenantStatus status) {
+            return visibility.showsTenant(status.getTenant().getName());
+        }
+        if (entry instanceof JobUsage usage) {
+            return visibility.showsJob(usage.getTenant(), usage.getPrincipal());
+        }
+        if (entry instanceof QueueEntry queued) {
+            return showsJob(queued.getTenant(), queued.getUid());
+        }
+        if (entry instanceof LiveJobUsage usage) {
+            return showsJob(usage.getTenant(), usage.getUid());
+        }
+        if (entry instanceof RemoteJob remote) {
+            return visibility.hasAccessTo(owners.apply(remote.getUid()));
+        }
+        return !(entry instanceof LossShare share)
+                || share.getUid().isEmpty()
+                || showsJob(share.getTenant(), share.getUid());
+    }
+
+    private boolean showsJob(String tenant, String uid) {
+        return visibility.showsJob(tenant, owners.apply(uid));
+    }
+
+    private static List<FieldDescriptor> paths(Descriptor type) {
+        return type.getFields().stream()
+                .filter(field -> leadsToGuarded(field, new HashSet<>()))
+                .toList();
+    }
+
+    private static boolean leadsToGuarded(FieldDescriptor field, Set<Descriptor> visited) {
+        if (field.getJavaType() != FieldDescriptor.JavaType.MESSAGE) {
+            return false;
+        }
+        Descriptor type = field.getMessageType();
+        return GUARDED.contains(type)
+                || (visited.add(type) && type.getFields().stream().anyMatch(inner -> leadsToGuarded(inner, visited)));
+    }
+}

@@ -1,0 +1,57 @@
+package io.surestate.server.api;
+
+import io.surestate.api.v1.AuthMethod;
+import io.surestate.api.v1.Identity;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobVisibility;
+import io.surestate.api.v1.Role;
+import java.util.List;
+
+/** What a member sees of the work of others. It hides nothing from other roles, which only {@link Authorizer} confines. Pure. */
+public record Visibility(Identity caller) {
+    public static final Visibility ALL = new Visibility(Callers.ANONYMOUS);
+
+    public static Visibility current() {
+        return new Visibility(Callers.current());
+    }
+
+    public boolean isMember() {
+        return caller.getRole() == Role.ROLE_MEMBER;
+    }
+
+    /** Whether the caller is a member that may belong to several tenants. */
+    public boolean isLoginMember() {
+        return isMember() && caller.getMethod() == AuthMethod.AUTH_METHOD_LOGIN;
+    }
+
+    /** Whether the caller may change, and read in full, what belongs to this principal. */
+    public boolean hasAccessTo(String owner) {
+        return !isMember() || caller.getPrincipal().equals(owner);
+    }
+
+    /** Whether even the names of what belongs to this principal are hidden. */
+    public boolean hides(String owner) {
+        return caller.getJobVisibility() == JobVisibility.JOB_VISIBILITY_OWN && !hasAccessTo(owner);
+    }
+
+    /** Whether the caller sees this tenant's queue and allocations. */
+    public boolean showsTenant(String tenant) {
+        return !isMember()
+                || tenants().contains(tenant)
+                || (isLoginMember() && caller.getJobVisibility() == JobVisibility.JOB_VISIBILITY_ALL);
+    }
+
+    public boolean shows(Job job) {
+        return showsJob(job.getTenant(), job.getPrincipal());
+    }
+
+    /** People keep their jobs in a tenant that they have left. */
+    public boolean showsJob(String tenant, String owner) {
+        return (isLoginMember() && hasAccessTo(owner)) || (showsTenant(tenant) && !hides(owner));
+    }
+
+    /** Of a member, with the default first. */
+    public List<String> tenants() {
+        return isLoginMember() ? caller.getTenantsList() : List.of(caller.getTenant());
+    }
+}
