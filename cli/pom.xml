@@ -20,6 +20,11 @@
     </dependency>
     <dependency>
       <groupId>io.surestate</groupId>
+      <artifactId>surestate-daemon</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.surestate</groupId>
       <artifactId>surestate-manifest</artifactId>
       <version>${project.version}</version>
     </dependency>

@@ -10,9 +10,14 @@
 
   <artifactId>surestate-daemon</artifactId>
   <name>Surestate daemon</name>
-  <description>What server and agent have in common as programs of a machine</description>
+  <description>What server, agent and login service have in common as programs of a machine</description>
 
   <dependencies>
+    <dependency>
+      <groupId>io.surestate</groupId>
+      <artifactId>surestate-tls</artifactId>
+      <version>${project.version}</version>
+    </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>

@@ -17,6 +17,7 @@ import io.surestate.agent.launch.DriverSettings;
 import io.surestate.agent.launch.TaskArchive;
 import io.surestate.agent.launch.TaskDirectory;
 import io.surestate.agent.launch.TaskExec;
+import io.surestate.agent.login.LoginStage;
 import io.surestate.agent.net.GrpcAgentLink;
 import io.surestate.agent.net.ProcUptime;
 import io.surestate.agent.output.ArchiveStreams;
@@ -74,6 +75,7 @@ final class AgentAssembly {
     private final PowerCaps power;
     private final HooksAssembly hooks;
     private final NetworkSegments segments;
+    private final Optional<LoginStage> logins;
 
     private AgentAssembly(AgentContext agent, List<DeviceSource> sources) throws IOException {
         this.agent = agent;
@@ -91,6 +93,8 @@ final class AgentAssembly {
         this.settings = DriverAssembly.settings(agent, identity, node::spec, tools, containers);
         this.hooks = HooksAssembly.of(agent, attached, settings, node::spec);
         this.segments = DriverAssembly.segments(agent, settings);
+        this.logins =
+                agent.tls().map(tls -> new LoginStage(LoginStage.SOCKET, settings.servers(), tls, threads.commands()));
         this.client = agent.newClient();
     }
 
@@ -119,6 +123,7 @@ final class AgentAssembly {
         stages.add(new ImexStage(settings.isolation().imex()));
         stages.add(new NetworkStage(segments, threads.commands()));
         stages.add(new SecretsStage(new SecretStore(identity.nodeId()), threads.commands()));
+        logins.ifPresent(stages::add);
         stages.add(new ReadinessStage(new NetworkProber(threads.commands())));
         return stages;
     }
@@ -167,6 +172,7 @@ final class AgentAssembly {
                         progress),
                 0);
         List<AutoCloseable> owned = new ArrayList<>(List.of(client, driver));
+        logins.ifPresent(owned::add);
         node.serveMetrics().ifPresent(owned::add);
         return new AgentProcess(threads, clock, List.of(core), running::refresh, output, owned);
     }

@@ -123,8 +123,7 @@ record HooksAssembly(Optional<TaskStage> prolog, AttachStage attach, NodeHealthS
         String requested = task.getGroup().getUser();
         try {
             if (!task.getPrincipal().isEmpty()) {
-                return Optional.of(
-                        settings.sandbox().accounts().resolve(task.getPrincipal(), task.getTenant(), requested));
+                return Optional.of(settings.sandbox().accounts().resolve(task));
             }
             settings.accounts().check(requested);
             return Account.find(settings.accounts().of(requested).orElse(System.getProperty("user.name")));

@@ -27,6 +27,7 @@ public final class ClusterDirectory {
 
     private static final String SERVER = "server";
     private static final String AGENT = "agent";
+    private static final String LOGIN = "login";
 
     private final Path root;
     private final Issuer issuer;
@@ -95,6 +96,13 @@ public final class ClusterDirectory {
         issuer.issue(files, CertificateAuthority.subject(host.name(), AGENT, ""), List.of(), validity);
     }
 
+    public void enrolLoginHost(HostSpec host, Duration validity) {
+        TlsFiles files = loginFiles(host.name());
+        writeConfig(files, hostDirectory(host.name()).resolve("surestate-login.yaml"), spec().loginConfig());
+        writeInstaller(host);
+        issuer.issue(files, CertificateAuthority.subject(host.name(), LOGIN, ""), List.of(), validity);
+    }
+
     void enrolClient(String name, Role role, String tenant, Duration validity) {
         TlsFiles files = clientFiles(name);
         writeConfig(
@@ -136,7 +144,7 @@ public final class ClusterDirectory {
     }
 
     List<TlsFiles> issued(String name) {
-        return Stream.of(serverFiles(name), agentFiles(name), clientFiles(name))
+        return Stream.of(serverFiles(name), agentFiles(name), loginFiles(name), clientFiles(name))
                 .filter(files -> Files.exists(files.cert()))
                 .toList();
     }
@@ -180,6 +188,10 @@ public final class ClusterDirectory {
 
     public TlsFiles agentFiles(String name) {
         return files(hostDirectory(name).resolve("tls"), AGENT);
+    }
+
+    public TlsFiles loginFiles(String name) {
+        return files(hostDirectory(name).resolve("tls"), LOGIN);
     }
 
     private TlsFiles clientFiles(String name) {

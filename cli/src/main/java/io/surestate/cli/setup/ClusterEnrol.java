@@ -15,18 +15,19 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Writes the directory of a further agent, server or client ({@code ssctl cluster enrol}). */
+/** Writes the directory of a further agent, server, login host or client ({@code ssctl cluster enrol}). */
 @Command(
-        description = "Create the certificate and configuration of another agent, server or client.",
+        description = "Create the certificate and configuration of another agent, server, login host or client.",
         footer = {
             "",
             "Examples:",
             "  ssctl cluster enrol node-17",
             "  ssctl cluster enrol server-4 --role server",
+            "  ssctl cluster enrol login-1 --role login",
             "  ssctl cluster enrol alice --role user --tenant vision"
         })
 public final class ClusterEnrol implements Callable<Integer> {
-    private static final String ROLES = "agent, server, " + Roles.CLIENT_ROLES;
+    private static final String ROLES = "agent, server, login, " + Roles.CLIENT_ROLES;
 
     private final CliContext context;
     private final Connection connection;
@@ -59,7 +60,7 @@ public final class ClusterEnrol implements Callable<Integer> {
             throw CliException.usage("--alt-name: given for role " + roleName + " (expected: only with --role server)");
         }
         ClusterDirectory directory = dir.open(context);
-        if (role == Role.ROLE_AGENT || role == Role.ROLE_SERVER) {
+        if (role == Role.ROLE_AGENT || role == Role.ROLE_SERVER || role == Role.ROLE_LOGIN) {
             enrolHost(directory, role);
         } else {
             enrolClient(directory, role);
@@ -79,6 +80,9 @@ public final class ClusterEnrol implements Callable<Integer> {
         if (role == Role.ROLE_AGENT) {
             directory.enrolAgent(host, length);
             context.out().println(install + "\n  systemctl enable --now surestate-agent");
+        } else if (role == Role.ROLE_LOGIN) {
+            directory.enrolLoginHost(host, length);
+            context.out().println(install + "\n  systemctl enable --now surestate-login surestate-commands");
         } else {
             directory.enrolServer(host, true, altNames.hosts(), length);
             context.out().printf("""

@@ -72,6 +72,14 @@ record ClusterSpec(String clusterId, String bootstrapTokenSha256, List<String> s
                 """.formatted(clusterId, self.name(), self.host(), addresses("\", \""));
     }
 
+    String loginConfig() {
+        return """
+                # All keys: docs/operate/login-host.md
+                servers: ["%s"]
+                tls: {ca: tls/ca.pem, cert: tls/login.pem, key: tls/login.key}
+                """.formatted(addresses("\", \""));
+    }
+
     /** For ssctl; {@code identity} is the lines that name a token or certificate. */
     String clientConfig(String identity) {
         return "server: \"" + addresses(",") + "\"\nca: ca.pem\n" + identity;

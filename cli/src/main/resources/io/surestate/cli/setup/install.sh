@@ -6,11 +6,11 @@ case ${1:-} in
   all) configs="surestated.yaml surestate-agent.yaml" ;;
   server) configs=surestated.yaml ;;
   agent) configs=surestate-agent.yaml ;;
-  certificates) configs= ;;
+  login | certificates) configs= ;;
   *)
-    echo "usage: sh install.sh all|server|agent|certificates [DIRECTORY [GROUP]]
-Installs the certificates, and the configuration of both programs, one or none; the previous one stays as a backup.
-DIRECTORY defaults to /etc/surestate, and the server's GROUP to surestate." >&2
+    echo "usage: sh install.sh all|server|agent|login|certificates [DIRECTORY [GROUP]]
+Installs the certificates, and the configuration of server and agent, of one program or of none; the previous one stays as a backup.
+DIRECTORY defaults to /etc/surestate, and the server's GROUP to surestate. The login service's files go to DIRECTORY-login." >&2
     exit 2
     ;;
 esac
@@ -18,7 +18,11 @@ from=$(dirname "$0")
 to=${2:-/etc/surestate}
 group=${3:-surestate}
 
-if [ -f "$from/tls/server.key" ] && ! getent group "$group" >/dev/null; then
+if [ "$1" = login ] && [ ! -f "$from/tls/login.key" ]; then
+  echo "install.sh: $from/tls/login.key: not found (expected: a directory from ssctl cluster enrol HOST --role login)" >&2
+  exit 1
+fi
+if [ "$1" != login ] && [ -f "$from/tls/server.key" ] && ! getent group "$group" >/dev/null; then
   echo "install.sh: group $group: not found (expected: the server package installed first)" >&2
   exit 1
 fi
@@ -35,6 +39,25 @@ put() {
   esac
   echo "installed $to/$file"
 }
+
+# A subshell, since it changes $to.
+install_login() (
+  to=$to-login
+  if ! getent group "$group-login" >/dev/null; then
+    echo "install.sh: group $group-login: not found (expected: the package surestate-cli installed first)" >&2
+    exit 1
+  fi
+  install -d -m 755 "$to/tls"
+  put tls/ca.pem -m 644
+  put tls/login.key -m 640 -g "$group-login"
+  put tls/login.pem -m 644
+  [ "$1" != login ] || put surestate-login.yaml -m 644
+)
+
+if [ "$1" = login ] || { [ "$1" = certificates ] && [ -f "$from/tls/login.key" ]; }; then
+  install_login "$1"
+fi
+[ "$1" != login ] || exit 0
 
 install -d -m 755 "$to/tls"
 put tls/ca.pem -m 644

@@ -4,16 +4,14 @@ import io.surestate.api.Names;
 import io.surestate.api.SubmitterIds;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.daemon.Program;
+import io.surestate.daemon.login.OrdinaryUids;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -23,14 +21,6 @@ public record Account(String name, long uid, long gid, List<Long> groups, String
     /** Prints nothing for an unknown name. getent would take a name of digits for a uid; id prefers an account of that name. */
     private static final String LOOKUP =
             "@entry = getpwnam $ARGV[0] or exit; print join(':', @entry[0, 2, 3, 7]), $/; exec qw(id -G --), $entry[0] or exit 1";
-
-    private static final Path LOGIN_DEFS = Path.of("/etc/login.defs");
-    private static final Pattern UID_MIN = Pattern.compile("(?m)^\\s*UID_MIN\\s+([1-9]\\d{0,9})\\s*$");
-    private static final long UID_MIN_DEFAULT = 1_000;
-    /** The dynamic service users of systemd, then nobody. */
-    private static final long RESERVED_FIRST = 61_184;
-
-    private static final long RESERVED_LAST = 65_535;
 
     public static Optional<Account> find(String name) throws IOException {
         if (Names.accountProblem("account", name).isPresent()) {
@@ -52,10 +42,7 @@ public record Account(String name, long uid, long gid, List<Long> groups, String
 
     /** Neither root, nor in its group, nor a system account. */
     boolean isOrdinary() throws IOException {
-        Matcher configured = UID_MIN.matcher(
-                Files.isReadable(LOGIN_DEFS) ? Files.readString(LOGIN_DEFS, StandardCharsets.ISO_8859_1) : "");
-        long first = configured.find() ? Long.parseLong(configured.group(1)) : UID_MIN_DEFAULT;
-        return uid >= first && (uid < RESERVED_FIRST || uid > RESERVED_LAST) && !groups.contains(0L);
+        return OrdinaryUids.include(uid) && !groups.contains(0L);
     }
 
     /** The group that the submitter was in, if the submitter has this uid; the numbers of other accounts mean nothing here. */

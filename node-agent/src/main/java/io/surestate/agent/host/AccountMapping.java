@@ -1,6 +1,7 @@
 package io.surestate.agent.host;
 
 import io.surestate.api.Names;
+import io.surestate.api.v1.DesiredTask;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -11,6 +12,14 @@ import java.util.Optional;
  * @param unprivilegedAgent the agent's account if it cannot switch to others; empty otherwise
  */
 public record AccountMapping(Map<String, String> byPrincipal, Map<String, String> byTenant, String unprivilegedAgent) {
+    /** As below. The task of a Unix login runs as that account, since a mapping of the same name may be meant for a token. */
+    public Account resolve(DesiredTask task) throws IOException {
+        AccountMapping mapping =
+                task.getLogin() && unprivilegedAgent.isEmpty() ? new AccountMapping(Map.of(), Map.of(), "") : this;
+        return mapping.resolve(
+                task.getPrincipal(), task.getTenant(), task.getGroup().getUser());
+    }
+
     /**
      * The account of the principal, else of its tenant, else the ordinary one of the same name.
      *

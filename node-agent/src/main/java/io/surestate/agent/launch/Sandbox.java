@@ -45,8 +45,7 @@ final class Sandbox {
         this.policy = settings.sandbox();
         this.task = task;
         this.directory = directory;
-        Account mapped = policy.accounts()
-                .resolve(task.getPrincipal(), task.getTenant(), task.getGroup().getUser());
+        Account mapped = policy.accounts().resolve(task);
         this.account = settings.tools().privileged() ? mapped.withRequestedGroup(task.getGroup()) : mapped;
         if (policy.isolate() && !settings.tools().privileged()) {
             throw new TaskDeniedException(

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.surestate.api.Names;
 import io.surestate.api.SubmitterIds;
+import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.TaskGroup;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,6 +30,16 @@ class AccountMappingTest {
         assertThat(mapping.resolve("oidc:a@b.c", "ml", "daemon").name()).isEqualTo("daemon");
         assertThat(mapping.resolve("bob", "ml", "").name()).isEqualTo("nobody");
         assertThatThrownBy(() -> mapping.resolve("gone", "ml", "")).hasMessageContaining("no-such-account");
+    }
+
+    @Test
+    void aUnixLoginNeverGetsTheAccountThatIsMappedToItsNameOrTenant() throws IOException {
+        DesiredTask task =
+                DesiredTask.newBuilder().setPrincipal("admin").setTenant("ml").build();
+
+        assertThat(mapping.resolve(task).uid()).isZero();
+        assertThatThrownBy(() -> mapping.resolve(task.toBuilder().setLogin(true).build()))
+                .isInstanceOf(TaskDeniedException.class);
     }
 
     @Test

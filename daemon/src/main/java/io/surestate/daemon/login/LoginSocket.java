@@ -1,0 +1,128 @@
+package io.surestate.daemon.login;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.surestate.tls.TlsStore;
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import jdk.net.ExtendedSocketOptions;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Answers each connection with the {@link LoginReplies reply} for the account that the kernel names as its peer. It reads
+ * nothing and never waits for a peer, so no caller can hold it up. Thread-safe.
+ */
+public final class LoginSocket implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(LoginSocket.class);
+    private static final int BACKLOG = 4_096;
+    /** Several, because the JDK asks the name service for the peer's name. */
+    private static final int ACCEPTORS = 4;
+
+    private static final int LOOKUPS = 8;
+    private static final long PAUSE_AFTER_ERROR_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final ServerSocketChannel listener;
+    private final ExecutorService threads = Executors.newFixedThreadPool(ACCEPTORS + LOOKUPS, work -> {
+        Thread thread = new Thread(work, "surestate-login");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    private LoginSocket(ServerSocketChannel listener) {
+        this.listener = listener;
+    }
+
+    /** Listens at a path that every account can reach. It replaces a socket that an earlier process has left. */
+    public static LoginSocket open(Path path, List<String> servers, TlsStore tls) throws IOException {
+        return open(path, servers, tls, UnixAccount::of);
+    }
+
+    /** With another name service. */
+    public static LoginSocket open(Path path, List<String> servers, TlsStore tls, LoginReplies.Directory directory)
+            throws IOException {
+        Path parent = path.toAbsolutePath().resolveSibling("");
+        if (Files.notExists(parent)) {
+            Files.setPosixFilePermissions(Files.createDirectory(parent), PosixFilePermissions.fromString("rwxr-xr-x"));
+        }
+        if (Files.exists(path)
+                && Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
+                        .isOther()) {
+            Files.delete(path);
+        }
+        LoginSocket socket = new LoginSocket(ServerSocketChannel.open(StandardProtocolFamily.UNIX));
+        try {
+            socket.listener.bind(UnixDomainSocketAddress.of(path), BACKLOG);
+            Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-rw-rw-"));
+        } catch (IOException unusable) {
+            socket.close();
+            throw unusable;
+        }
+        LoginReplies replies = new LoginReplies(servers, tls, directory, InstantSource.system(), socket.threads);
+        for (int i = 0; i < ACCEPTORS; i++) {
+            socket.threads.execute(() -> socket.accept(replies));
+        }
+        return socket;
+    }
+
+    private void accept(LoginReplies replies) {
+        while (listener.isOpen()) {
+            try {
+                serve(listener.accept(), replies);
+            } catch (IOException | RuntimeException failed) {
+                if (listener.isOpen()) {
+                    LOG.warn("Login socket: connection not served: {}", failed.toString());
+                    LockSupport.parkNanos(PAUSE_AFTER_ERROR_NANOS);
+                }
+            }
+        }
+    }
+
+    private static void serve(SocketChannel peer, LoginReplies replies) throws IOException {
+        try {
+            var unused = replies.of(
+                            peer.getOption(ExtendedSocketOptions.SO_PEERCRED).user())
+                    .exceptionally(defect -> {
+                        LOG.error("Login socket: no token made", defect);
+                        return "error=internal error of the login service\n";
+                    })
+                    .thenAccept(reply -> send(peer, reply));
+        } catch (IOException | RuntimeException failed) {
+            peer.close();
+            throw failed;
+        }
+    }
+
+    /** A reply fits into the buffer of a new socket. */
+    private static void send(SocketChannel peer, String reply) {
+        try (peer) {
+            peer.configureBlocking(false);
+            peer.write(ByteBuffer.wrap(reply.getBytes(UTF_8)));
+        } catch (IOException gone) {
+            // The caller has exited.
+        }
+    }
+
+    /** Leaves the socket's file, from which clients can tell that the service is down. */
+    @Override
+    public void close() throws IOException {
+        try (listener) {
+            threads.shutdown();
+        }
+    }
+}
