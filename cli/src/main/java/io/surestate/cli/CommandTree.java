@@ -4,6 +4,7 @@ import io.surestate.cli.access.Audit;
 import io.surestate.cli.access.TokenCreate;
 import io.surestate.cli.access.TokenList;
 import io.surestate.cli.access.TokenRevoke;
+import io.surestate.cli.access.UserRemove;
 import io.surestate.cli.access.WhoAmI;
 import io.surestate.cli.cluster.Backup;
 import io.surestate.cli.cluster.FeatureLevel;
@@ -181,6 +182,11 @@ record CommandTree(CliContext context, Connection connection, Supplier<CommandLi
         commands.put("logout", () -> new Logout(context, connection));
         commands.put("whoami", () -> new WhoAmI(context, connection));
         commands.put("token", () -> new CommandGroup("Create, list and revoke bearer tokens.", tokenCommands()));
+        commands.put(
+                "user",
+                () -> new CommandGroup(
+                        "Remove a person from the cluster.",
+                        Map.of("remove", () -> new UserRemove(context, connection))));
         commands.put("audit", () -> new Audit(context, connection));
         commands.put("backup", () -> new Backup(context, connection));
         commands.put("export", () -> new Export(context, connection));

@@ -22,7 +22,7 @@ final class RootHelp {
             new Section("Show and configure", "get apply diff delete watch"),
             new Section("Operate", "status doctor node cluster server backup upgrade"),
             new Section("Plan capacity", "usage forecast topology simulate"),
-            new Section("Control access", "login logout whoami token audit"));
+            new Section("Control access", "login logout whoami token user audit"));
 
     /** These are only named. */
     private static final List<Section> BRIEF = List.of(

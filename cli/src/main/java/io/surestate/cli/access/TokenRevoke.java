@@ -26,7 +26,8 @@ import picocli.CommandLine.Parameters;
 
 /** Revokes a token or a certificate ({@code ssctl token revoke}). */
 @Command(
-        description = "Revoke a token, or a client or agent certificate. Its open streams end; its jobs keep running.",
+        description =
+                "Revoke a token, or the certificate of a client, agent or login host. Its open streams end; its jobs keep running.",
         footer = {"", "Examples:", "  ssctl token revoke alice", "  ssctl token revoke --certificate cert.pem"})
 public final class TokenRevoke extends ClusterCommand {
     @Parameters(

@@ -4,6 +4,7 @@ import io.surestate.api.Roles;
 import io.surestate.api.v1.AccessGrpc;
 import io.surestate.api.v1.AuthMethod;
 import io.surestate.api.v1.Identity;
+import io.surestate.api.v1.Role;
 import io.surestate.api.v1.WhoAmIRequest;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.ExitCode;
@@ -47,7 +48,9 @@ public final class WhoAmI extends ClusterCommand {
         table.row(
                 me.getPrincipal(),
                 Roles.name(me.getRole()),
-                TokenList.tenant(me.getTenant()),
+                me.getRole() == Role.ROLE_MEMBER && me.getTenantsCount() > 0
+                        ? String.join(",", me.getTenantsList())
+                        : TokenList.tenant(me.getTenant()),
                 method,
                 me.getCredentialId(),
                 TokenList.expiry(me.getExpiresMillis()));

@@ -74,8 +74,15 @@ public final class JobEvents extends ClusterCommand {
                     EnumNames.shortName(event.getKind().getValueDescriptor()),
                     event.getTask(),
                     event.getNode(),
-                    event.getMessage());
+                    message(event));
         }
         return table.toString();
+    }
+
+    private static String message(JobEvent event) {
+        if (event.getPrincipal().isEmpty()) {
+            return event.getMessage();
+        }
+        return "by " + event.getPrincipal() + (event.getMessage().isEmpty() ? "" : ": " + event.getMessage());
     }
 }

@@ -50,6 +50,8 @@ final class JobView {
                                 : "")
                 .pair("Region:", RoutingText.destination(job))
                 .pair("Sent by:", RoutingText.origin(job))
+                .pair("Details:", job.getRedacted() ? "only its owner and operators see its command and messages" : "")
+                .pair("Cancelled by:", status.getCancelledBy())
                 .pair("Reason:", status.getReason())
                 .pair("Waits for:", reply.getPendingReason())
                 .pair("Stage:", stages(reply))

@@ -9,6 +9,7 @@ import io.surestate.api.v1.ConfigurationGrpc;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.CliException;
 import io.surestate.cli.ExitCode;
+import io.surestate.cli.Warnings;
 import io.surestate.cli.connect.ClusterCommand;
 import io.surestate.cli.connect.Connection;
 import io.surestate.cli.connect.Session;
@@ -58,6 +59,7 @@ public final class ResourceApply extends ClusterCommand {
         ChangeResourcesResponse response = session.call(ConfigurationGrpc.getApplyResourcesMethod(), request.build());
         ResourceResults.print(printer(output), response);
         context.out().flush();
+        Warnings.print(context, response.getWarningsList());
         Stream.concat(
                         MemberWarnings.of(session, request.getResourcesList()).stream(),
                         ReservationWarnings.of(
@@ -71,6 +73,12 @@ public final class ResourceApply extends ClusterCommand {
 
     /** An older server would drop the fields that it does not know, and report success. */
     private static void requireLevel(Session session, List<ConfigResource> resources) {
+        if (resources.stream().anyMatch(resource -> resource.getTenant().hasMembers())
+                && session.status().getMeta().getFeatureLevel() < FeatureLevels.MEMBERS) {
+            throw CliException.refused(
+                    "ILLEGAL_STATE: tenant: members, which older servers ignore (expected: a cluster at feature level "
+                            + FeatureLevels.MEMBERS + ")");
+        }
         if (resources.stream().map(ConfigResource::getPool).anyMatch(NodePools::hasExtendedTemplate)
                 && session.status().getMeta().getFeatureLevel() < FeatureLevels.BOOT_FAULTS) {
             throw CliException.refused(

@@ -1,5 +1,6 @@
 package io.surestate.cli.resource;
 
+import io.surestate.api.Roles;
 import io.surestate.api.v1.Replica;
 import io.surestate.api.v1.Service;
 import io.surestate.api.v1.ServiceStatus;
@@ -15,7 +16,7 @@ public final class ServiceTable {
     /** One row each, with the tenant if there are several. */
     public static String of(List<Service> services) {
         int skipped = services.stream().map(Service::getTenant).distinct().count() > 1 ? 0 : 1;
-        Table table = new Table(Stream.of("TENANT", "NAME", "READY", "VERSION", "ROLLOUT", "MESSAGE")
+        Table table = new Table(Stream.of("TENANT", "NAME", "READY", "VERSION", "ROLLOUT", "OWNER", "MESSAGE")
                 .skip(skipped)
                 .toArray(String[]::new));
         for (Service service : services) {
@@ -26,6 +27,7 @@ public final class ServiceTable {
                             status.getReady() + "/" + status.getDesired(),
                             Long.toString(status.getVersion()),
                             rollout(status),
+                            service.getPrincipal().equals(Roles.ANONYMOUS) ? "" : service.getPrincipal(),
                             status.getMessage())
                     .skip(skipped)
                     .toArray());

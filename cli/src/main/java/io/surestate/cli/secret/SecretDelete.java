@@ -10,6 +10,7 @@ import io.surestate.cli.connect.Session;
 import io.surestate.cli.input.RequestIdOption;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Deletes a secret ({@code ssctl secret delete}). */
@@ -19,6 +20,12 @@ import picocli.CommandLine.Parameters;
 public final class SecretDelete extends ClusterCommand {
     @Parameters(paramLabel = "NAME", description = "Name of the secret in your tenant.")
     private String name = "";
+
+    @Option(
+            names = "--owner",
+            paramLabel = "NAME",
+            description = "As an admin, delete the private secret of this principal.")
+    private String owner = "";
 
     @Mixin
     private final RequestIdOption mutation = new RequestIdOption();
@@ -34,6 +41,7 @@ public final class SecretDelete extends ClusterCommand {
                 DeleteSecretRequest.newBuilder()
                         .setHeader(session.header(mutation.requestId()))
                         .setName(name)
+                        .setOwner(owner)
                         .build());
         context.out().println("secret " + name + " deleted");
         return ExitCode.DONE;

@@ -45,7 +45,7 @@ public final class SecretList extends ClusterCommand {
     }
 
     private static String table(List<Secret> secrets) {
-        Table table = new Table("TENANT", "NAME", "KEYS", "UPDATED (UTC)", "BY", "ENCRYPTION KEY");
+        Table table = new Table("TENANT", "NAME", "KEYS", "UPDATED (UTC)", "BY", "ENCRYPTION KEY", "OWNER");
         for (Secret secret : secrets) {
             table.row(
                     secret.getTenant(),
@@ -53,7 +53,8 @@ public final class SecretList extends ClusterCommand {
                     String.join(",", secret.getKeysList()),
                     Ages.moment(secret.getUpdatedMillis()),
                     secret.getUpdatedBy(),
-                    secret.getEncryptionKeyId());
+                    secret.getEncryptionKeyId(),
+                    secret.getOwner());
         }
         return table.toString();
     }

@@ -38,7 +38,6 @@ import picocli.CommandLine.Parameters;
             "  ssctl service rollout chat --restart --no-wait"
         })
 public final class ServiceRollout extends ClusterCommand {
-    private static final String RESTARTED = "surestate.io/restarted";
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     @Parameters(paramLabel = "NAME", description = ServiceCalls.NAME)
@@ -144,7 +143,7 @@ public final class ServiceRollout extends ClusterCommand {
         SortedMap<String, String> annotations = new TreeMap<>();
         service.getTemplate().getAnnotationsList().forEach(note -> annotations.put(note.getKey(), note.getValue()));
         annotations.put(
-                RESTARTED,
+                Services.RESTARTED,
                 context.time().instant().truncatedTo(ChronoUnit.MILLIS).toString());
         JobSpec.Builder template = service.getTemplate().toBuilder().clearAnnotations();
         annotations.forEach(

@@ -41,7 +41,7 @@ record Association(TenantStatus status, String user, String home) {
         String user = caller.getPrincipal().isEmpty() || caller.getPrincipal().equals(Roles.ANONYMOUS)
                 ? local
                 : caller.getPrincipal();
-        String home = Stream.of(session.tenant(), caller.getTenant())
+        String home = Stream.concat(Stream.of(session.tenant(), caller.getTenant()), caller.getTenantsList().stream())
                 .filter(name -> !name.isEmpty())
                 .findFirst()
                 .orElse(DEFAULT_TENANT);
@@ -49,15 +49,21 @@ record Association(TenantStatus status, String user, String home) {
                 GetQueueRequest.newBuilder().setTenant(session.tenant()).build();
         List<TenantStatus> tenants = new ArrayList<>(
                 session.call(SchedulingGrpc.getGetQueueMethod(), request).getTenantsList());
-        if (tenants.stream().noneMatch(status -> status.getTenant().getName().equals(home))) {
-            tenants.add(TenantStatus.newBuilder()
-                    .setTenant(Tenant.newBuilder().setName(home))
-                    .build());
+        List<String> own =
+                session.tenant().isEmpty() && caller.getTenantsCount() > 0 ? caller.getTenantsList() : List.of(home);
+        for (String name : own) {
+            if (tenants.stream()
+                    .noneMatch(status -> status.getTenant().getName().equals(name))) {
+                tenants.add(TenantStatus.newBuilder()
+                        .setTenant(Tenant.newBuilder().setName(name))
+                        .build());
+            }
         }
         boolean selected = users.isEmpty() || users.contains(user) || users.contains(local);
         return tenants.stream()
                 .flatMap(status -> Stream.of(new Association(status, "", home), new Association(status, user, home)))
-                .filter(row -> !row.isUser() || selected)
+                .filter(row ->
+                        !row.isUser() || (selected && (caller.getTenantsCount() == 0 || own.contains(row.account()))))
                 .toList();
     }
 

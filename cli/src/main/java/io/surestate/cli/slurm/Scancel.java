@@ -69,7 +69,7 @@ final class Scancel extends SlurmCommand {
         if (ids.isEmpty() && FILTERS.stream().noneMatch(options::has)) {
             throw CliException.usage("job: missing (expected: job ids, or a filter such as --me)");
         }
-        // Unlike Slurm, the cluster lets users cancel the jobs of their colleagues.
+        // Unlike in Slurm, the role user may cancel the jobs of colleagues.
         if (ids.isEmpty() && !options.has("user")) {
             options.put("me", "");
         }

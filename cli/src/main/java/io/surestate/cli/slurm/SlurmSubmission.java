@@ -41,6 +41,7 @@ final class SlurmSubmission {
         SbatchJob job = new SbatchJob(script, options, submitter, cluster);
         return Job.newBuilder()
                 .setName(GeneratedName.ofMany(job.name(), context.random()))
+                .setTenant(job.tenant())
                 .setSpec(job.spec(arguments, Map.of()));
     }
 
@@ -58,6 +59,7 @@ final class SlurmSubmission {
         SbatchJob job = new SbatchJob(script, options, submitter, cluster);
         return Job.newBuilder()
                 .setName(GeneratedName.ofMany(job.name(), context.random()))
+                .setTenant(job.tenant())
                 .setSpec(job.containerTasks(command));
     }
 

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Calls every RPC that a server offers as every role, and compares the result with the table in the manual. */
 @Tag("safety")
 class RolesTest {
-    private static final List<String> ROLES =
-            List.of("admin", "operator", "scheduler", "user", "viewer", "agent", "server", "metrics");
+    private static final List<String> ROLES = List.of(
+            "admin", "operator", "scheduler", "user", "member", "viewer", "agent", "server", "login", "metrics");
 
     @Test
     void everyRpcAllowsTheRolesThatTheManualStates(@TempDir Path directory) throws IOException {
@@ -30,8 +30,8 @@ class RolesTest {
             int server = cluster.follower();
             Channel anonymous = cluster.channel(server, "");
             List<Channel> callers = ROLES.stream()
-                    .map(role ->
-                            cluster.channel(server, "CN=" + role + (role.equals("user") ? ",OU=t" : "") + ",O=" + role))
+                    .map(role -> cluster.channel(
+                            server, "CN=" + role + (role.matches("user|member") ? ",OU=t" : "") + ",O=" + role))
                     .toList();
             StringBuilder table = new StringBuilder(
                     "| RPC | " + String.join(" | ", ROLES) + " |\n" + "|---".repeat(ROLES.size() + 1) + "|\n");

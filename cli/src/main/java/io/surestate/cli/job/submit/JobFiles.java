@@ -65,6 +65,7 @@ record JobFiles(
                 new ClusterQueries(session, context.environment()));
         Job.Builder job = Job.newBuilder()
                 .setName(GeneratedName.ofMany(sbatch.name(), context.random()))
+                .setTenant(sbatch.tenant())
                 .setSpec(sbatch.spec(arguments, options.variables(submitter)));
         options.applyAfterTranslation(job, submitter);
         return new Submission(job.build(), false);

@@ -12,6 +12,7 @@ import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ExplainJobRequest;
 import io.surestate.api.v1.GetJobRequest;
 import io.surestate.api.v1.GetJobResponse;
+import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEvent;
 import io.surestate.api.v1.JobFilter;
@@ -64,7 +65,7 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
 
     private final Map<String, NodeSpec> hardware = new HashMap<>();
     private List<NodeLists.Entry> nodeList = List.of();
-    private String principal = "";
+    private Identity identity = Identity.getDefaultInstance();
     /** By job uid, from the jobs that were read so far. */
     private final Map<String, WaitReason> waitReasons = new HashMap<>();
 
@@ -126,12 +127,16 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
         if (isAnonymous(job)) {
             return ownerOf(job).equals(localUser);
         }
-        if (principal.isEmpty()) {
-            principal = session.call(AccessGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance())
-                    .getIdentity()
-                    .getPrincipal();
+        return job.getPrincipal().equals(identity().getPrincipal());
+    }
+
+    @Override
+    public Identity identity() {
+        if (identity.getPrincipal().isEmpty()) {
+            identity = session.call(AccessGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance())
+                    .getIdentity();
         }
-        return job.getPrincipal().equals(principal);
+        return identity;
     }
 
     /** Outside of hooks, the name of the local account stands for the caller, whose principal may differ. */

@@ -4,7 +4,9 @@ import io.surestate.api.BatchSupervisor;
 import io.surestate.api.Names;
 import io.surestate.api.NodePools;
 import io.surestate.api.limits.JobLimits;
+import io.surestate.api.v1.AuthMethod;
 import io.surestate.api.v1.AutoSize;
+import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Label;
@@ -19,6 +21,7 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -65,6 +68,11 @@ public final class SbatchJob {
             return Set.of();
         }
 
+        /** The submitter, as the servers know it. */
+        default Identity identity() {
+            return Identity.getDefaultInstance();
+        }
+
         /** The uids of the submitter's live jobs with this Slurm name. */
         List<String> jobsNamed(String name);
     }
@@ -86,6 +94,22 @@ public final class SbatchJob {
     /** Slurm's name for the job: any text, and not unique. */
     public String name() {
         return options.get("job-name").orElse(script.fileName());
+    }
+
+    /** The tenant that {@code --account} chooses; empty = the default. Only a Unix login has a choice. */
+    public String tenant() {
+        Optional<String> account = options.get("account").map(name -> name.toLowerCase(Locale.ROOT));
+        if (account.isEmpty()) {
+            return "";
+        }
+        Identity caller = cluster.identity();
+        if (caller.getMethod() == AuthMethod.AUTH_METHOD_LOGIN) {
+            return account.get();
+        }
+        if (!caller.getTenant().equals(account.get())) {
+            submitter.warn("only a Unix login chooses its tenant, ignored: --account " + Names.shown(account.get()));
+        }
+        return "";
     }
 
     /**

@@ -63,8 +63,8 @@ final class UnsupportedOptions {
         }
         OptionSyntax harmless = new OptionSyntax(ignored);
         List<String> names = options.names().stream()
-                // Whether a partition is a pool shows only with the cluster.
-                .filter(name -> !name.equals("partition"))
+                // Whether a partition is a pool, or an account a tenant, shows only with the cluster.
+                .filter(name -> !name.equals("partition") && !name.equals("account"))
                 .filter(name -> harmless.declares(name) || (nearest && name.equals("gpu-bind")))
                 .filter(name -> !name.equals("cpu-freq")
                         || options.get(name).flatMap(CpuFrequencies::ofSlurm).isEmpty())
