@@ -58,7 +58,7 @@ class ExitCodesTest {
         assertThat(run.code()).isEqualTo(1);
         assertThat(run.err())
                 .startsWith("ssctl: ALREADY_EXISTS: name: \"a\" is taken\n")
-                .contains("ssctl job cancel");
+                .contains("ssctl job get NAME");
         assertThat(run.out()).isEmpty();
     }
 

@@ -255,7 +255,7 @@ class JobAdmissionTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"a b", "1x", "-a", "$(id)", "a/b"})
+    @ValueSource(strings = {"a ", "a:b", "-a", "$(id)", "a/b"})
     void refusesAccountsThatAreNoNames(String user) {
         expectInvalid(group(group -> group.setUser(user)), "groups.g.user");
     }
