@@ -59,6 +59,8 @@ public final class TenantGet extends ClusterCommand {
         Table head = new Table()
                 .row("Name:", tenant.getName())
                 .pair("Parent:", tenant.getParent())
+                .pair("Member groups:", String.join(", ", tenant.getMembers().getGroupsList()))
+                .pair("Member accounts:", String.join(", ", tenant.getMembers().getAccountsList()))
                 .row("Weight:", tenant.getWeight())
                 .row("Preempts lower priority:", tenant.getPreemptLowerPriority() ? "yes" : "no")
                 .row("Share:", QueueView.percent(status.getSharePpm()))

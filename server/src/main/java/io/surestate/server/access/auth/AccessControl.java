@@ -12,8 +12,8 @@ import io.surestate.api.v1.Identity;
 import io.surestate.server.access.audit.AuditLog;
 import io.surestate.server.access.audit.CallAudit;
 import io.surestate.server.access.login.LoginVerifier;
+import io.surestate.server.access.privacy.MemberReplies;
 import io.surestate.server.access.privacy.RedactingCall;
-import io.surestate.server.access.privacy.Redaction;
 import io.surestate.server.api.Authorizer;
 import io.surestate.server.api.Callers;
 import io.surestate.server.api.Permission;
@@ -111,7 +111,7 @@ public final class AccessControl implements ServerInterceptor {
 
     private <Q, R> ServerCall<Q, R> redacting(ServerCall<Q, R> call, Identity caller) {
         Visibility visibility = new Visibility(caller);
-        return visibility.isMember() ? new RedactingCall<>(call, new Redaction(visibility, tokens::ownerOf)) : call;
+        return visibility.isMember() ? new RedactingCall<>(call, new MemberReplies(visibility, tokens::ownerOf)) : call;
     }
 
     /** Why a request for a page of the HTTP port is refused; empty if it is allowed. */

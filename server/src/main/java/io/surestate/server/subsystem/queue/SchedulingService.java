@@ -262,8 +262,9 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
                 Job job = request.hasDraft()
                         ? draft(view.state(), request.getDraft(), scope.tenant())
                         : scope.require(view, request.getJob());
+                boolean whole = scope.visibility().hasAccessTo(job.getPrincipal());
                 return (request.hasDraft() ? queries.explainDraft(view, job) : queries.explain(view, job))
-                        .thenApply(explanation -> explained(job)
+                        .thenApply(explanation -> explained(job, whole)
                                 .setExplanation(explanation)
                                 .setRevision(view.revision())
                                 .build());
@@ -277,12 +278,13 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
                 state, SubmissionLimits.withDefaults(state, TypeAdmission.admit(request.getSpec(), valid)));
     }
 
-    private static ExplainJobResponse.Builder explained(Job job) {
+    /** @param whole whether the caller may learn why the job has its type, which quotes its command */
+    private static ExplainJobResponse.Builder explained(Job job, boolean whole) {
         ExplainJobResponse.Builder reply = ExplainJobResponse.newBuilder().setName(job.getName());
         if (job.getStatus().hasRouting()) {
             reply.setRouting(job.getStatus().getRouting());
         }
-        return job.getSpec().hasClassification()
+        return whole && job.getSpec().hasClassification()
                 ? reply.setClassification(job.getSpec().getClassification())
                 : reply;
     }

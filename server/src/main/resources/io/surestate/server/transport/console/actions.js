@@ -3,9 +3,9 @@ import { post } from './api.js';
 import { errorBox, h, spacer, update } from './dom.js';
 
 const ROLES = {
-  submit: ['ADMIN', 'USER'],
-  hold: ['ADMIN', 'USER'],
-  cancel: ['ADMIN', 'OPERATOR', 'USER'],
+  submit: ['ADMIN', 'USER', 'MEMBER'],
+  hold: ['ADMIN', 'USER', 'MEMBER'],
+  cancel: ['ADMIN', 'OPERATOR', 'USER', 'MEMBER'],
   cordon: ['ADMIN', 'OPERATOR'],
 };
 

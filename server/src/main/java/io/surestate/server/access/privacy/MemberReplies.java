@@ -9,6 +9,7 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobUsage;
 import io.surestate.api.v1.LiveJobUsage;
 import io.surestate.api.v1.LossShare;
+import io.surestate.api.v1.Preallocation;
 import io.surestate.api.v1.QueueEntry;
 import io.surestate.api.v1.RemoteJob;
 import io.surestate.api.v1.Service;
@@ -27,12 +28,13 @@ import java.util.function.UnaryOperator;
  *
  * @param owners gives the principal of a live job by its uid, and otherwise the empty string
  */
-public record Redaction(Visibility visibility, UnaryOperator<String> owners) {
+public record MemberReplies(Visibility visibility, UnaryOperator<String> owners) {
     private static final Set<Descriptor> GUARDED = Set.of(
             Job.getDescriptor(),
             Service.getDescriptor(),
             Allocation.getDescriptor(),
             QueueEntry.getDescriptor(),
+            Preallocation.getDescriptor(),
             TenantStatus.getDescriptor(),
             LiveJobUsage.getDescriptor(),
             JobUsage.getDescriptor(),
@@ -48,7 +50,13 @@ public record Redaction(Visibility visibility, UnaryOperator<String> owners) {
         if (message instanceof Service service) {
             return visibility.hasAccessTo(service.getPrincipal()) ? service : PublicFields.of(service);
         }
-        List<FieldDescriptor> paths = PATHS.computeIfAbsent(message.getDescriptorForType(), Redaction::paths);
+        if (message instanceof Allocation allocation) {
+            // It repeats why the task ended.
+            boolean whole = !allocation.hasTask()
+                    || visibility.hasAccessTo(owners.apply(allocation.getTask().getJobUid()));
+            return whole ? allocation : allocation.toBuilder().clearReason().build();
+        }
+        List<FieldDescriptor> paths = PATHS.computeIfAbsent(message.getDescriptorForType(), MemberReplies::paths);
         if (paths.isEmpty()) {
             return message;
         }
@@ -89,6 +97,9 @@ public record Redaction(Visibility visibility, UnaryOperator<String> owners) {
         }
         if (entry instanceof LiveJobUsage usage) {
             return showsJob(usage.getTenant(), usage.getUid());
+        }
+        if (entry instanceof Preallocation kept) {
+            return visibility.showsJob(kept.getTenant(), "");
         }
         if (entry instanceof RemoteJob remote) {
             return visibility.hasAccessTo(owners.apply(remote.getUid()));
