@@ -71,4 +71,19 @@ public final class ConfigKinds {
     public static final class SurestatePool extends SurestateResource {
         private static final long serialVersionUID = 1L;
     }
+
+    /** The kind {@code access}. */
+    @Group(SurestateResource.GROUP)
+    @Version(SurestateResource.VERSION)
+    @Plural("surestateaccesses")
+    public static final class SurestateAccess extends SurestateResource {
+        private static final long serialVersionUID = 1L;
+    }
+
+    /** The kind {@code user}. */
+    @Group(SurestateResource.GROUP)
+    @Version(SurestateResource.VERSION)
+    public static final class SurestateUser extends SurestateResource {
+        private static final long serialVersionUID = 1L;
+    }
 }

@@ -28,6 +28,9 @@ abstract class ConfigReconciler<R extends SurestateResource> extends MirrorRecon
     /** A cluster has one object of this kind, which cannot be deleted. */
     private static final String SETTINGS = "settings";
 
+    /** A cluster has at most one object of this kind. */
+    private static final String ACCESS = "access";
+
     private final String kind;
 
     ConfigReconciler(String kind, Connections connections) {
@@ -84,7 +87,7 @@ abstract class ConfigReconciler<R extends SurestateResource> extends MirrorRecon
 
     private ConfigResource parse(R resource) {
         ObjectNode object = manifest(resource);
-        if (kind.equals(SETTINGS)) {
+        if (kind.equals(SETTINGS) || kind.equals(ACCESS)) {
             object.remove("name");
         }
         ResourceManifest.Builder parsed = ResourceManifest.newBuilder();

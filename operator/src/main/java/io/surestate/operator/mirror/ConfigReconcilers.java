@@ -20,7 +20,9 @@ public final class ConfigReconcilers {
                 new BudgetReconciler(connections),
                 new FabricPoolReconciler(connections),
                 new PoolReconciler(connections),
-                new RegionReconciler(connections));
+                new RegionReconciler(connections),
+                new AccessReconciler(connections),
+                new UserReconciler(connections));
     }
 
     private static final class TenantReconciler extends ConfigReconciler<ConfigKinds.SurestateTenant> {
@@ -74,6 +76,18 @@ public final class ConfigReconcilers {
     private static final class PoolReconciler extends ConfigReconciler<ConfigKinds.SurestatePool> {
         PoolReconciler(Connections connections) {
             super("pool", connections);
+        }
+    }
+
+    private static final class AccessReconciler extends ConfigReconciler<ConfigKinds.SurestateAccess> {
+        AccessReconciler(Connections connections) {
+            super("access", connections);
+        }
+    }
+
+    private static final class UserReconciler extends ConfigReconciler<ConfigKinds.SurestateUser> {
+        UserReconciler(Connections connections) {
+            super("user", connections);
         }
     }
 }

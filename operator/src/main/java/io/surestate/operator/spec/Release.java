@@ -20,6 +20,7 @@ public record Release(String version, int featureLevel) {
 
     private static final int SECRETS_LEVEL = 8;
     private static final int SNP_LAUNCH_RULES_LEVEL = 9;
+    private static final int MEMBERS_LEVEL = 10;
     private static final int EXTENDED_TEMPLATE_LEVEL = 9;
 
     /** The release of this version; a {@link Problem} if there is none. */
@@ -51,6 +52,12 @@ public record Release(String version, int featureLevel) {
                     "Refused",
                     "minLaunchTcb, requireAliasCheck and mitigations need feature level " + SNP_LAUNCH_RULES_LEVEL
                             + ". Upgrade the cluster to " + supporting(SNP_LAUNCH_RULES_LEVEL) + ".");
+        }
+        if (object.getTenant().hasMembers() && clusterLevel.getAsInt() < MEMBERS_LEVEL) {
+            throw new Problem(
+                    "Refused",
+                    "members need feature level " + MEMBERS_LEVEL + ". Upgrade the cluster to "
+                            + supporting(MEMBERS_LEVEL) + ".");
         }
         if (NodePools.hasExtendedTemplate(object.getPool()) && clusterLevel.getAsInt() < EXTENDED_TEMPLATE_LEVEL) {
             throw new Problem(
