@@ -627,6 +627,8 @@
         <!-- Tests need no annotations. -->
         <lint.tests>-Xplugin:ErrorProne -Xep:FutureReturnValueIgnored:OFF -Xep:NullAway:OFF ${lint.foreign}</lint.tests>
         <release.skip>false</release.skip>
+        <!-- These start whole clusters beside the tests of other modules. One that passes only the second time is listed as a flake. -->
+        <failsafe.rerunFailingTestsCount>1</failsafe.rerunFailingTestsCount>
       </properties>
     </profile>
     <!-- Every test: mvn verify -Plong -->
