@@ -1,6 +1,7 @@
 package io.surestate.client;
 
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Acknowledges request outcomes to the servers in batches of {@link ClientLimits#ACKNOWLEDGED_TOGETHER}. Best effort:
@@ -57,15 +59,19 @@ final class Acknowledgements {
 
     /** Non-blocking. Runs outside the caller's gRPC context, because the batch includes ids of other calls. */
     private void send(AcknowledgeOutcomesRequest request) {
-        Context.ROOT.run(() -> sendNow(request));
+        Context.ROOT.run(() -> sendNow(client.channel(client.endpoints().current()), request));
     }
 
-    private void sendNow(AcknowledgeOutcomesRequest request) {
+    /** Sends the remaining ids over a connection that outlives the client, without waiting. */
+    void sendAll(Supplier<Channel> channel) {
+        takeAll().forEach(request -> Context.ROOT.run(() -> sendNow(channel.get(), request)));
+    }
+
+    private static void sendNow(Channel channel, AcknowledgeOutcomesRequest request) {
         ClientCalls.asyncUnaryCall(
-                client.channel(client.endpoints().current())
-                        .newCall(
-                                RequestsGrpc.getAcknowledgeOutcomesMethod(),
-                                CallOptions.DEFAULT.withDeadlineAfter(SEND_MILLIS_MAX, TimeUnit.MILLISECONDS)),
+                channel.newCall(
+                        RequestsGrpc.getAcknowledgeOutcomesMethod(),
+                        CallOptions.DEFAULT.withDeadlineAfter(SEND_MILLIS_MAX, TimeUnit.MILLISECONDS)),
                 request,
                 new IgnoredResponse());
     }

@@ -8,6 +8,7 @@ import io.surestate.api.v1.ErrorDetail;
 import io.surestate.api.v1.ExecStart;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
@@ -19,6 +20,7 @@ public final class ClusterClient implements AutoCloseable {
 
     private final Endpoints endpoints;
     private final Channels channels;
+    private final Optional<SharedCalls> shared;
     private final LeaderRouting routing;
     private final Hedging hedging;
     private final ClientClock clock;
@@ -50,8 +52,23 @@ public final class ClusterClient implements AutoCloseable {
             ClientClock clock,
             int networkThreads,
             Credentials credentials) {
-        this.endpoints = new Endpoints(servers);
-        this.channels = new Channels(networkThreads, credentials, clock);
+        this(new Endpoints(servers), random, clock, new Channels(networkThreads, credentials, clock), Optional.empty());
+    }
+
+    /** A client of {@link SharedConnections}. */
+    ClusterClient(List<Endpoint> servers, RandomGenerator random, Channels channels, SharedCalls calls) {
+        this(new Endpoints(servers), random, ClientClock.system(), channels, Optional.of(calls));
+    }
+
+    private ClusterClient(
+            Endpoints endpoints,
+            RandomGenerator random,
+            ClientClock clock,
+            Channels channels,
+            Optional<SharedCalls> shared) {
+        this.endpoints = endpoints;
+        this.channels = channels;
+        this.shared = shared;
         this.routing = new LeaderRouting(endpoints, channels);
         this.hedging = new Hedging(endpoints, clock);
         this.clock = clock;
@@ -118,7 +135,8 @@ public final class ClusterClient implements AutoCloseable {
 
     /** The connection to {@code endpoint}; callbacks run on the network thread and must not block. */
     public Channel channel(Endpoint endpoint) {
-        return channels.to(endpoint);
+        Channel channel = channels.to(endpoint);
+        return shared.map(calls -> calls.on(channel)).orElse(channel);
     }
 
     /** Whether a connection to the server that would get the next call is open. Opens none. */
@@ -157,10 +175,16 @@ public final class ClusterClient implements AutoCloseable {
 
     /**
      * Flushes pending acknowledgements if a server answers soon, then cancels all calls and stops the network thread.
+     * {@link SharedConnections} stay open.
      */
     @Override
     public void close() {
-        acknowledgements.close();
-        channels.close();
+        if (shared.isPresent()) {
+            acknowledgements.sendAll(() -> shared.get().detachedOn(channels.to(endpoints.current())));
+            shared.get().close();
+        } else {
+            acknowledgements.close();
+            channels.close();
+        }
     }
 }

@@ -1,11 +1,14 @@
 package io.surestate.client;
 
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.handler.ssl.SslContext;
 import io.surestate.tls.TlsContexts;
 import io.surestate.tls.TlsFiles;
 import io.surestate.tls.TlsStore;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -59,6 +62,23 @@ public final class Credentials {
 
     public boolean encrypted() {
         return store.isPresent();
+    }
+
+    /** Equal for credentials that verify servers alike and present the same certificate, whatever their tokens are. */
+    public Object connectionKey() {
+        return List.of(store.map(TlsStore::authorities), store.flatMap(TlsStore::key));
+    }
+
+    /** Without the token, and with the authorities of this moment unless there is a certificate to renew. */
+    Credentials forSharing() {
+        return new Credentials(
+                store.map(tls -> tls.key().isPresent() ? tls : TlsStore.trusting(tls.authorities())), Optional.empty());
+    }
+
+    /** Adds the token to the calls of a channel that has none. */
+    Channel authenticate(Channel channel) {
+        return token.map(supplier -> ClientInterceptors.intercept(channel, new BearerToken(supplier)))
+                .orElse(channel);
     }
 
     Optional<TlsStore> store() {
