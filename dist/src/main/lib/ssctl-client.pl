@@ -1,125 +1,190 @@
-# Passes a command line of ssctl to the user's resident process, or else runs it in a new JVM.
-# Usage: perl -t -C0 ssctl-client.pl JAVA OPTION... -cp JAR MAIN ARGUMENT...
+# Passes a command line of ssctl to the host's command service or to the user's resident process, or else runs it in a new JVM.
+# Usage: perl -t -C0 ssctl-client.pl LAUNCHER JAR ARGUMENT...
 # The frames are described in io.surestate.cli.resident.Frames. Needs only perl-base.
 use strict;
 
 # Of Linux on x86-64 and ARM64. Loading the module Socket takes longer than all the rest of this script.
-my ($AF_UNIX, $SOCK_STREAM, $SOL_SOCKET, $SO_PEERCRED, $SO_SNDTIMEO, $EINTR, $PIPE_BUF) = (1, 1, 1, 17, 21, 4, 4096);
-my $OUTCOME_UNKNOWN = 4;
-my $UNAVAILABLE = 3;
-# Seconds without an answer to a ping: while a new JVM can take over, and after that.
-my $PATIENCE = 2;
-my $PATIENCE_COMMITTED = 15;
+my ($AF_UNIX, $SOCK_STREAM, $SOL_SOCKET, $SO_PEERCRED, $SO_RCVTIMEO, $SO_SNDTIMEO) = (1, 1, 1, 17, 20, 21);
+my ($EINTR, $EAGAIN, $EPIPE, $ETIMEDOUT, $PIPE_BUF) = (4, 11, 32, 110, 4096);
+my ($REFUSED, $UNAVAILABLE, $OUTCOME_UNKNOWN) = (1, 3, 4);
+# Seconds without a frame. A process that is only slow gets long, because a new JVM would be slower still and add to the load.
+my $PATIENCE = 120;
+# For a process that a signal has stopped: while the command can start over, and after that.
+my ($PATIENCE_STOPPED, $PATIENCE_STOPPED_COMMITTED) = (2, 15);
+# More than any short command reads.
+my $INPUT_BYTES_MAX = 2 << 20;
 
-my ($java, @words) = @ARGV;
-my ($class_path) = grep { $words[$_] eq '-cp' } 0 .. $#words;
-my ($jar, undef, @arguments) = @words[$class_path + 1 .. $#words];
+my ($launcher, $jar, @arguments) = @ARGV;
 
 # The launcher set this to keep Perl from warning of a locale that is not installed.
 my $badlang = delete $ENV{SURESTATE_CALLER_BADLANG};
 if (defined $badlang) { $ENV{PERL_BADLANG} = $badlang } else { delete $ENV{PERL_BADLANG} }
 
+# The input that short commands have read, which one that starts over gets again.
+my ($input, $input_ended) = ('');
+# The exit code, once a signal has come.
+my $signalled;
+# Of the current connection. Output is kept until the command ends or attaches, so that a slow reader holds up no process.
+my ($socket, $received, $input_sent, $input_wanted, $signal_sent, $attached, $writes, $streamed, @output);
+
 sub contents {
     my ($path) = @_;
-    open my $file, '<', $path or return '';
+    open my $file, '<:raw', $path or return '';
     local $/;
     return scalar <$file>;
 }
 
-# Everything that a command takes from its JVM and not from its request. Callers that differ in it share no process.
-sub context {
-    return join "\0", $java, $jar,
-        (map { (stat)[0, 1, 7, 9] } $java, $jar, '/etc/localtime'), (stat '/')[0, 1],
-        (map { readlink "/proc/self/ns/$_" } qw(mnt net pid user uts)),
-        contents('/proc/self/status') =~ /^((?:Uid|Gid|Groups|CapEff|NoNewPrivs|Seccomp\w*):.*)/mg,
-        contents('/proc/self/attr/current'),
-        (map { ($_, $ENV{$_}) } sort grep { /^(?:TZ|LANG|LC_.*)$/ } keys %ENV);
+sub unix_socket {
+    socket my $new, $AF_UNIX, $SOCK_STREAM, 0 or return;
+    binmode $new;
+    return $new;
 }
 
-# FNV-1a, since perl-base has no digests.
-sub hash {
-    my ($text) = @_;
-    use integer;
-    my $hash = -3750763034362895579;
-    $hash = ($hash ^ $_) * 1099511628211 for unpack 'C*', $text;
-    return sprintf '%016x', $hash;
-}
-
-# Returns nothing unless the socket's directory is private to this user.
-sub socket_path {
-    my $runtime = $ENV{XDG_RUNTIME_DIR};
-    my $directory = $runtime =~ m{^/[ -~]{1,64}\z} && -d $runtime && -o _ ? "$runtime/ssctl" : "/tmp/ssctl-$>";
-    mkdir $directory, 0700;
-    my (undef, undef, $mode, undef, $owner) = lstat $directory or return;
-    return if !-d _ || $owner != $> || $mode & 0077 || $< != $> || readlink('/proc/self') != $$;
-    return "$directory/" . hash(context());
+sub address {
+    my ($path) = @_;
+    return pack 'S Z108', $AF_UNIX, $path;
 }
 
 sub connect_to {
-    my ($path) = @_;
-    socket my $socket, $AF_UNIX, $SOCK_STREAM, 0 or return;
-    binmode $socket;
-    setsockopt $socket, $SOL_SOCKET, $SO_SNDTIMEO, pack 'l!l!', $PATIENCE, 0;
-    connect $socket, pack('S Z108', $AF_UNIX, $path) or return;
-    my (undef, $user) = unpack 'iI', getsockopt $socket, $SOL_SOCKET, $SO_PEERCRED;
-    return $user == $> ? $socket : ();
+    my ($path, $seconds) = @_;
+    my $new = unix_socket() or return;
+    setsockopt $new, $SOL_SOCKET, $_, pack 'l!l!', $seconds // $PATIENCE, 0 for $SO_SNDTIMEO, $SO_RCVTIMEO;
+    return connect($new, address($path)) ? $new : ();
 }
 
-# The exit code, once a signal has come.
-my $signalled;
+# Returns the process and the user at the other end.
+sub peer {
+    my ($connected) = @_;
+    return unpack 'iI', getsockopt $connected, $SOL_SOCKET, $SO_PEERCRED;
+}
 
-sub is_writable {
-    my ($handle) = @_;
+sub is_ready {
+    my ($handle, $writing, $seconds) = @_;
     vec(my $wanted = '', fileno $handle, 1) = 1;
-    return select(undef, $wanted, undef, 0) > 0;
+    return 0 < ($writing ? select undef, $wanted, undef, $seconds : select $wanted, undef, undef, $seconds);
+}
+
+sub failure {
+    return ($! + 0) . " $!";
 }
 
 # Returns the error, if any. After a signal, what a standard stream does not take at once is dropped.
 sub write_all {
     my ($handle, $bytes) = @_;
+    my $is_standard = fileno $handle <= 2;
     while (length $bytes) {
-        return '' if $signalled && fileno $handle <= 2 && !is_writable($handle);
+        return '' if $signalled && $is_standard && !is_ready($handle, 1, 0);
         my $written = syswrite $handle, $bytes, $signalled ? $PIPE_BUF : length $bytes;
-        return "$!" if !defined $written && $! != $EINTR;
-        substr $bytes, 0, $written, '';
+        if (defined $written) {
+            substr $bytes, 0, $written, '';
+        } elsif ($! == $EAGAIN && $is_standard) {
+            is_ready($handle, 1, 1);
+        } elsif ($! != $EINTR) {
+            return failure();
+        }
     }
     return '';
 }
 
 sub send_frame {
-    my ($socket, $type, $payload) = @_;
+    my ($type, $payload) = @_;
     return write_all($socket, pack 'a N/a*', $type, $payload);
 }
 
-my ($received, $input_wanted, $signal_sent) = ('');
+# Answers with the first bytes of a file or a socket, or with the error of opening or reading it.
+sub send_contents {
+    my ($handle, $bytes_max) = @_;
+    return send_frame('N', failure()) if !$handle;
+    my ($data, $count) = ('', 1);
+    while ($count && length $data < $bytes_max) {
+        $count = sysread $handle, $data, $bytes_max - length $data > 65536 ? 65536 : $bytes_max - length $data, length $data;
+        next if defined $count || ($count = $! == $EINTR);
+        $! = $ETIMEDOUT if $! == $EAGAIN;
+        return send_frame('N', failure());
+    }
+    return send_frame('A', $data);
+}
 
-# The alarm ends a read whose data another process has taken meanwhile.
-sub send_input {
-    my ($socket) = @_;
+# Returns false for a pipe or a device, which a command that starts over could not read again.
+sub send_file {
+    my ($bytes_max, $path) = @_;
+    return 0 if stat $path and !-f _ && !-d _ && $path ne '/dev/null';
+    my $opened = open my $file, '<:raw', $path;
+    send_contents($opened && $file, $bytes_max);
+    return 1;
+}
+
+# For an attached command. The alarm ends a read whose data another process has taken meanwhile.
+sub stream_input {
     local $SIG{ALRM} = sub { };
     alarm 1;
     my $length = sysread STDIN, my $data, 65536;
+    my $error = $! + 0;
     alarm 0;
-    return if !defined $length && $! == $EINTR;
+    return if !defined $length && ($error == $EINTR || $error == $EAGAIN);
     $input_wanted = 0;
-    return send_frame($socket, defined $length ? ('I', $data) : ('F', "$!"));
+    $! = $error;
+    return send_frame(defined $length ? ('I', $data) : ('F', failure()));
+}
+
+# Reads the input up to its end, unless it pauses for so many seconds. Returns the error, if any.
+sub collect_input {
+    my ($seconds) = @_;
+    while (!$input_ended && (is_ready(*STDIN, 0, $seconds) || !defined $seconds)) {
+        my $length = sysread STDIN, $input, 65536, length $input;
+        return failure() if !defined $length && $! != $EINTR && $! != $EAGAIN;
+        $input_ended = defined $length && ($length == 0 || length $input > $INPUT_BYTES_MAX);
+    }
+    return '';
+}
+
+# Returns false if the input of a short command keeps it waiting.
+sub send_input {
+    if ($attached && !$input_ended) {
+        return $input_wanted = $streamed = 1;
+    }
+    my $error = collect_input(0.1);
+    return 0 if !$error && !$input_ended;
+    my $part = substr $input, $input_sent, 65536;
+    $input_sent += length $part;
+    send_frame($error ? ('F', $error) : ('I', $part));
+    return 1;
+}
+
+# Returns the error of the standard output, unless its reader has left.
+sub write_output {
+    my $error = '';
+    for (splice @output) {
+        my ($type, $bytes) = @{$_};
+        write_all(*STDERR, $bytes) if $type eq 'E';
+        $error ||= write_all(*STDOUT, $bytes) if $type eq 'O';
+    }
+    return $error =~ /\A(?!$EPIPE )\d+ (.*)/s ? $1 : '';
+}
+
+sub has_stalled {
+    my ($silence) = @_;
+    return $silence > $PATIENCE || $silence > ($writes || $streamed ? $PATIENCE_STOPPED_COMMITTED : $PATIENCE_STOPPED)
+        && contents('/proc/' . (peer($socket))[0] . '/status') =~ /^State:\s*T/m;
 }
 
 # Returns the type and the payload; the type is 'closed' or 'silent' if no frame comes.
 sub next_frame {
-    my ($socket, $patience) = @_;
+    my ($greeted) = @_;
     my $silence = 0;
     until (length $received >= 5 && length $received >= 5 + unpack 'x N', $received) {
-        send_frame($socket, 'S', '') if $signalled && !$signal_sent++;
+        send_frame('S', '') if $signalled && !$signal_sent++;
         my $ready = '';
         vec($ready, $_, 1) = 1 for fileno $socket, $input_wanted ? 0 : ();
         my $count = select $ready, undef, undef, 1;
         if ($count > 0) {
-            send_input($socket) if vec $ready, 0, 1;
+            stream_input() if vec $ready, 0, 1;
             sysread $socket, $received, 65536, length $received or return 'closed' if vec $ready, fileno $socket, 1;
         } elsif ($count == 0) {
-            return 'silent' if ++$silence > $patience;
-            send_frame($socket, 'P', '');
+            return 'silent' if has_stalled(++$silence);
+            # A command that waits for the servers says so.
+            write_output() if grep({ $_->[1] =~ /\Assctl: waiting/ } @output) && !grep { $_->[0] eq 'O' } @output;
+            send_frame('P', '') if $greeted;
         }
     }
     my ($type, $payload) = unpack 'a N/a*', $received;
@@ -127,41 +192,150 @@ sub next_frame {
     return ($type, $payload);
 }
 
-# Exits with the command, unless a new JVM can still run it. Returns why no frame came.
+sub request {
+    my ($name, $home) = (getpwuid $>)[0, 7];
+    my $kind = !((lstat '/proc/self/fd/0')[2] & 0400) ? 'WRITE_ONLY'
+        : readlink('/proc/self/fd/0') =~ m{\A/dev/(?:pts/|tty)} ? 'TERMINAL' : 'OTHER';
+    return join "\0", $>, $name // '?', $home // '?', readlink '/proc/self/cwd', $kind, readlink '/proc/self/ns/mnt',
+        scalar @arguments, @arguments, %ENV;
+}
+
+sub finish {
+    my ($code) = @_;
+    close $socket;
+    ($writes, $attached) = ();
+    my $error = write_output();
+    write_all(*STDERR, "ssctl: output: not written: $error\n") if $error;
+    exit($signalled // ($error && !$code ? $REFUSED : $code));
+}
+
+# Does what a frame asks for. Returns nothing while the command goes on in this process, and otherwise why it does not.
+sub handle {
+    my ($type, $payload) = @_;
+    my @words = $type =~ /\A[GK]\z/ ? split /\0/, $payload, -1 : ();
+    if ($type eq 'O' || $type eq 'E') {
+        if (!$attached) {
+            push @output, [$type, $payload];
+            return;
+        }
+        $streamed = 1;
+        my $error = write_all($type eq 'O' ? *STDOUT : *STDERR, $payload);
+        send_frame($error ? 'N' : 'A', $error);
+    } elsif ($type eq 'M') {
+        my $mode = (stat $payload)[2];
+        send_frame(defined $mode ? ('A', $mode) : ('N', failure()));
+    } elsif ($type eq 'G') {
+        return 'own' if !send_file(@words);
+    } elsif ($type eq 'K') {
+        send_contents(scalar connect_to(@words[1, 2]), $words[0]);
+    } elsif ($type eq 'I') {
+        return 'input' if !send_input();
+    } elsif ($type eq 'W') {
+        $writes = 1;
+        send_frame('A', '');
+    } elsif ($type eq 'T') {
+        $attached = 1;
+        $streamed = grep { $_->[0] eq 'O' } @output;
+        write_output();
+    } elsif ($type ne 'P') {
+        return $type eq 'silent' ? $type : $type eq 'D' && $payload eq 'user' ? 'user' : 'own';
+    }
+    return;
+}
+
+# Exits with the command, unless it can start over. Returns 'busy', 'gone' before a greeting, 'silent', 'input' if it should be
+# sent again with all its input, or else where it should go: to the 'user' or to its 'own' JVM.
 sub relay {
-    my ($socket) = @_;
-    my ($writes, $printed);
+    ($socket, $received, $input_sent, $input_wanted, $signal_sent, $attached, $writes, $streamed, @output) = (@_, '', 0);
+    my ($type, $payload) = ('P');
+    ($type, $payload) = next_frame(0) while $type eq 'P';
+    return {B => 'busy', silent => 'silent'}->{$type} // 'gone' if $type ne 'H';
+    return 'user' if $payload ne join "\0", $jar =~ s{.*/}{}sr, (stat $jar)[7, 9], readlink '/proc/self/ns/net';
     # Signals have the effect that they have on a JVM, in which srun first cancels its job.
     local @SIG{qw(PIPE QUIT XFSZ)} = ('IGNORE') x 3;
     my %numbers = (HUP => 1, INT => 2, TERM => 15);
     my @handled = grep { $SIG{$_} ne 'IGNORE' } keys %numbers;
-    local @SIG{@handled} = (sub { $signalled //= 128 + $numbers{$_[0]}; exit $signalled if !$writes }) x @handled;
-    binmode $_ for *STDIN, *STDOUT, *STDERR;
-    send_frame($socket, 'Q', join "\0", $$, scalar @arguments, @arguments, %ENV);
+    local @SIG{@handled} = (sub { $signalled //= 128 + $numbers{$_[0]}; exit $signalled if !$writes && !$attached }) x @handled;
+    send_frame('Q', request());
+    my $outcome;
+    until ($outcome) {
+        ($type, $payload) = next_frame(1);
+        finish($payload) if $type eq 'X' || $signalled && $type eq 'closed';
+        $outcome = handle($type, $payload);
+    }
+    exit $signalled if $signalled;
+    return $outcome if !$writes && !$streamed;
+    push @output, ['E', 'ssctl: the process that ran this command stopped; '
+        . ($writes ? "the request may or may not have taken effect; squeue shows what runs\n" : "the output is incomplete\n")];
+    return finish($writes ? $OUTCOME_UNKNOWN : $UNAVAILABLE);
+}
+
+# Runs the command on a connection that the argument opens. Returns as relay does, but never 'busy' or 'input'.
+sub run_on {
+    my ($open) = @_;
     while (1) {
-        my ($type, $payload) = next_frame($socket, $writes || $printed ? $PATIENCE_COMMITTED : $PATIENCE);
-        exit($signalled // $payload) if $type eq 'X' || $signalled && $type eq 'closed';
-        if ($type eq 'R' || $type eq 'W') {
-            $writes = $type eq 'W';
-            send_frame($socket, 'A', '');
-        } elsif ($type eq 'O' || $type eq 'E') {
-            $printed = 1;
-            send_frame($socket, 'A', write_all($type eq 'O' ? *STDOUT : *STDERR, $payload));
-        } elsif ($type eq 'I') {
-            $input_wanted = 1;
-        } elsif ($type ne 'P') {
-            return $type if !$writes && !$printed;
-            write_all(*STDERR, 'ssctl: the resident process stopped during this command; '
-                . ($writes ? "the request may or may not have taken effect; squeue shows what runs\n" : "the output is incomplete\n"));
-            exit($writes ? $OUTCOME_UNKNOWN : $UNAVAILABLE);
+        my $outcome = relay($open->() || return 'gone');
+        close $socket;
+        if ($outcome eq 'busy') {
+            sleep 1;
+        } elsif ($outcome ne 'input') {
+            return $outcome;
+        } elsif (collect_input(undef)) {
+            return 'own';
         }
     }
     return;
 }
 
-if (my $path = socket_path()) {
-    my $socket = connect_to($path);
-    unshift @words, "-Dsurestate.resident.socket=$path" if !$socket || relay($socket) eq 'silent';
+# The service gets the environment and the files of its callers. It must run as the owner of the socket's directory, and
+# that must be this user, or else somebody whom root has given the directory.
+sub connect_to_service {
+    my $path = $ENV{SSCTL_COMMANDS_SOCKET} // '/run/surestate-commands/socket';
+    my ($directory) = $path =~ m{\A(/.+)/[^/]+\z}s or return;
+    my (undef, undef, $mode, undef, $owner) = lstat $directory or return;
+    return if !-d _ || $mode & 0022;
+    for (my $depth = 0; $owner != $> && $directory =~ s{/[^/]*\z}{}; $depth++) {
+        my (undef, undef, $above, undef, $keeper) = lstat "$directory/" or return;
+        return if $keeper != 0 || $above & 0022 && !($depth > 0 && $above & 01000);
+    }
+    my $service = connect_to($path) or return;
+    return (peer($service))[1] == $owner ? $service : ();
 }
-exec {$java} $java, @words or print {*STDERR} "ssctl: $java: $!\n";
-exit 126;
+
+# A library such as that of proxychains must be in the process that connects to the servers.
+sub preloads_networking {
+    for my $name (split /[: ]+/, $ENV{LD_PRELOAD}) {
+        my $stem = $name =~ s/\.so.*//sr;
+        my ($file) = $name =~ m{/} ? $name : contents('/proc/self/maps') =~ m{ (/\S*/\Q$stem\E[^/\s]*)$}m;
+        return 1 if contents($file) =~ /connect\0|getaddrinfo\0|gethostbyname\0/;
+    }
+    return 0;
+}
+
+sub run_in_new_jvm {
+    if (length $input || $input_ended) {
+        # The child feeds what has been read already.
+        my $parent = open my $again, '-|';
+        if (defined $parent && !$parent) {
+            write_all(*STDOUT, $input);
+            exec 'cat' if !$input_ended;
+            exit 0;
+        }
+        open STDIN, '<&', $again or exit 126;
+        exec_launcher();
+    }
+    return exec_launcher();
+}
+
+sub exec_launcher {
+    $ENV{SURESTATE_OWN_JVM} = 1;
+    exec '/bin/sh', $launcher, @arguments or print {*STDERR} "ssctl: $launcher: $!\n";
+    exit 126;
+}
+
+binmode $_ for *STDIN, *STDOUT, *STDERR;
+if ($< == $> && -e '/proc/self/ns/net' && !preloads_networking() && run_on(\&connect_to_service) ne 'own') {
+    require($launcher =~ s{/bin/[^/]*\z}{/lib/ssctl-resident.pl}r);
+    run_in_resident_process($launcher, $jar, @arguments);
+}
+run_in_new_jvm();

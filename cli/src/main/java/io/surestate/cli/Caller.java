@@ -1,26 +1,63 @@
 package io.surestate.cli;
 
 import io.surestate.client.ClusterClient;
+import io.surestate.client.Credentials;
+import io.surestate.client.Endpoint;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.function.Supplier;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
 
 /**
  * The process that the user started. A command runs in that process, which the defaults describe, or on its behalf in the
- * resident process. There, each method may abandon the command until {@link #commit}; the caller then runs it itself.
+ * command service or a resident process. There, each method may abandon the command until it has changed something; the caller then runs it itself.
  */
 public interface Caller {
     Caller SELF = new Caller() {};
 
     /** The absolute working directory. */
     default Path directory() {
-        return Path.of("").toAbsolutePath();
+        return ThisProcess.directory();
     }
 
-    /** The process's directory in {@code /proc}. */
-    default Path proc() {
-        return Path.of("/proc/self");
+    default Account account() {
+        return ThisProcess.account();
     }
+
+    /** Of local times. */
+    default ZoneId zone() {
+        return ZoneId.systemDefault();
+    }
+
+    default StandardInput input() {
+        return ThisProcess.input();
+    }
+
+    /** Follows links; empty if the caller sees no such file. */
+    default Optional<FileStatus> status(Path file) {
+        return ThisProcess.status(file);
+    }
+
+    /** The first bytes of a file. {@code /proc/self} is the caller. */
+    default byte[] read(Path file, int bytesMax) throws IOException {
+        return ThisProcess.read(file, bytesMax);
+    }
+
+    /** Has the caller's process connect to a Unix socket, and returns the first bytes that it gets. */
+    default byte[] readSocket(Path socket, int bytesMax, Duration silenceMax) throws IOException {
+        return ThisProcess.readSocket(socket, bytesMax, silenceMax);
+    }
+
+    /** Whether this process may open the file itself, and then finds what the caller would. */
+    default boolean isLocal(Path file) {
+        return true;
+    }
+
+    /** Call before a file is opened without {@link #read}. */
+    default void requireLocal(Path file) {}
 
     /** Called before a command runs, with a name such as {@code ssctl job list}. */
     default void begin(String command) {}
@@ -28,17 +65,15 @@ public interface Caller {
     /** Call before a command uses what only the caller has, such as its signals or descriptors. */
     default void requireOwnProcess() {}
 
-    /** The path at which to read a file that the user named. */
-    default Path file(String name) {
-        return Path.of(name);
-    }
+    /** Call before a command that will wait for a job or follow a stream changes anything. */
+    default void attach() {}
 
-    /** Call before the first request to a server. */
-    default void commit() {}
+    /** Call before each request to a server. After the first one that changes something, the command cannot start over. */
+    default void beforeCall(boolean changes) {}
 
-    /** The client for a session, which an earlier command may have opened with equal settings. */
-    default BorrowedClient client(Object settings, Supplier<ClusterClient> open) {
-        return BorrowedClient.once(open.get());
+    /** The client for a session. Its connections may be those of other commands. */
+    default ClusterClient client(List<Endpoint> servers, RandomGenerator random, Credentials credentials) {
+        return new ClusterClient(servers, random, credentials);
     }
 
     /** Starts this thread when a signal ends the process, which waits for it. */

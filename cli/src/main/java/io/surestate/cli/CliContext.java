@@ -13,7 +13,7 @@ import java.util.random.RandomGenerator;
 /**
  * Gives commands their streams, environment, clock and threads, so that tests can replace them. Immutable.
  *
- * @param home the user's home directory
+ * @param home the home directory of the user's account
  * @param time measures elapsed time
  * @param threads creates daemon threads
  * @param interactive whether the user can be prompted

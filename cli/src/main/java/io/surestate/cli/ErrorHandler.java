@@ -12,6 +12,7 @@ import io.surestate.tls.TlsException;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
 import picocli.CommandLine.IParameterExceptionHandler;
@@ -21,8 +22,11 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /** Turns whatever a command threw into lines on standard error and an exit code. */
 final class ErrorHandler implements IExecutionExceptionHandler, IParameterExceptionHandler {
     private final PrintStream err;
+    private final Supplier<Optional<String>> loginFailure;
 
-    ErrorHandler(PrintStream err) {
+    /** @param loginFailure why the command has no identity */
+    ErrorHandler(PrintStream err, Supplier<Optional<String>> loginFailure) {
+        this.loginFailure = loginFailure;
         this.err = err;
     }
 
@@ -62,6 +66,10 @@ final class ErrorHandler implements IExecutionExceptionHandler, IParameterExcept
                     + refused.requestId() + "\nThe same command with --request-id " + refused.requestId()
                     + " is a safe retry and also returns the outcome.");
             return ExitCode.OUTCOME_UNKNOWN;
+        }
+        if (refused.code() == ErrorCode.ERROR_CODE_UNAUTHENTICATED
+                || refused.code() == ErrorCode.ERROR_CODE_UNAVAILABLE) {
+            loginFailure.get().ifPresent(why -> printError("no identity, because " + why));
         }
         // A server that calls an outage final has named another cause than the servers.
         if (refused.code() != ErrorCode.ERROR_CODE_UNAVAILABLE

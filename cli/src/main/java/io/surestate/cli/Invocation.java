@@ -5,15 +5,15 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 /**
- * One run of {@code ssctl}, in the caller's process or in the resident process.
+ * One run of {@code ssctl}, in the caller's process or on its behalf in another.
  *
  * @param environment as the launcher left it
  * @param interactive whether the user can be prompted
@@ -27,6 +27,8 @@ public record Invocation(
         BooleanSupplier errorIsTerminal,
         Caller caller) {
     private static final int BUFFER_BYTES = 8_192;
+    private static final List<String> CHANGED_BY_LAUNCHER = List.of(
+            "LC_ALL", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS", "LD_LIBRARY_PATH", "MALLOC_ARENA_MAX");
 
     /** Returns the exit code. */
     public int run(String... args) {
@@ -36,7 +38,7 @@ public record Invocation(
                 new PrintStream(new BufferedOutputStream(standard, BUFFER_BYTES), false, StandardCharsets.UTF_8),
                 new PrintStream(err, true, StandardCharsets.UTF_8),
                 callerEnvironment(),
-                Path.of(System.getProperty("user.home")),
+                caller.account().home(),
                 InstantSource.system(),
                 caller::sleep,
                 caller::newThread,
@@ -53,12 +55,14 @@ public record Invocation(
         return standard.failure().isPresent() && code == ExitCode.DONE ? ExitCode.REFUSED : code;
     }
 
-    /** Undoes the launcher's change of an ASCII locale. */
+    /** Undoes what the launcher changed for Java's sake. It saved each value, and an empty one for a variable that was not set. */
     private Map<String, String> callerEnvironment() {
         Map<String, String> restored = new HashMap<>(environment);
-        String locale = restored.remove("SURESTATE_CALLER_LC_ALL");
-        if (locale != null) {
-            restored.compute("LC_ALL", (name, changed) -> locale.isEmpty() ? null : locale);
+        for (String name : CHANGED_BY_LAUNCHER) {
+            String saved = restored.remove("SURESTATE_CALLER_" + name);
+            if (saved != null) {
+                restored.compute(name, (same, changed) -> saved.isEmpty() ? null : saved);
+            }
         }
         return restored;
     }

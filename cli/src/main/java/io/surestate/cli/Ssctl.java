@@ -70,7 +70,7 @@ public final class Ssctl {
 
         CommandLine root = group(new Root(connection, visible.keySet()), visible, words);
         RootHelp.install(root);
-        ErrorHandler failures = new ErrorHandler(context.err());
+        ErrorHandler failures = new ErrorHandler(context.err(), connection::loginFailure);
         return root.setExecutionExceptionHandler(failures)
                 .setParameterExceptionHandler(failures)
                 .setExecutionStrategy(this::execute)

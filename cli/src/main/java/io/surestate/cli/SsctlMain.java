@@ -1,8 +1,7 @@
 package io.surestate.cli;
 
-import io.surestate.cli.resident.ResidentStarter;
+import java.io.BufferedInputStream;
 import java.io.FileDescriptor;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,17 +15,15 @@ public final class SsctlMain {
     public static void main(String[] args) {
         // Libraries that log through java.util.logging would write between the lines of results.
         LogManager.getLogManager().reset();
-        ResidentStarter starter = new ResidentStarter();
         int code = new Invocation(
-                        System.in,
-                        new FileOutputStream(FileDescriptor.out),
-                        new FileOutputStream(FileDescriptor.err),
+                        new BufferedInputStream(BlockingStreams.input(FileDescriptor.in)),
+                        BlockingStreams.output(FileDescriptor.out),
+                        BlockingStreams.output(FileDescriptor.err),
                         System.getenv(),
                         interactive(),
                         SsctlMain::errorIsTerminal,
-                        starter)
+                        Caller.SELF)
                 .run(args);
-        starter.startIfUseful();
         System.exit(code);
     }
 

@@ -2,14 +2,18 @@ package io.surestate.cli;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import java.util.Set;
 
 @AnalyzeClasses(packages = "io.surestate.cli", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
@@ -48,4 +52,17 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.surestate.sim..");
+
+    /** The command service runs them for all accounts of a host. */
+    @ArchTest
+    static void servedCommandsReachFilesOnlyThroughTheirCaller(JavaClasses classes) {
+        Set<JavaClass> served = ServedClasses.of(classes);
+
+        assertThat(served).extracting(JavaClass::getSimpleName).contains("UserFiles", "SbatchJob", "CallerLimits");
+        assertThat(served.stream()
+                        .flatMap(type -> type.getAccessesFromSelf().stream())
+                        .filter(ServedClasses::reachesThisProcess)
+                        .map(JavaAccess::getDescription))
+                .isEmpty();
+    }
 }

@@ -26,9 +26,10 @@ class LaunchersTest {
         home = directory.toRealPath().resolve("R&D  tools #[2] \\new");
         Files.createDirectories(home.resolve("bin"));
         Files.createDirectories(home.resolve("lib"));
-        for (String script : List.of("ssctl", "surestated", "surestate-agent", "surestate-java")) {
+        for (String script : List.of("ssctl", "surestated", "surestate-agent", "surestate-commands", "surestate-login", "surestate-java")) {
             Files.copy(Shell.source().resolve("dist/src/main/bin/" + script), home.resolve("bin/" + script));
         }
+        Files.writeString(home.resolve("release"), "JAVA_VERSION=\"17.0.15\"\n");
         Files.createFile(home.resolve("lib/a.jar"));
         Files.createFile(home.resolve("lib/b.jar"));
         Path java = Files.writeString(
@@ -63,6 +64,40 @@ class LaunchersTest {
         assertThat(shell.run("env home=a java=b jar=c launcher=d version=e sh bin/ssctl slurm sbatch", 60)
                         .output())
                 .isEqualTo("a b c d e\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"surestate-commands, resident.CommandServiceMain", "surestate-login, login.LoginMain"})
+    void theServicesOfALoginHostUseTheArchiveOfSsctl(String program, String main) throws IOException {
+        Path archive = Files.createFile(home.resolve("lib/ssctl.jsa"));
+
+        assertThat(arguments(program, ""))
+                .contains("-XX:SharedArchiveFile=" + archive)
+                .endsWith("io.surestate.cli." + main, "my file");
+    }
+
+    /** Without a release file, it is a wrapper that has to be asked. */
+    @ParameterizedTest
+    @CsvSource({"11.0.27, true", "1.8.0_452, true", "11.0.27, false", "1.8.0_452, false", "9, false"})
+    void passesOverAnOlderJava(String version, boolean hasRelease) throws IOException {
+        Path old = Files.createDirectories(home.resolve("old/bin")).getParent();
+        Path java = Files.writeString(
+                old.resolve("bin/java"), "#!/bin/sh\necho 'openjdk full version \"" + version + "\"' >&2\n");
+        Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
+        if (hasRelease) {
+            Files.writeString(old.resolve("release"), "JAVA_VERSION=\"" + version + "\"\n");
+        }
+        Shell shell = new Shell(
+                home,
+                Map.of(
+                        "SURESTATE_JAVA",
+                        java.toString(),
+                        "JAVA_HOME",
+                        old.toString(),
+                        "PATH",
+                        old + "/bin:" + home + "/bin:" + System.getenv("PATH")));
+
+        assertThat(shell.run("sh bin/ssctl status", 60).output()).endsWith("SsctlMain\nstatus\n");
     }
 
     @Test

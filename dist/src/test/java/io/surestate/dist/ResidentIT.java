@@ -3,6 +3,7 @@ package io.surestate.dist;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.surestate.cli.resident.ResidentCommands;
 import io.surestate.cli.local.FreePorts;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -30,84 +31,43 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The launcher, its Perl client and the resident process, against a local cluster. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ResidentIT {
-    private static final Duration SOON = Duration.ofMinutes(2);
+    private static final Duration SOON = CommandHost.SOON;
 
+    private CommandHost host;
     private Path directory;
     private Shell shell;
-    private Shell.Running dev;
 
     @BeforeAll
     void startCluster(@TempDir Path temporary) throws IOException {
-        directory = temporary.toRealPath();
-        int port = FreePorts.take(1).get(0);
-        // Counts the commands that start a JVM of their own.
-        Path java = Files.writeString(
-                directory.resolve("java"),
-                "#!/bin/sh\necho >>%s/jvms\nexec %s/bin/java \"$@\"\n"
-                        .formatted(directory, System.getProperty("java.home")));
-        Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
-        Files.createFile(directory.resolve("jvms"));
-        shell = new Shell(
-                directory,
-                Map.of(
-                        "SSCTL_RESIDENT",
-                        "1",
-                        "SSCTL_SERVER",
-                        "127.0.0.1:" + port,
-                        "SURESTATE_JAVA",
-                        java.toString(),
-                        "XDG_RUNTIME_DIR",
-                        directory.toString(),
-                        "PATH",
-                        directory + "/home/bin:" + directory + "/home/slurm:" + System.getenv("PATH")));
-        Path installed = Shell.source().resolve("dist/target/surestate").toAbsolutePath();
-        assertThat(run("mkdir home && cp -a %1$s/bin %1$s/lib %1$s/slurm home && rm -f home/lib/*.jsa"
-                                .formatted(installed))
-                        .exit())
-                .isZero();
-        dev = shell.start("ssctl dev --port " + port + " --data-dir dev");
-        await().atMost(SOON).until(() -> dev.text().contains("is ready"));
+        host = new CommandHost(temporary);
+        directory = host.directory;
+        shell = host.shell;
     }
 
     @AfterAll
     void stopAll() {
-        await().atMost(SOON)
-                .until(() -> residents().isEmpty() || Files.exists(directory.resolve("home/lib/ssctl.jsa")));
-        residents().forEach(ProcessHandle::destroyForcibly);
-        run("kill -INT " + dev.process().pid());
-        dev.process().onExit().orTimeout(60, TimeUnit.SECONDS).join();
+        host.close();
     }
 
     @BeforeEach
     void startResident() {
-        await().atMost(SOON).until(() -> isServed("ssctl whoami"));
+        await().atMost(SOON).until(() -> served("ssctl whoami").exit() == 0);
     }
 
     private Shell.Result run(String script) {
-        return shell.run(Shell.bash(script), SOON.toSeconds());
+        return host.run(script);
     }
 
     private long jvms() {
-        return directory.resolve("jvms").toFile().length();
-    }
-
-    private boolean isServed(String script) {
-        long before = jvms();
-        run(script);
-        return jvms() == before;
+        return host.jvms();
     }
 
     private Shell.Result served(String script) {
-        long before = jvms();
-        Shell.Result result = run(script);
-        assertThat(jvms()).as("JVMs after " + script).isEqualTo(before);
-        return result;
+        return host.served(script);
     }
 
     private List<ProcessHandle> residents() {
-        return ProcessHandle.allProcesses()
-                .filter(process -> process.info().commandLine().orElse("").contains("ResidentMain " + directory))
-                .toList();
+        return host.residents();
     }
 
     @ParameterizedTest
@@ -140,10 +100,22 @@ class ResidentIT {
             delimiter = ';',
             value = {
                 "printf '#!/bin/sh' | sbatch --hold; Submitted batch job",
+                "echo absent >hosts && sinfo -n ./hosts -o %n; HOSTNAMES",
+                "echo 'server: \"127.0.0.1:x\"' >own.yaml && SSCTL_SERVER= SSCTL_CONFIG=own.yaml squeue; own.yaml: server",
+                "mkdir -p h/.config/surestate && echo 'sever: a' >h/.config/surestate/config.yaml && HOME=$PWD/h SSCTL_SERVER= squeue; sever",
+                "TZ=Asia/Tokyo sbatch --hold -J tz --begin 2090-01-01T09:00 --wrap true && TZ=UTC squeue -n tz -o %S; 2090-01-01T00:00"
+            })
+    void filesAndVariablesAreThoseOfTheCaller(String command, String expected) {
+        assertThat(served(command).output()).contains(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            value = {
                 "sbatch --hold <(echo '#!/bin/sh'); Submitted batch job",
                 "echo near >input && srun --input input cat; near",
-                "echo absent >hosts && sinfo -n ./hosts -o %n; HOSTNAMES",
-                "echo 'server: \"127.0.0.1:x\"' >own.yaml && SSCTL_SERVER= SSCTL_CONFIG=own.yaml squeue; own.yaml: server"
+                "mkdir -p up && printf '#!/bin/sh\\necho again' | ssctl job submit -f - --upload up --dry-run; echo again"
             })
     @Tag("packaging")
     void whatOnlyTheCallerCanReadIsReadByItsOwnJvm(String command, String expected) {
@@ -155,7 +127,7 @@ class ResidentIT {
 
     @Test
     @Tag("packaging")
-    void aConnectionIsSharedOnlyByCommandsWithTheSameCredentials() {
+    void commandsShareAConnectionButNoCredentials() {
         // The server listens on the next two ports too.
         int port = Stream.generate(() -> FreePorts.take(3))
                 .filter(ports -> ports.get(2) == ports.get(0) + 2)
@@ -206,7 +178,7 @@ class ResidentIT {
     void aSubmissionIsNotRepeatedIfTheProcessDiesDuringIt() throws IOException, InterruptedException {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Shell.Running waiting =
-                    shell.start("env SSCTL_SERVER=127.0.0.1:" + silent.getLocalPort() + " sbatch --wrap true");
+                    shell.start("ssctl --timeout 1h --server 127.0.0.1:" + silent.getLocalPort() + " slurm sbatch --wrap true");
             silent.accept().close();
             residents().forEach(ProcessHandle::destroyForcibly);
 
@@ -222,8 +194,7 @@ class ResidentIT {
         ProcessHandle frozen = residents().get(0);
         run("kill -STOP " + frozen.pid());
 
-        assertThat(run("ssctl whoami")).isEqualTo(expected);
-        await().atMost(SOON).until(() -> isServed("ssctl whoami"));
+        assertThat(served("ssctl whoami")).isEqualTo(expected);
         run("kill -CONT " + frozen.pid());
         await().atMost(SOON).until(() -> !residents().contains(frozen));
     }
@@ -231,7 +202,7 @@ class ResidentIT {
     @Test
     @Tag("packaging")
     void theFirstUseMakesTheClassDataArchiveAndAnUpgradeEndsTheProcess() {
-        await().atMost(SOON).until(() -> Files.exists(directory.resolve("home/lib/ssctl.jsa")));
+        await().atMost(SOON).until(() -> Files.exists(directory.resolve("archived")));
         assertThat(residents()).isNotEmpty();
 
         run("touch home/lib/surestate-cli-*.jar");
@@ -301,7 +272,19 @@ class ResidentIT {
 
     @Test
     void aDirectoryThatOthersCanEnterIsNotUsed() {
-        assertThat(isServed("chmod 755 ssctl; ssctl whoami; chmod 700 ssctl")).isFalse();
+        long before = jvms();
+
+        run("chmod 755 ssctl; ssctl whoami; chmod 700 ssctl");
+
+        assertThat(jvms()).isEqualTo(before + 1);
+    }
+
+    @Test
+    void theClientStartsAProcessForTheCommandsThatItRuns() {
+        String listed = host.succeed("perl -e 'local $/; eval(<> =~ /my (.COMMANDS.*?;)/s ? $1 : die); print $COMMANDS'"
+                + " home/lib/ssctl-resident.pl");
+
+        assertThat(listed.split("\\|", -1)).containsExactlyInAnyOrderElementsOf(ResidentCommands.all());
     }
 
     @Test

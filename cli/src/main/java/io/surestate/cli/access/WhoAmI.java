@@ -15,6 +15,7 @@ import io.surestate.cli.output.OutputOption;
 import io.surestate.cli.output.Resource;
 import io.surestate.cli.output.Table;
 import io.surestate.manifest.dialect.EnumNames;
+import java.time.Duration;
 import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -24,6 +25,7 @@ import picocli.CommandLine.Mixin;
         description = "Show your principal, role and tenant.",
         footer = {"", "Example:", "  ssctl whoami"})
 public final class WhoAmI extends ClusterCommand {
+    private static final Duration NOTICE = Duration.ofDays(14);
 
     @Mixin
     private final OutputOption output = new OutputOption();
@@ -37,6 +39,12 @@ public final class WhoAmI extends ClusterCommand {
         Identity me = session.call(AccessGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance())
                 .getIdentity();
         printer(output).one(Resource.of(me.getPrincipal(), me), () -> table(me));
+        long leftMillis = me.getExpiresMillis() - context.time().millis();
+        if (me.getMethod() == AuthMethod.AUTH_METHOD_TOKEN && leftMillis > 0 && leftMillis < NOTICE.toMillis()) {
+            context.err()
+                    .println("ssctl: warning: this token expires at " + TokenList.expiry(me.getExpiresMillis())
+                            + " (UTC); ask an operator for a new one");
+        }
         return ExitCode.DONE;
     }
 

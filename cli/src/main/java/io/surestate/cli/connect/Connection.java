@@ -1,16 +1,13 @@
 package io.surestate.cli.connect;
 
-import io.surestate.cli.BorrowedClient;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.CliException;
 import io.surestate.cli.input.Durations;
 import io.surestate.cli.oidc.LoginStore;
-import io.surestate.client.ClusterClient;
 import io.surestate.client.Credentials;
 import io.surestate.client.Endpoint;
 import io.surestate.manifest.Quantity;
 import io.surestate.manifest.config.ConfigException;
-import io.surestate.manifest.oidc.HttpsProxy;
 import io.surestate.tls.TlsStore;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,15 +21,20 @@ import picocli.CommandLine.ScopeType;
 
 /** Holds the global options (servers, credentials, tenant, timeout) and opens sessions with them. Not thread-safe. */
 public final class Connection {
+    private static final String TIMEOUT_DEFAULT = "15s";
+
     private final CliContext context;
+    private final UserFiles files;
+    private Optional<String> loginFailure = Optional.empty();
 
     @Option(
             names = "--server",
             paramLabel = "HOST:PORT[,...]",
             scope = ScopeType.INHERIT,
             order = 1_000,
-            description = "Server addresses, in any order. Default: SSCTL_SERVER, else server: in "
-                    + "the configuration file (SSCTL_CONFIG or ~/.config/surestate/config.yaml), else 127.0.0.1:7300.")
+            description =
+                    "Server addresses, in any order. Default: SSCTL_SERVER, else server: in "
+                            + "the configuration file (SSCTL_CONFIG or ~/.config/surestate/config.yaml), else those of the login service, else 127.0.0.1:7300.")
     private String server = "";
 
     @Option(
@@ -50,7 +52,7 @@ public final class Connection {
             scope = ScopeType.INHERIT,
             order = 1_002,
             description = "Timeout of each request, such as 500ms or 1m. Default: 15s.")
-    private String timeout = "15s";
+    private Optional<String> timeout = Optional.empty();
 
     @Option(
             names = "--ca",
@@ -112,20 +114,16 @@ public final class Connection {
 
     public Connection(CliContext context) {
         this.context = context;
+        this.files = new UserFiles(context);
     }
 
     /** Opens a session; no connection is made before the first call. */
     public Session open() {
         if (!region.isEmpty()) {
             context.caller().requireOwnProcess();
-            return new RegionConnection(context, this, region).open(options(), timeout());
+            return new RegionConnection(context, this, files, region).open(options(), timeout());
         }
-        checkFiles(Stream.of(
-                        UserConfig.file(context.environment(), context.home()),
-                        UserConfig.directory(context.environment(), context.home())
-                                .resolve("config.yaml"))
-                .map(Path::toString));
-        return openWith(options(), servers());
+        return openWith(options());
     }
 
     Session open(Credentials credentials) {
@@ -134,23 +132,15 @@ public final class Connection {
 
     /** To the usual servers, without the credentials of the command line, which are for another region. */
     Session openHome() {
-        return openWith(options().withoutIdentity(), servers());
-    }
-
-    /** Settings are read at the paths given, which must therefore mean here what they mean to the caller. */
-    private void checkFiles(Stream<String> names) {
-        if (names.filter(name -> !name.isEmpty())
-                .anyMatch(name -> !context.caller().file(name).equals(Path.of(name)))) {
-            context.caller().requireOwnProcess();
-        }
+        return openWith(options().withoutIdentity());
     }
 
     private List<Endpoint> servers() {
-        return new ServerSetting(context.environment(), context.home()).servers(server);
+        return new ServerSetting(files).servers(server);
     }
 
     private CredentialSetting setting() {
-        return new CredentialSetting(context.environment(), context.home());
+        return new CredentialSetting(files);
     }
 
     private CredentialSetting.Source options() {
@@ -170,56 +160,71 @@ public final class Connection {
     }
 
     LoginStore logins() {
-        return logins(requiredCa(), servers());
+        return LocalCredentials.logins(context, loginDirectory(), Path.of(requiredCa()), servers());
     }
 
-    private LoginStore logins(String caFile, List<Endpoint> servers) {
-        return new LoginStore(
-                UserConfig.directory(context.environment(), context.home()).resolve("logins"),
-                Path.of(caFile),
-                servers,
-                HttpsProxy.of(context.environment()));
+    private Path loginDirectory() {
+        return files.directory().resolve("logins");
     }
 
-    /** A login ranks below options and variables, and above the configuration file. */
-    private Optional<LoginStore.Login> login(String caFile, List<Endpoint> servers) {
-        return caFile.isEmpty() || hasExplicitIdentity()
+    /** An OIDC login ranks below options and variables, and above the configuration file. */
+    private Optional<LoginStore.Login> oidcLogin(String caFile, List<Endpoint> servers) {
+        return caFile.isEmpty()
+                        || hasExplicitIdentity()
+                        || context.caller().status(loginDirectory()).isEmpty()
                 ? Optional.empty()
-                : logins(caFile, servers).login();
+                : LocalCredentials.logins(context, loginDirectory(), Path.of(caFile), servers)
+                        .login();
     }
 
-    private Session openWith(CredentialSetting.Source options, List<Endpoint> servers) {
+    private Session openWith(CredentialSetting.Source options) {
+        Optional<List<Endpoint>> given = new ServerSetting(files).given(server);
+        List<Endpoint> servers = given.orElse(ServerSetting.DEFAULT);
         Duration limit = timeout();
         if (plaintext && !options.equals(CredentialSetting.Source.NONE)) {
             throw CliException.usage(
                     "--plaintext: given with credentials (expected: no --ca, --cert, --key or --token-file)");
         }
         CredentialSetting.Source source = plaintext ? options : setting().resolve(options, servers);
-        checkFiles(Stream.of(source.ca(), source.cert(), source.key(), source.tokenFile()));
-        Optional<LoginStore.Login> login = login(source.ca(), servers);
-        CredentialSetting.Source used = login.isPresent() ? source.withoutIdentity() : source;
-        Optional<TlsStore> certificates = CredentialSetting.certificates(used);
-        Credentials loaded = CredentialSetting.load(used, certificates);
-        Credentials credentials = login.map(found -> loaded.withToken(found.token(context.time())))
-                .orElse(loaded);
-        ClientSettings settings = new ClientSettings(servers, used, login, certificates);
-        context.caller().commit();
+        Optional<LoginStore.Login> oidc = oidcLogin(source.ca(), servers);
+        CredentialSetting.Source used = oidc.isPresent() ? source.withoutIdentity() : source;
+        CredentialFiles reader = new CredentialFiles(context);
+        Optional<TlsStore> certificates = reader.certificates(used);
+        Optional<HostLogin> host = plaintext || oidc.isPresent() || used.hasIdentity()
+                ? Optional.empty()
+                : HostLogin.find(context, given, certificates, why -> loginFailure = Optional.of(why));
+        if (host.isPresent()) {
+            HostLogin login = host.get();
+            return session(
+                    login.servers(), limit, Credentials.tls(login.trusted()).withToken(login.token()), () -> {});
+        }
+        if (!used.token().isEmpty() && !hasExplicitIdentity()) {
+            reader.warnIfExposed(files.file(), context.caller().status(files.file()));
+        }
+        Credentials loaded = reader.load(used, certificates);
+        boolean unconfigured = given.isEmpty() && certificates.isEmpty() && timeout.isEmpty();
         return session(
-                context.caller().client(settings, () -> new ClusterClient(servers, context.random(), credentials)),
                 servers,
-                limit);
+                limit,
+                oidc.map(found -> loaded.withToken(found.token(context.time()))).orElse(loaded),
+                unconfigured ? () -> DefaultServer.requireListening(servers.get(0)) : () -> {});
+    }
+
+    /** Why the login service gave no token to a command that went on without one. */
+    public Optional<String> loginFailure() {
+        return loginFailure;
     }
 
     /** The command with which this user reaches a local server without TLS, given the environment and configuration. */
     public String commandFor(Endpoint local) {
         List<Endpoint> servers = List.of(local);
         try {
-            boolean isDefault = new ServerSetting(context.environment(), context.home())
-                    .servers("")
+            boolean isDefault = new ServerSetting(files)
+                    .given("")
+                    .orElseGet(() -> LoginClient.of(context).exists() ? List.of() : ServerSetting.DEFAULT)
                     .equals(servers);
-            boolean plain = new CredentialSetting(context.environment(), context.home())
-                    .resolve(CredentialSetting.Source.NONE, servers)
-                    .equals(CredentialSetting.Source.NONE);
+            boolean plain =
+                    setting().resolve(CredentialSetting.Source.NONE, servers).equals(CredentialSetting.Source.NONE);
             return "ssctl" + (isDefault ? "" : " --server " + local) + (plain ? "" : " --plaintext");
         } catch (ConfigException | CliException malformed) {
             return "ssctl --server " + local + " --plaintext";
@@ -228,20 +233,19 @@ public final class Connection {
 
     /** Opens a session with these servers, timeout and credentials, ignoring the options. */
     public Session open(List<Endpoint> servers, Duration limit, Credentials credentials) {
-        context.caller().commit();
-        return session(BorrowedClient.once(new ClusterClient(servers, context.random(), credentials)), servers, limit);
+        return session(servers, limit, credentials, () -> {});
     }
 
-    private Session session(BorrowedClient client, List<Endpoint> servers, Duration limit) {
+    private Session session(List<Endpoint> servers, Duration limit, Credentials credentials, Runnable onFirstCall) {
+        Runnable onSlowCall = () -> context.err()
+                .println("ssctl: waiting up to " + Quantity.formatDuration(limit.toMillis()) + " for an answer from "
+                        + servers.stream().map(Endpoint::toString).collect(Collectors.joining(", ")));
         return new Session(
-                client,
+                context.caller().client(servers, context.random(), credentials),
                 limit,
                 tenant,
                 context.random(),
-                () -> context.err()
-                        .println("ssctl: waiting up to " + Quantity.formatDuration(limit.toMillis())
-                                + " for an answer from "
-                                + servers.stream().map(Endpoint::toString).collect(Collectors.joining(", "))));
+                new Session.Hooks(context.caller(), onFirstCall, onSlowCall));
     }
 
     /** The options with which another {@code ssctl} process reaches the same servers as the same principal. */
@@ -260,7 +264,7 @@ public final class Connection {
     }
 
     private Duration timeout() {
-        return Durations.of("--timeout", timeout);
+        return Durations.of("--timeout", timeout.orElse(TIMEOUT_DEFAULT));
     }
 
     /** Empty = not given. */

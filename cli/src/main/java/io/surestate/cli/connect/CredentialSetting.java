@@ -1,24 +1,10 @@
 package io.surestate.cli.connect;
 
-import io.surestate.api.HostPort;
-import io.surestate.api.Text;
-import io.surestate.cli.CliException;
-import io.surestate.client.Credentials;
 import io.surestate.client.Endpoint;
 import io.surestate.manifest.config.ConfigException;
-import io.surestate.tls.TlsException;
-import io.surestate.tls.TlsFiles;
-import io.surestate.tls.TlsStore;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,10 +12,7 @@ import org.jspecify.annotations.Nullable;
  * whole from the first of them that has one, so that {@code --cert} is not overruled by a configured token.
  */
 final class CredentialSetting {
-    private static final int TOKEN_BYTES_MAX = 64 << 10;
-
-    private final Map<String, String> environment;
-    private final Path home;
+    private final UserFiles files;
 
     /** What one source gives; empty = not given. */
     record Source(String ca, String cert, String key, String token, String tokenFile) {
@@ -50,14 +33,12 @@ final class CredentialSetting {
         }
     }
 
-    CredentialSetting(Map<String, String> environment, Path home) {
-        this.environment = environment;
-        this.home = home;
+    CredentialSetting(UserFiles files) {
+        this.files = files;
     }
 
     /** The settings in effect for these servers. */
     Source resolve(Source options, List<Endpoint> servers) {
-
         List<Source> sources = List.of(options, variables(), configured(servers));
         String ca = sources.stream()
                 .map(Source::ca)
@@ -78,71 +59,18 @@ final class CredentialSetting {
                 variable("SSCTL_TOKEN_FILE"));
     }
 
-    /** Reads the files that the settings name. */
-    static Credentials load(Source settings) {
-        return load(settings, certificates(settings));
-    }
-
-    /** As above, with the result of {@link #certificates}. */
-    static Credentials load(Source settings, Optional<TlsStore> certificates) {
-        Credentials tls = certificates.map(Credentials::tls).orElseGet(Credentials::plaintext);
-        if (!settings.token().isEmpty()) {
-            return tls.withToken(settings::token);
-        }
-        return settings.tokenFile().isEmpty() ? tls : tls.withToken(tokenFrom(Path.of(settings.tokenFile())));
-    }
-
-    /** Reads the certificates and the key; empty = no TLS. */
-    static Optional<TlsStore> certificates(Source settings) {
-        if (settings.ca().isEmpty()) {
-            if (settings.hasIdentity()) {
-                throw CliException.usage(
-                        "--ca: absent (expected: the cluster's CA certificate in --ca, SSCTL_CA or the configuration file; tokens and certificates need TLS)");
-            }
-            return Optional.empty();
-        }
-        if (settings.cert().isEmpty() != settings.key().isEmpty()) {
-            throw CliException.usage("--cert, --key: only one given (expected: both, from the same source)");
-        }
-        try {
-            Path ca = Path.of(settings.ca());
-            return Optional.of(
-                    settings.cert().isEmpty()
-                            ? TlsStore.trusting(ca)
-                            : TlsStore.ofClient(new TlsFiles(ca, Path.of(settings.cert()), Path.of(settings.key()))));
-        } catch (TlsException unusable) {
-            throw CliException.usage(String.valueOf(unusable.getMessage()));
-        }
-    }
-
-    /** A file is read for each call, so that it can be replaced; a pipe can be read only once. */
-    private static Supplier<String> tokenFrom(Path file) {
-        String first = readToken(file);
-        return Files.isRegularFile(file) ? () -> readToken(file) : () -> first;
-    }
-
-    private static String readToken(Path file) {
-        try (InputStream in = Files.newInputStream(file)) {
-            return Text.decode(in.readNBytes(TOKEN_BYTES_MAX)).strip();
-        } catch (IOException unreadable) {
-            // The name is left out: it may be a token that was given by mistake.
-            throw CliException.usage("token file: " + (Files.exists(file) ? file + " cannot be read" : "no such file")
-                    + " (expected: a readable file in --token-file, SSCTL_TOKEN_FILE or tokenFile)");
-        }
-    }
-
     private Source configured(List<Endpoint> servers) {
         UserConfig config;
         try {
-            config = UserConfig.read(environment, home);
+            config = files.config();
         } catch (ConfigException malformed) {
-            if (UserConfig.isNamed(environment)) {
+            if (files.isNamed()) {
                 throw malformed;
             }
             // The servers came from elsewhere, and such calls work whatever the default file holds.
             return Source.NONE;
         }
-        return isOtherLocalCluster(config, servers)
+        return !config.serverOrEmpty().isEmpty() && ServerSetting.isOtherLocalCluster(servers, config.serverOrEmpty())
                 ? Source.NONE
                 : new Source(
                         path(config.ca()),
@@ -152,30 +80,18 @@ final class CredentialSetting {
                         path(config.tokenFile()));
     }
 
-    /** Loopback addresses that the file does not list, as of {@code ssctl dev}. */
-    private static boolean isOtherLocalCluster(UserConfig config, List<Endpoint> servers) {
-        List<HostPort> listed = Stream.of(config.serverOrEmpty().split(",", -1))
-                .flatMap(address -> HostPort.parse(address.strip()).stream())
-                .toList();
-        return !listed.isEmpty()
-                && servers.stream()
-                        .allMatch(server -> HostPort.parse(server.toString())
-                                .filter(address -> address.isLoopback() && !listed.contains(address))
-                                .isPresent());
-    }
-
     /** Resolves a path of the configuration file. */
     String path(@Nullable String configured) {
         if (configured == null || configured.isEmpty()) {
             return "";
         }
         Path file = configured.startsWith("~/")
-                ? home.resolve(configured.substring(2))
-                : UserConfig.file(environment, home).resolveSibling(configured);
+                ? files.home().resolve(configured.substring(2))
+                : files.file().resolveSibling(configured);
         return file.toString();
     }
 
     private String variable(String name) {
-        return environment.getOrDefault(name, "");
+        return files.variable(name);
     }
 }

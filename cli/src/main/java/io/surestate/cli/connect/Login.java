@@ -61,10 +61,11 @@ public final class Login implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        UserConfig.Oidc configured = Objects.requireNonNullElse(
-                UserConfig.read(context.environment(), context.home()).oidc(), UserConfig.Oidc.EMPTY);
+        UserConfig.Oidc configured =
+                Objects.requireNonNullElse(new UserFiles(context).config().oidc(), UserConfig.Oidc.EMPTY);
         OidcClient client = client(configured);
-        Credentials tls = CredentialSetting.load(new CredentialSetting.Source(connection.requiredCa(), "", "", "", ""));
+        Credentials tls = new CredentialFiles(context)
+                .load(new CredentialSetting.Source(connection.requiredCa(), "", "", "", ""));
         OidcTokens tokens;
         try {
             tokens = client.authorize(or(or(scope, configured.scope()), SCOPE_DEFAULT), context);
@@ -99,7 +100,7 @@ public final class Login implements Callable<Integer> {
         OidcProvider.urlProblem("--issuer", url).ifPresent(problem -> {
             throw CliException.usage(problem);
         });
-        String ca = or(issuerCa, new CredentialSetting(context.environment(), context.home()).path(configured.ca()));
+        String ca = or(issuerCa, new CredentialSetting(new UserFiles(context)).path(configured.ca()));
         return new OidcClient(
                 new OidcProvider(
                         url,

@@ -14,26 +14,25 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 
 /** Connects to the region that {@code --region} names. The credentials of the usual cluster are never sent to another. */
-record RegionConnection(CliContext context, Connection connection, String name) {
+record RegionConnection(CliContext context, Connection connection, UserFiles files, String name) {
     /** @param options the credentials of the command line */
     Session open(CredentialSetting.Source options, Duration timeout) {
         Names.labelProblem("--region", name).ifPresent(problem -> {
             throw CliException.usage(problem);
         });
-        Path file = UserConfig.directory(context.environment(), context.home()).resolve("regions/" + name + ".yaml");
+        Path file = files.directory().resolve("regions/" + name + ".yaml");
         if (Files.exists(file)) {
-            Map<String, String> only = Map.of(UserConfig.VARIABLE, file.toString());
-            if (UserConfig.read(only, context.home()).serverOrEmpty().isEmpty()) {
+            UserFiles only = files.only(file);
+            if (only.config().serverOrEmpty().isEmpty()) {
                 throw CliException.usage(file + ": server: absent (expected: the servers of region " + name + ")");
             }
-            List<Endpoint> servers = new ServerSetting(only, context.home()).servers("");
+            List<Endpoint> servers = new ServerSetting(only).servers("");
             return connection.open(
                     servers,
                     timeout,
-                    CredentialSetting.load(new CredentialSetting(only, context.home()).resolve(options, servers)));
+                    new CredentialFiles(context).load(new CredentialSetting(only).resolve(options, servers)));
         }
         Region region;
         try (Session home = connection.openHome()) {
@@ -61,13 +60,14 @@ record RegionConnection(CliContext context, Connection connection, String name) 
                 region.getAuthority().isEmpty() ? Credentials.plaintext() : credentials(region, options));
     }
 
-    private static Credentials credentials(Region region, CredentialSetting.Source options) {
+    private Credentials credentials(Region region, CredentialSetting.Source options) {
         try {
             Path ca = Files.writeString(Files.createTempFile("ssctl-region", ".pem"), region.getAuthority());
             // It is read again when it changes, so it has to stay.
             ca.toFile().deleteOnExit();
-            return CredentialSetting.load(new CredentialSetting.Source(
-                    ca.toString(), options.cert(), options.key(), "", options.tokenFile()));
+            return new CredentialFiles(context)
+                    .load(new CredentialSetting.Source(
+                            ca.toString(), options.cert(), options.key(), "", options.tokenFile()));
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }

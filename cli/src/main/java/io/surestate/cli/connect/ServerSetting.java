@@ -1,39 +1,48 @@
 package io.surestate.cli.connect;
 
+import io.surestate.api.HostPort;
 import io.surestate.cli.CliException;
 import io.surestate.client.Endpoint;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
-/**
- * Resolves the server addresses from the option, the environment, the configuration file or localhost, in that order.
- */
-final class ServerSetting {
+/** Resolves the server addresses from the option, the environment or the configuration file, in that order. */
+record ServerSetting(UserFiles files) {
     static final String VARIABLE = "SSCTL_SERVER";
-    private static final String DEFAULT = "127.0.0.1:7300";
+    static final List<Endpoint> DEFAULT = Endpoint.parseList("127.0.0.1:7300");
 
-    private final Map<String, String> environment;
-    private final Path home;
-
-    ServerSetting(Map<String, String> environment, Path home) {
-        this.environment = environment;
-        this.home = home;
+    /**
+     * Returns nothing if none of them has any.
+     *
+     * @param option empty = not given
+     */
+    Optional<List<Endpoint>> given(String option) {
+        if (!option.isEmpty()) {
+            return Optional.of(parse("--server", option));
+        }
+        String variable = files.variable(VARIABLE);
+        if (!variable.isEmpty()) {
+            return Optional.of(parse(VARIABLE, variable));
+        }
+        String configured = files.config().serverOrEmpty();
+        return configured.isEmpty() ? Optional.empty() : Optional.of(parse(files.file() + ": server", configured));
     }
 
-    /** @param option empty = not given */
+    /** As {@link #given}, or else this machine. */
     List<Endpoint> servers(String option) {
-        if (!option.isEmpty()) {
-            return parse("--server", option);
-        }
-        String variable = environment.getOrDefault(VARIABLE, "");
-        if (!variable.isEmpty()) {
-            return parse(VARIABLE, variable);
-        }
-        String configured = UserConfig.read(environment, home).serverOrEmpty();
-        return configured.isEmpty()
-                ? Endpoint.parseList(DEFAULT)
-                : parse(UserConfig.file(environment, home) + ": server", configured);
+        return given(option).orElse(DEFAULT);
+    }
+
+    /** Whether all are loopback addresses that a cluster does not list, as those of {@code ssctl dev} are. */
+    static boolean isOtherLocalCluster(List<Endpoint> servers, String cluster) {
+        List<HostPort> listed = Stream.of(cluster.split(",", -1))
+                .flatMap(address -> HostPort.parse(address.strip()).stream())
+                .toList();
+        return servers.stream()
+                .allMatch(server -> HostPort.parse(server.toString())
+                        .filter(address -> address.isLoopback() && !listed.contains(address))
+                        .isPresent());
     }
 
     private static List<Endpoint> parse(String from, String text) {

@@ -6,12 +6,14 @@ import io.surestate.api.v1.ClusterGrpc;
 import io.surestate.api.v1.ExecStart;
 import io.surestate.api.v1.GetStatusRequest;
 import io.surestate.api.v1.GetStatusResponse;
+import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.PageInfo;
 import io.surestate.api.v1.PageRequest;
 import io.surestate.api.v1.ReadOptions;
 import io.surestate.api.v1.RequestHeader;
+import io.surestate.api.v1.WatchGrpc;
 import io.surestate.api.v1.WatchRequest;
-import io.surestate.cli.BorrowedClient;
+import io.surestate.cli.Caller;
 import io.surestate.client.AnswerStream;
 import io.surestate.client.ClusterClient;
 import io.surestate.client.ExecCall;
@@ -26,6 +28,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
 
 /** Makes the RPCs of one command to a cluster. Thread-safe. */
 public final class Session implements AutoCloseable {
@@ -34,27 +37,50 @@ public final class Session implements AutoCloseable {
 
     private static final int PAGE_SIZE = 1_000;
 
-    private final BorrowedClient client;
+    /** The methods that change nothing. */
+    private static final Pattern READING = Pattern.compile("(Get|List|Explain|Read|Watch)[A-Z]\\w*|WhoAmI");
+
+    private final ClusterClient client;
     private final Duration timeout;
     private final String tenant;
     private final RequestIds requestIds;
-    private final Runnable onSlowCall;
+    private final Hooks hooks;
+    private final AtomicBoolean called;
     private final AtomicBoolean explained = new AtomicBoolean();
 
-    Session(BorrowedClient client, Duration timeout, String tenant, RandomGenerator random, Runnable onSlowCall) {
-        this.onSlowCall = onSlowCall;
+    /** @param onFirstCall may throw, to fail that call */
+    record Hooks(Caller caller, Runnable onFirstCall, Runnable onSlowCall) {}
+
+    Session(ClusterClient client, Duration timeout, String tenant, RandomGenerator random, Hooks hooks) {
+        this.hooks = hooks;
         this.client = client;
         this.timeout = timeout;
         this.tenant = tenant;
         this.requestIds = new RequestIds(random);
+        this.called = new AtomicBoolean();
     }
 
     private Session(Session shared, String tenant) {
-        this.onSlowCall = shared.onSlowCall;
+        this.hooks = shared.hooks;
         this.client = shared.client;
         this.timeout = shared.timeout;
         this.tenant = tenant;
         this.requestIds = shared.requestIds;
+        this.called = shared.called;
+    }
+
+    /** Announces a call. */
+    private ClusterClient clientFor(MethodDescriptor<?, ?> method) {
+        if (method.getType() != MethodDescriptor.MethodType.UNARY) {
+            hooks.caller().attach();
+        }
+        hooks.caller()
+                .beforeCall(!READING.matcher(String.valueOf(method.getBareMethodName()))
+                        .matches());
+        if (!called.getAndSet(true)) {
+            hooks.onFirstCall().run();
+        }
+        return client;
     }
 
     /** A session for another tenant on the same connection, which ends when this one is closed. */
@@ -64,13 +90,12 @@ public final class Session implements AutoCloseable {
 
     /** As {@link ClusterClient#call}, with the session's timeout. */
     public <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
-        return explaining(() -> client.call(cluster -> cluster.call(method, request, timeout)), onSlowCall);
+        return explaining(() -> clientFor(method).call(method, request, timeout), hooks.onSlowCall());
     }
 
     /** For a large request, which may take long on a slow link: with at least this timeout. */
     public <Q, R> R call(MethodDescriptor<Q, R> method, Q request, Duration atLeast) {
-        return client.call(
-                cluster -> cluster.call(method, request, timeout.compareTo(atLeast) < 0 ? atLeast : timeout));
+        return clientFor(method).call(method, request, timeout.compareTo(atLeast) < 0 ? atLeast : timeout);
     }
 
     /** Runs a blocking call. The session's first that lasts {@link #UNEXPLAINED_MAX} gets its explanation run, on another thread. */
@@ -125,12 +150,12 @@ public final class Session implements AutoCloseable {
 
     /** As {@link ClusterClient#stream}. */
     public <Q, R> AnswerStream<R> stream(MethodDescriptor<Q, R> method, Q request) {
-        return client.keep().stream(method, request, timeout);
+        return clientFor(method).stream(method, request, timeout);
     }
 
     /** As {@link ClusterClient#exec}. */
     public ExecCall exec(ExecStart start) {
-        return client.keep().exec(start, timeout);
+        return clientFor(JobsGrpc.getExecMethod()).exec(start, timeout);
     }
 
     /**
@@ -138,7 +163,10 @@ public final class Session implements AutoCloseable {
      * ClientLimits#WATCH_PATIENCE_MILLIS}.
      */
     public ResumingWatch watch(WatchRequest request) {
-        return new ResumingWatch(client.keep(), request, Duration.ofMillis(ClientLimits.WATCH_PATIENCE_MILLIS));
+        return new ResumingWatch(
+                clientFor(WatchGrpc.getWatchChangesMethod()),
+                request,
+                Duration.ofMillis(ClientLimits.WATCH_PATIENCE_MILLIS));
     }
 
     /** Returns the timeout of each call. */

@@ -1,11 +1,5 @@
 package io.surestate.cli.connect;
 
-import io.surestate.api.Tokens;
-import io.surestate.manifest.config.ConfigException;
-import io.surestate.manifest.config.ConfigFile;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +21,6 @@ record UserConfig(
         @Nullable String token,
         @Nullable String tokenFile,
         @Nullable Oidc oidc) {
-    static final String VARIABLE = "SSCTL_CONFIG";
     static final UserConfig EMPTY = new UserConfig(null, null, null, null, null, null, null);
 
     record Oidc(
@@ -36,35 +29,6 @@ record UserConfig(
             @Nullable String ca,
             @Nullable String scope) {
         static final Oidc EMPTY = new Oidc(null, null, null, null);
-    }
-
-    static Path file(Map<String, String> environment, Path home) {
-        if (isNamed(environment)) {
-            return Path.of(environment.getOrDefault(VARIABLE, ""));
-        }
-        return directory(environment, home).resolve("config.yaml");
-    }
-
-    /** The user's own, even if a shared file is named. */
-    static Path directory(Map<String, String> environment, Path home) {
-        String base = environment.getOrDefault("XDG_CONFIG_HOME", "");
-        return (base.isEmpty() ? home.resolve(".config") : Path.of(base)).resolve("surestate");
-    }
-
-    static boolean isNamed(Map<String, String> environment) {
-        return !environment.getOrDefault(VARIABLE, "").isEmpty();
-    }
-
-    /** Only the default file may be missing. */
-    static UserConfig read(Map<String, String> environment, Path home) {
-        Path file = file(environment, home);
-        try {
-            return isNamed(environment) || Files.exists(file) ? ConfigFile.read(file, UserConfig.class) : EMPTY;
-        } catch (ConfigException malformed) {
-            // The message quotes the file, which may hold a token or a JWT in the wrong place.
-            throw new ConfigException(String.valueOf(malformed.getMessage())
-                    .replaceAll("\\b(" + Tokens.PREFIX + "|eyJ)[\\w.-]+", "$1..."));
-        }
     }
 
     String serverOrEmpty() {

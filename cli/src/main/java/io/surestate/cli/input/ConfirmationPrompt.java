@@ -22,6 +22,7 @@ public final class ConfirmationPrompt {
      * @param option the flag that skips the prompt
      */
     public void require(String warning, String word, String option) {
+        context.caller().requireOwnProcess();
         if (!context.interactive()) {
             throw CliException.usage(option + ": missing (expected: required without a terminal). " + warning);
         }

@@ -3,25 +3,21 @@ package io.surestate.cli.input;
 import io.surestate.api.Text;
 import io.surestate.api.limits.FileLimits;
 import io.surestate.api.v1.Plan;
+import io.surestate.cli.Caller;
+import io.surestate.cli.CliContext;
 import io.surestate.cli.CliException;
 import io.surestate.manifest.dialect.ManifestException;
 import io.surestate.manifest.dialect.ManifestReader;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.CharacterCodingException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Reads manifest files up to a size limit. */
 public final class ManifestFiles {
     private static final String STANDARD_INPUT = "-";
-    private static final Pattern FILE_NAME = Pattern.compile("(?is)[^.].*\\.(ya?ml|json)");
-    private static final int FILES_MAX = 1_000;
 
     private ManifestFiles() {}
 
@@ -41,12 +37,13 @@ public final class ManifestFiles {
      * @param file {@code -} = {@code in}
      * @param what the file is, such as "a job file"
      */
-    public static <T> T read(String file, InputStream in, String what, Parser<T> parser) {
+    public static <T> T read(Caller caller, String file, InputStream in, String what, Parser<T> parser) {
         if (file.equals(STANDARD_INPUT)) {
             return parse("standard input", in, what, parser);
         }
-        try (InputStream opened = Files.newInputStream(Path.of(file))) {
-            return parse(file, opened, what, parser);
+        try {
+            byte[] bytes = caller.read(Path.of(file), FileLimits.MANIFEST_BYTES_MAX + 1);
+            return parse(file, new ByteArrayInputStream(bytes), what, parser);
         } catch (NoSuchFileException missing) {
             throw CliException.usage(file + ": no such file (expected: " + what + " in YAML or JSON)");
         } catch (IOException unreadable) {
@@ -83,28 +80,9 @@ public final class ManifestFiles {
         }
     }
 
-    /** The YAML and JSON files directly in a directory, by name and without hidden ones. */
-    public static List<Path> list(Path directory) {
-        try (Stream<Path> entries = Files.list(directory)) {
-            List<Path> files = entries.filter(file -> FILE_NAME
-                            .matcher(String.valueOf(file.getFileName()))
-                            .matches())
-                    .filter(Files::isRegularFile)
-                    .limit(FILES_MAX + 1)
-                    .sorted()
-                    .toList();
-            if (files.size() > FILES_MAX) {
-                throw CliException.usage(directory + ": too many files (expected: at most " + FILES_MAX + ")");
-            }
-            return files;
-        } catch (IOException | UncheckedIOException unreadable) {
-            throw CliException.usage(directory + ": cannot be read: " + unreadable.getMessage());
-        }
-    }
-
-    /** Reads a plan file; {@code -} reads {@code in}. */
-    public static Plan readPlan(String file, InputStream in) {
-        return read(file, in, "a plan", (source, text) -> {
+    /** Reads a plan file; {@code -} reads the standard input. */
+    public static Plan readPlan(CliContext context, String file) {
+        return read(context.caller(), file, context.in(), "a plan", (source, text) -> {
             Plan.Builder plan = Plan.newBuilder();
             new ManifestReader().read(source, text, plan);
             return plan.build();

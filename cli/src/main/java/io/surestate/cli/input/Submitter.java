@@ -2,27 +2,25 @@ package io.surestate.cli.input;
 
 import io.surestate.cli.Caller;
 import io.surestate.cli.CliContext;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
  * The circumstances of a submission.
  *
  * @param directory the absolute working directory
- * @param proc the submitting process's directory in {@code /proc}
+ * @param caller has the submitting process's files
  * @param now in the zone of local times
  * @param warnings takes one line per warning
  */
 public record Submitter(
-        Map<String, String> environment, Path directory, Path proc, ZonedDateTime now, Consumer<String> warnings) {
+        Map<String, String> environment, Path directory, Caller caller, ZonedDateTime now, Consumer<String> warnings) {
     /** Of this process. */
     public Submitter(Map<String, String> environment, Path directory, ZonedDateTime now, Consumer<String> warnings) {
-        this(environment, directory, Caller.SELF.proc(), now, warnings);
+        this(environment, directory, Caller.SELF, now, warnings);
     }
 
     /** Warnings go to standard error under the program's name. */
@@ -30,8 +28,8 @@ public record Submitter(
         return new Submitter(
                 context.environment(),
                 context.caller().directory(),
-                context.caller().proc(),
-                context.time().instant().atZone(ZoneId.systemDefault()),
+                context.caller(),
+                context.time().instant().atZone(context.caller().zone()),
                 warning -> context.err().println(program + ": warning: " + warning));
     }
 
@@ -44,11 +42,12 @@ public record Submitter(
     }
 
     /** Asks the kernel, since a lookup in DNS can take seconds. */
-    public static String host() {
-        try {
-            return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
-        } catch (IOException notLinux) {
-            return "localhost";
-        }
+    public String host() {
+        return proc("sys/kernel/hostname").map(String::strip).orElse("localhost");
+    }
+
+    /** A file below {@code /proc}, such as {@code self/status}, as the submitting process sees it. */
+    public Optional<String> proc(String name) {
+        return ProcFiles.read(caller, name);
     }
 }

@@ -61,7 +61,7 @@ public final class PlanCommit extends ClusterCommand {
 
     @Override
     protected int execute(Session session) {
-        Plan plan = ManifestFiles.readPlan(file, context.in());
+        Plan plan = ManifestFiles.readPlan(context, file);
         RequestHeader header = session.header(mutation.requestId()).toBuilder()
                 .setValidateOnly(validateOnly)
                 .build();

@@ -59,7 +59,7 @@ public final class PlanHold extends ClusterCommand {
     @Override
     protected int execute(Session session) {
         long ttlMillis = Durations.of("--ttl", ttl).toMillis();
-        Plan plan = ManifestFiles.readPlan(file, context.in());
+        Plan plan = ManifestFiles.readPlan(context, file);
         HoldPlanResponse reply = session.call(
                 LedgerGrpc.getHoldPlanMethod(),
                 HoldPlanRequest.newBuilder()

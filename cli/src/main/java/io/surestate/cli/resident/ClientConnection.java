@@ -4,36 +4,34 @@ import java.io.IOException;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.OptionalInt;
-import java.util.concurrent.Semaphore;
 
-/**
- * Serves one client: starts its command, passes on its frames, and ends the command when the client exits.
- *
- * @param attachedSlots limits the commands that stay attached to a job
- */
-record ClientConnection(SocketChannel channel, Semaphore attachedSlots, ClientPool clients) {
-    /** Returns when the command has ended. */
-    void serve() {
-        Frames frames = new Frames(channel);
+/** Serves one client: starts its command, passes on its frames, and ends the command when the client exits. */
+final class ClientConnection {
+    private final SocketChannel channel;
+    private final Frames frames;
+    private final ClientStreams streams;
+    private final CommandThreads threads = new CommandThreads();
+    private volatile boolean completed;
+
+    ClientConnection(SocketChannel channel) {
+        this.channel = channel;
+        this.frames = new Frames(channel);
+        this.streams = new ClientStreams(frames);
+    }
+
+    /** Returns when the command has ended; true if it ran to its end here. */
+    boolean serve(Host host, Slot slot) {
         try (channel) {
-            Frames.Frame first = frames.read();
-            if (first.type() != Frames.REQUEST) {
-                return;
+            channel.configureBlocking(true);
+            Frames.Frame first = streams.greet(host.greetingBytes());
+            if (first.type() != Frames.REQUEST || !slot.take(first.payload().remaining())) {
+                return false;
             }
-            ClientStreams streams = new ClientStreams(frames);
-            CommandThreads threads = new CommandThreads();
-            RemoteCaller caller =
-                    new RemoteCaller(ClientRequest.parse(first.payload()), streams, threads, attachedSlots, clients);
-            Thread command = threads.newThread(() -> closeAfter(() -> {
-                OptionalInt code = caller.run();
-                threads.awaitHooks();
-                if (code.isPresent()) {
-                    frames.write(Frames.EXIT, Integer.toString(code.getAsInt()).getBytes(StandardCharsets.US_ASCII));
-                }
-            }));
+            RemoteCaller caller = new RemoteCaller(ClientRequest.parse(first.payload()), streams, threads, host, slot);
+            Thread command = threads.newThread(() -> closeAfter(() -> run(caller)));
             command.start();
             try {
-                relay(frames, streams, threads);
+                relay();
             } finally {
                 threads.runHooks();
                 threads.stop();
@@ -43,6 +41,16 @@ record ClientConnection(SocketChannel channel, Semaphore attachedSlots, ClientPo
             // By either side. A client that has no exit code yet decides what follows.
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
+        }
+        return completed;
+    }
+
+    private void run(RemoteCaller caller) throws IOException, InterruptedException {
+        OptionalInt code = caller.run();
+        threads.awaitHooks();
+        if (code.isPresent()) {
+            completed = true;
+            streams.tell(Frames.EXIT, Integer.toString(code.getAsInt()).getBytes(StandardCharsets.US_ASCII));
         }
     }
 
@@ -55,22 +63,50 @@ record ClientConnection(SocketChannel channel, Semaphore attachedSlots, ClientPo
             work.run();
         } catch (IOException | InterruptedException clientGone) {
             // Nobody waits for the result.
+        } catch (OutOfMemoryError | StackOverflowError tooLarge) {
+            // Only this command ends, and starts over in a JVM of its own.
         }
     }
 
-    private void relay(Frames frames, ClientStreams streams, CommandThreads threads) throws IOException {
+    private void relay() throws IOException {
+        boolean signalled = false;
         try {
             while (true) {
                 Frames.Frame frame = frames.read();
-                switch (frame.type()) {
-                    case Frames.PING -> frames.write(Frames.PING);
-                    case Frames.SIGNAL ->
-                        threads.newThread(() -> closeAfter(threads::runHooks)).start();
-                    default -> streams.answer(frame);
+                if (frame.type() == Frames.PING) {
+                    streams.tell(Frames.PING);
+                } else if (frame.type() != Frames.SIGNAL) {
+                    streams.answer(frame);
+                } else if (!signalled) {
+                    signalled = true;
+                    threads.newThread(() -> closeAfter(threads::runHooks)).start();
                 }
             }
         } finally {
             streams.disconnect();
+        }
+    }
+
+    boolean waitsForClient() {
+        return streams.waitsForClient();
+    }
+
+    /** Sends a frame to a client whose turn has not come, unless that would block. */
+    void notice(char type) {
+        try {
+            channel.configureBlocking(false);
+            channel.write(Frames.encode(type));
+        } catch (IOException clientGone) {
+            close();
+        }
+    }
+
+    /** Any thread. */
+    void close() {
+        try {
+            channel.close();
+        } catch (IOException harmless) {
+            // The descriptor is released anyway.
         }
     }
 }

@@ -10,29 +10,46 @@ import java.nio.channels.SocketChannel;
  * while others write.
  */
 final class Frames {
-    /** From the client: its process id, the number of arguments, the arguments and the variables, separated by NUL. */
+    /** To the client when its turn has come: the program and the network namespace, separated by NUL. */
+    static final char HELLO = 'H';
+    /** To the client, in place of a greeting: too many calls of its account wait, so it must connect again later. */
+    static final char BUSY = 'B';
+    /** From the client: a {@link ClientRequest}. */
     static final char REQUEST = 'Q';
-    /** From the client, and back: shows that the resident process still responds. */
+    /** From the client and back, or to a client that waits for its turn: shows that the process still responds. */
     static final char PING = 'P';
-    /** From the client: confirms a commit or an output; a payload is the error of the write. */
-    static final char ACKNOWLEDGE = 'A';
-    /** The command will call a server and change nothing, so the client may repeat it. */
-    static final char COMMIT_READ = 'R';
+    /** The command must start over: in the user's resident process if the payload is {@code user}, else in a new JVM. */
+    static final char DECLINE = 'D';
 
-    static final char COMMIT_WRITE = 'W';
+    /** Asks for the mode of a file, in decimal. */
+    static final char STATUS = 'M';
+    /** Asks for the start of a file: the number of bytes and the path, separated by NUL. */
+    static final char READ_FILE = 'G';
+    /** The same of a Unix socket; the seconds of silence after which to give up come third. */
+    static final char READ_SOCKET = 'K';
+    /** Asks the client to note that the command will change something, and so cannot start over. */
+    static final char COMMIT = 'W';
+    /** From the client: answers one of the four above, or confirms the output of an attached command. */
+    static final char ANSWER = 'A';
+    /** From the client, in place of an answer: the error's number, a space, and its text. */
+    static final char FAILURE = 'N';
+
+    /** From now on the client writes and confirms each output. Until then it keeps the output for the end. */
+    static final char ATTACH = 'T';
+
     static final char OUTPUT = 'O';
     static final char ERROR_OUTPUT = 'E';
     /** Asks the client for one read of its standard input. Its answer has the bytes; none is the end. */
     static final char INPUT = 'I';
-    /** From the client, in place of input: the error of the read. */
+    /** From the client, in place of input: as {@link #FAILURE}. */
     static final char INPUT_ERROR = 'F';
     /** From the client: a signal ends it as soon as the command has cleaned up and the connection is closed. */
     static final char SIGNAL = 'S';
     /** The exit code, in decimal. */
     static final char EXIT = 'X';
 
+    static final int PAYLOAD_BYTES_MAX = 2 << 20;
     private static final int HEADER_BYTES = 5;
-    private static final int PAYLOAD_BYTES_MAX = 1 << 20;
 
     private final SocketChannel channel;
 
@@ -63,13 +80,17 @@ final class Frames {
     }
 
     synchronized void write(char type, byte... payload) throws IOException {
-        ByteBuffer frame = ByteBuffer.allocate(HEADER_BYTES + payload.length)
+        ByteBuffer frame = encode(type, payload);
+        while (frame.hasRemaining()) {
+            channel.write(frame);
+        }
+    }
+
+    static ByteBuffer encode(char type, byte... payload) {
+        return ByteBuffer.allocate(HEADER_BYTES + payload.length)
                 .put((byte) type)
                 .putInt(payload.length)
                 .put(payload)
                 .flip();
-        while (frame.hasRemaining()) {
-            channel.write(frame);
-        }
     }
 }

@@ -1,55 +1,40 @@
 package io.surestate.cli.resident;
 
-import io.surestate.cli.BorrowedClient;
+import io.surestate.cli.Account;
 import io.surestate.cli.Caller;
+import io.surestate.cli.FileStatus;
 import io.surestate.cli.Invocation;
+import io.surestate.cli.StandardInput;
+import io.surestate.cli.resident.CommandState.Elsewhere;
 import io.surestate.client.ClusterClient;
-import java.io.ByteArrayOutputStream;
+import io.surestate.client.Credentials;
+import io.surestate.client.Endpoint;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.Semaphore;
-import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 
-/**
- * Runs one command for a client. Until the commit nothing reaches the client or a server, and a command that ends or is
- * abandoned before it, as with {@code --help} or a usage error, is left to the client.
- */
+/** Runs one command for a client, and gets all that belongs to the client from the client. Thread-safe. */
 final class RemoteCaller implements Caller {
-    private enum State {
-        TENTATIVE,
-        COMMITTED,
-        ABANDONED
-    }
-
     private final ClientRequest request;
     private final ClientStreams streams;
     private final CommandThreads threads;
-    private final Semaphore attachedSlots;
-    private final ClientPool clients;
-    private final ByteArrayOutputStream earlyWarnings = new ByteArrayOutputStream();
-    private volatile State state = State.TENTATIVE;
-    private boolean readOnly;
-    private boolean attached;
+    private final Host host;
+    private final Slot slot;
+    private final CommandState state;
 
-    RemoteCaller(
-            ClientRequest request,
-            ClientStreams streams,
-            CommandThreads threads,
-            Semaphore attachedSlots,
-            ClientPool clients) {
-        this.clients = clients;
+    RemoteCaller(ClientRequest request, ClientStreams streams, CommandThreads threads, Host host, Slot slot) {
         this.request = request;
         this.streams = streams;
         this.threads = threads;
-        this.attachedSlots = attachedSlots;
+        this.host = host;
+        this.slot = slot;
+        this.state = new CommandState(streams);
     }
 
     /** Returns the exit code; empty if the command is left to the client. */
@@ -57,65 +42,139 @@ final class RemoteCaller implements Caller {
         if (request.hasArgumentFile()) {
             return OptionalInt.empty();
         }
-        try {
-            int code = new Invocation(
-                            new Input(),
-                            new Output(Frames.OUTPUT),
-                            new Output(Frames.ERROR_OUTPUT),
-                            request.environment(),
-                            false,
-                            () -> false,
-                            this)
-                    .run(request.arguments().toArray(String[]::new));
-            return state == State.COMMITTED ? OptionalInt.of(code) : OptionalInt.empty();
-        } finally {
-            if (attached) {
-                attachedSlots.release();
-            }
-        }
-    }
-
-    @Override
-    public Path proc() {
-        return Path.of("/proc", Long.toString(request.pid()));
+        int code = new Invocation(
+                        state.input(),
+                        state.output(Frames.OUTPUT),
+                        state.output(Frames.ERROR_OUTPUT),
+                        request.environment(),
+                        false,
+                        () -> false,
+                        this)
+                .run(request.arguments().toArray(String[]::new));
+        return state.isAbandoned() ? OptionalInt.empty() : OptionalInt.of(code);
     }
 
     @Override
     public Path directory() {
+        return request.directory();
+    }
+
+    @Override
+    public Account account() {
+        return request.account();
+    }
+
+    @Override
+    public ZoneId zone() {
+        return request.zone().orElseThrow(() -> state.abandon(Elsewhere.OWN_PROCESS));
+    }
+
+    @Override
+    public StandardInput input() {
+        return request.input();
+    }
+
+    @Override
+    public Optional<FileStatus> status(Path file) {
         try {
-            Path link = proc().resolve("cwd");
-            Path directory = Files.readSymbolicLink(link);
-            if (Files.isSameFile(link, directory)) {
-                return directory;
-            }
-        } catch (IOException deletedOrHidden) {
-            // The caller can still use it.
+            String mode = new String(ask(Frames.STATUS, file.toString()), StandardCharsets.US_ASCII);
+            return Optional.of(new FileStatus(Integer.parseInt(mode)));
+        } catch (IOException | NumberFormatException missing) {
+            return Optional.empty();
         }
-        throw abandon();
+    }
+
+    @Override
+    public byte[] read(Path file, int bytesMax) throws IOException {
+        return counted(ask(Frames.READ_FILE, bytesMax + "\0" + file));
+    }
+
+    @Override
+    public byte[] readSocket(Path socket, int bytesMax, Duration silenceMax) throws IOException {
+        return counted(ask(Frames.READ_SOCKET, bytesMax + "\0" + socket + "\0" + silenceMax.toSeconds()));
+    }
+
+    private byte[] ask(char type, String question) throws IOException {
+        return streams.ask(type, question.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Later, a command reads only its token again, and keeps just the last. */
+    private byte[] counted(byte[] bytes) {
+        if (state.canStartOver()) {
+            take(bytes.length);
+        }
+        return bytes;
+    }
+
+    private void take(int bytes) {
+        if (!state.isAttachable() && !slot.take(bytes)) {
+            throw state.abandon(beyondThisProcess());
+        }
+    }
+
+    private Elsewhere beyondThisProcess() {
+        return host.shared() ? Elsewhere.USERS_PROCESS : Elsewhere.OWN_PROCESS;
+    }
+
+    @Override
+    public boolean isLocal(Path file) {
+        Path normal = file.normalize();
+        return !host.shared()
+                && request.mounts().equals(host.mounts())
+                && file.isAbsolute()
+                && !normal.startsWith("/proc")
+                && (!normal.startsWith("/dev") || normal.startsWith("/dev/shm"));
+    }
+
+    @Override
+    public void requireLocal(Path file) {
+        if (!isLocal(file)) {
+            throw state.abandon(beyondThisProcess());
+        }
     }
 
     @Override
     public void begin(String command) {
-        if (!ResidentCommands.includes(command)) {
-            throw abandon();
-        }
-        readOnly = ResidentCommands.isReadOnly(command);
-        if (ResidentCommands.staysAttached(command)) {
-            attached = sharesControlGroup() && attachedSlots.tryAcquire();
-            if (!attached) {
-                throw abandon();
-            }
+        String name = command.replaceFirst("^ssctl ", "");
+        if (ResidentCommands.staysAttached(name)) {
+            attach();
+        } else if (!ResidentCommands.isShort(name)) {
+            requireOwnProcess();
         }
     }
 
-    /** Otherwise the end of another login session or service could kill this process while the client's job runs. */
-    private boolean sharesControlGroup() {
-        try {
-            return Files.readString(proc().resolve("cgroup"))
-                    .equals(Files.readString(SELF.proc().resolve("cgroup")));
-        } catch (IOException unknown) {
-            return false;
+    @Override
+    public void requireOwnProcess() {
+        throw state.abandon(Elsewhere.OWN_PROCESS);
+    }
+
+    @Override
+    public void attach() {
+        if (!state.isAttachable()) {
+            if (!host.outlasts(this) || !slot.attach()) {
+                throw state.abandon(beyondThisProcess());
+            }
+            state.attach();
         }
+    }
+
+    @Override
+    public void beforeCall(boolean changes) {
+        state.beforeCall(changes);
+    }
+
+    /** An attached command has connections of its own, which follow renewed certificates. */
+    @Override
+    public ClusterClient client(List<Endpoint> servers, RandomGenerator random, Credentials credentials) {
+        if (state.isAttachable()) {
+            return SELF.client(servers, random, credentials);
+        }
+        return slot.client(servers, random, credentials, (method, bytes) -> {
+            // A command that changes many jobs drops each reply before it gets the next.
+            if (state.canStartOver() || method.startsWith("List")) {
+                take(bytes);
+            }
+        });
     }
 
     @Override
@@ -136,104 +195,5 @@ final class RemoteCaller implements Caller {
     @Override
     public void sleep(Duration length) {
         threads.sleep(length);
-    }
-
-    @Override
-    public void requireOwnProcess() {
-        throw abandon();
-    }
-
-    @Override
-    public Path file(String name) {
-        Path file = name.startsWith("/") ? Path.of(name) : directory().resolve(name);
-        boolean isOfProcess = file.normalize().toString().matches("/(proc|dev/fd)/.*|/dev/std.*");
-        if (name.equals("-")
-                || isOfProcess
-                || (Files.exists(file, LinkOption.NOFOLLOW_LINKS) && !Files.isRegularFile(file))) {
-            throw abandon();
-        }
-        return file;
-    }
-
-    @Override
-    public void commit() {
-        if (state == State.ABANDONED) {
-            throw abandon();
-        }
-        if (state == State.TENTATIVE) {
-            try {
-                streams.send(readOnly ? Frames.COMMIT_READ : Frames.COMMIT_WRITE);
-                state = State.COMMITTED;
-                if (earlyWarnings.size() > 0) {
-                    streams.send(Frames.ERROR_OUTPUT, earlyWarnings.toByteArray());
-                }
-            } catch (IOException failed) {
-                if (state != State.COMMITTED) {
-                    throw abandon();
-                }
-            }
-        }
-    }
-
-    @Override
-    public BorrowedClient client(Object settings, Supplier<ClusterClient> open) {
-        return clients.borrow(settings, open);
-    }
-
-    private IllegalStateException abandon() {
-        if (state == State.TENTATIVE) {
-            state = State.ABANDONED;
-        }
-        return new IllegalStateException("the command needs a process of its own");
-    }
-
-    private final class Input extends InputStream {
-        private ByteBuffer received = ByteBuffer.allocate(0);
-
-        @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
-        }
-
-        @Override
-        public int read(byte[] bytes, int from, int count) throws IOException {
-            if (state != State.COMMITTED) {
-                throw abandon();
-            }
-            if (count > 0 && !received.hasRemaining()) {
-                received = streams.read();
-                if (!received.hasRemaining()) {
-                    return -1;
-                }
-            }
-            int length = Math.min(count, received.remaining());
-            received.get(bytes, from, length);
-            return length;
-        }
-    }
-
-    private final class Output extends OutputStream {
-        private final char type;
-
-        Output(char type) {
-            this.type = type;
-        }
-
-        @Override
-        public void write(int one) throws IOException {
-            write(new byte[] {(byte) one}, 0, 1);
-        }
-
-        @Override
-        public void write(byte[] bytes, int from, int count) throws IOException {
-            if (state == State.COMMITTED) {
-                streams.send(type, Arrays.copyOfRange(bytes, from, from + count));
-            } else if (type == Frames.ERROR_OUTPUT) {
-                earlyWarnings.write(bytes, from, count);
-            } else {
-                state = State.ABANDONED;
-            }
-        }
     }
 }

@@ -1,31 +1,37 @@
 package io.surestate.cli.resident;
 
 import java.io.IOException;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.logging.LogManager;
 
-/** The entry point of the resident process. */
+/** The entry point of a user's resident process. Its standard input is the listening socket. */
 public final class ResidentMain {
     private static final Duration IDLE_MAX = Duration.ofMinutes(5);
+    /** There it counts towards the job's memory. */
+    private static final Duration IDLE_MAX_IN_JOB = Duration.ofSeconds(10);
+    /** For a process that is unlikely to get another command. */
+    private static final Duration IDLE_MAX_UNWANTED = Duration.ofSeconds(1);
 
     private ResidentMain() {}
 
-    /** Takes the path of the socket and the installation directory. */
+    /** Takes the path of the socket, the installation directory, and {@code job} inside a job. */
     public static void main(String[] args) throws IOException {
         LogManager.getLogManager().reset();
-        Path socket = Path.of(args[0]);
-        try (ResidentServer server = new ResidentServer(socket, Path.of(System.getProperty("java.class.path")))) {
-            // After an error such as a full heap, a fresh process is safer.
-            Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
-                if (failure instanceof Error) {
-                    server.stop();
-                }
-            });
-            Files.deleteIfExists(ResidentStarter.startMarker(socket));
-            makeArchive(Path.of(args[1]));
-            server.serve(IDLE_MAX);
+        boolean inJob = args.length > 2;
+        Duration idleMax = inJob ? IDLE_MAX_IN_JOB : IDLE_MAX;
+        Host host = Host.ofThisProgram(false);
+        MountNamespace mounts = new MountNamespace(host.mounts());
+        try (ResidentServer server =
+                new ResidentServer((ServerSocketChannel) System.inheritedChannel(), Path.of(args[0]), host)) {
+            server.stopOnErrors();
+            if (!inJob) {
+                makeArchive(Path.of(args[1]));
+            }
+            server.serve((idle, hasServed) -> idle.compareTo(idleMax) > 0
+                    || (idle.compareTo(IDLE_MAX_UNWANTED) > 0 && (!hasServed || mounts.isDeserted())));
         }
         System.exit(0);
     }

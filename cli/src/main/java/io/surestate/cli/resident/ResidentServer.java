@@ -10,55 +10,73 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Semaphore;
+import java.util.stream.Stream;
+import jdk.net.ExtendedSocketOptions;
 
-/** Accepts clients until it has been idle, or its socket or its program has been replaced or deleted. */
+/** Accepts clients until its lifetime is over, or its socket, its program, Java or the time zone has been replaced. */
 final class ResidentServer implements AutoCloseable {
-    /** Further commands run in their own processes. */
-    private static final int COMMANDS_MAX = 32;
+    private static final Duration TICK = Duration.ofSeconds(1);
+    private static final int BACKLOG = 4_096;
 
-    /** Of those, the ones that stay attached to a job. Each may buffer some megabytes of input. */
-    private static final int ATTACHED_MAX = 8;
-
-    private static final long CHECK_MILLIS = 1_000;
-
-    private final Path socket;
-    private final Path program;
-    private final List<Object> socketIdentity;
-    private final List<Object> programIdentity;
     private final ServerSocketChannel listener;
-    private final Semaphore slots = new Semaphore(COMMANDS_MAX);
-    private final Semaphore attachedSlots = new Semaphore(ATTACHED_MAX);
-    private final ClientPool clients = new ClientPool(System::nanoTime);
-    private volatile long activeNanos = System.nanoTime();
+    private final Selector selector = Selector.open();
+    private final Path socket;
+    private final Host host;
+    private final List<Object> socketIdentity;
+    private final List<List<Object>> installation;
+    private final Dispatcher dispatcher;
     private volatile boolean stopping;
 
-    /** The socket's directory must be private to the user. */
-    ResidentServer(Path socket, Path program) throws IOException {
-        this.socket = socket;
-        this.program = program;
-        this.programIdentity = identity(program);
-        Files.deleteIfExists(socket);
-        this.listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(UnixDomainSocketAddress.of(socket));
-        this.socketIdentity = identity(socket);
+    /** Says when a process that nobody needs should exit. */
+    interface Lifetime {
+        boolean isOver(Duration idle, boolean hasServed);
     }
 
-    void serve(Duration idleMax) throws IOException {
-        try (Selector selector = Selector.open()) {
-            listener.configureBlocking(false).register(selector, SelectionKey.OP_ACCEPT);
-            while (!stopping
-                    && !isIdle(idleMax)
-                    && ownsSocket()
-                    && identity(program).equals(programIdentity)) {
-                selector.select(CHECK_MILLIS);
-                selector.selectedKeys().clear();
-                SocketChannel client = listener.accept();
-                if (client != null) {
-                    admit(client);
-                } else {
-                    clients.closeStale();
+    /** Takes a listener that is bound to this path. */
+    ResidentServer(ServerSocketChannel listener, Path socket, Host host) throws IOException {
+        this.listener = listener;
+        this.socket = socket;
+        this.host = host;
+        this.socketIdentity = identity(socket);
+        this.installation = installation();
+        this.dispatcher = new Dispatcher(host);
+    }
+
+    /** Listens for everybody who can enter the socket's directory. */
+    static ResidentServer bind(Path socket, Host host) throws IOException {
+        Files.deleteIfExists(socket);
+        ServerSocketChannel listener =
+                ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(UnixDomainSocketAddress.of(socket), BACKLOG);
+        Files.setPosixFilePermissions(socket, PosixFilePermissions.fromString("rw-rw-rw-"));
+        return new ResidentServer(listener, socket, host);
+    }
+
+    /** After an error outside a command, such as a full heap, a fresh process is safer. */
+    void stopOnErrors() {
+        Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
+            if (failure instanceof Error) {
+                stop();
+            }
+        });
+    }
+
+    void serve(Lifetime lifetime) throws IOException {
+        listener.configureBlocking(false).register(selector, SelectionKey.OP_ACCEPT);
+        long tickedNanos = System.nanoTime();
+        while (!stopping) {
+            selector.select(key -> {}, TICK.toMillis());
+            SocketChannel client = listener.accept();
+            if (client != null) {
+                admit(client);
+            }
+            if (System.nanoTime() - tickedNanos >= TICK.toNanos()) {
+                tickedNanos = System.nanoTime();
+                dispatcher.tick();
+                if (isOutdated() || lifetime.isOver(dispatcher.idle(), dispatcher.hasServed())) {
+                    stop();
                 }
             }
         }
@@ -67,28 +85,30 @@ final class ResidentServer implements AutoCloseable {
     /** Makes {@link #serve} return. Any thread. */
     void stop() {
         stopping = true;
+        selector.wakeup();
     }
 
-    private void admit(SocketChannel client) throws IOException {
-        if (!slots.tryAcquire()) {
+    private void admit(SocketChannel channel) {
+        ClientConnection client = new ClientConnection(channel);
+        try {
+            dispatcher.admit(
+                    channel.getOption(ExtendedSocketOptions.SO_PEERCRED).user(), client);
+        } catch (IOException clientGone) {
             client.close();
-            return;
         }
-        new Thread(
-                        () -> {
-                            try {
-                                new ClientConnection(client, attachedSlots, clients).serve();
-                            } finally {
-                                activeNanos = System.nanoTime();
-                                slots.release();
-                            }
-                        },
-                        "ssctl-client")
-                .start();
     }
 
-    private boolean isIdle(Duration idleMax) {
-        return slots.availablePermits() == COMMANDS_MAX && System.nanoTime() - activeNanos > idleMax.toNanos();
+    private boolean isOutdated() {
+        return !ownsSocket() || !installation().equals(installation) || host.hasUsedHalfItsCpuTime();
+    }
+
+    private List<List<Object>> installation() {
+        return Stream.of(
+                        host.program(),
+                        Path.of(System.getProperty("java.home"), "lib", "modules"),
+                        Path.of("/etc/localtime"))
+                .map(ResidentServer::identity)
+                .toList();
     }
 
     private boolean ownsSocket() {
@@ -108,12 +128,17 @@ final class ResidentServer implements AutoCloseable {
     /** Waits for the commands that are running. */
     @Override
     public void close() throws IOException {
-        try (listener) {
+        try (listener;
+                selector) {
             if (ownsSocket()) {
                 Files.deleteIfExists(socket);
             }
         } finally {
-            slots.acquireUninterruptibly(COMMANDS_MAX);
+            try {
+                dispatcher.close();
+            } catch (InterruptedException stopped) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 }

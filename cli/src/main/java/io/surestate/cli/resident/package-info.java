@@ -1,6 +1,7 @@
 /**
- * The resident process: a JVM that stays up between commands and runs the short ones for {@code ssctl-client.pl}, which the
- * launcher starts. Any other command runs in a JVM of its own.
+ * JVMs that stay up between commands and run them for {@code ssctl-client.pl}, which the launcher starts: the command
+ * service, for the short commands of all accounts of a host, and the resident process of one user. Any other command runs
+ * in a JVM of its own.
  */
 @NullMarked
 package io.surestate.cli.resident;

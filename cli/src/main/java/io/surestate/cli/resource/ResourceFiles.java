@@ -6,7 +6,9 @@ import io.surestate.api.Names;
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.ResourceManifest;
+import io.surestate.cli.Caller;
 import io.surestate.cli.CliException;
+import io.surestate.cli.input.ManifestDirectory;
 import io.surestate.cli.input.ManifestFiles;
 import io.surestate.manifest.dialect.ManifestException;
 import io.surestate.manifest.dialect.ManifestReader;
@@ -31,8 +33,8 @@ final class ResourceFiles {
         Map<String, String> sources = new HashMap<>();
         List<ConfigResource> all = new ArrayList<>();
         for (String file : names.stream().flatMap(ResourceFiles::files).toList()) {
-            for (ConfigResource given :
-                    ManifestFiles.read(file, in, "objects such as tenant: {name: vision}", ResourceFiles::parse)) {
+            for (ConfigResource given : ManifestFiles.read(
+                    Caller.SELF, file, in, "objects such as tenant: {name: vision}", ResourceFiles::parse)) {
                 ConfigResource resource = inTenant(given, tenant);
                 String earlier = ConfigResources.name(resource).isEmpty()
                         ? null
@@ -67,7 +69,7 @@ final class ResourceFiles {
 
     private static Stream<String> files(String name) {
         return !name.isEmpty() && Files.isDirectory(Path.of(name))
-                ? ManifestFiles.list(Path.of(name)).stream().map(Path::toString)
+                ? ManifestDirectory.list(Caller.SELF, Path.of(name)).stream().map(Path::toString)
                 : Stream.of(name);
     }
 

@@ -185,6 +185,7 @@ public final class Simulate implements Callable<Integer> {
         Optional<Job> job = live.job().isEmpty()
                 ? Optional.empty()
                 : Optional.of(ManifestFiles.read(
+                        context.caller(),
                         live.job(),
                         context.in(),
                         "a job file",

@@ -10,12 +10,12 @@ import io.surestate.api.v1.SchedulingGrpc;
 import io.surestate.api.v1.Tenant;
 import io.surestate.api.v1.TenantStatus;
 import io.surestate.api.v1.WhoAmIRequest;
+import io.surestate.cli.CliContext;
 import io.surestate.cli.connect.Session;
 import io.surestate.cli.slurm.batch.ClusterQueries;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -34,10 +34,10 @@ record Association(TenantStatus status, String user, String home) {
      *
      * @param users names that select the caller's lines; empty = all
      */
-    static List<Association> list(Session session, Map<String, String> environment, List<String> users) {
+    static List<Association> list(Session session, CliContext context, List<String> users) {
         Identity caller = session.call(AccessGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance())
                 .getIdentity();
-        String local = ClusterQueries.localUser(environment);
+        String local = ClusterQueries.localUser(context.environment(), context.caller());
         String user = caller.getPrincipal().isEmpty() || caller.getPrincipal().equals(Roles.ANONYMOUS)
                 ? local
                 : caller.getPrincipal();

@@ -48,7 +48,7 @@ final class InteractiveJob {
     }
 
     private void pollUntilStarted() {
-        ClusterQueries cluster = new ClusterQueries(session, context.environment());
+        ClusterQueries cluster = new ClusterQueries(session, context);
         PendingReason reason = new PendingReason(context);
         GetJobResponse reply;
         do {

@@ -10,6 +10,7 @@ import io.surestate.cli.slurm.batch.ClusterQueries;
 import io.surestate.cli.slurm.batch.FileNames;
 import io.surestate.cli.slurm.batch.SbatchJob;
 import io.surestate.cli.slurm.batch.SlurmOptions;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -24,15 +25,18 @@ final class JobColumns {
     private final Columns<JobRecord> columns = new Columns<>();
     private final ToLongFunction<String> expectedStart;
     private final LegacyWaitReasons reasons = new LegacyWaitReasons();
+    private final ZoneId zone;
     private final long nowMillis;
     private final LongFunction<String> size;
 
     private JobColumns(
             SlurmOptions options,
+            ZoneId zone,
             long nowMillis,
             LongFunction<String> duration,
             String unknown,
             ToLongFunction<String> expectedStart) {
+        this.zone = zone;
         this.size = options.has("noconvert") ? bytes -> bytes / Values.MEBIBYTE + "M" : SlurmText::size;
         this.expectedStart = expectedStart;
         this.nowMillis = nowMillis;
@@ -43,13 +47,14 @@ final class JobColumns {
     }
 
     /** @param expectedStart of a pending job, by uid; 0 = unknown */
-    static Columns<JobRecord> ofQueue(SlurmOptions options, long nowMillis, ToLongFunction<String> expectedStart) {
-        return new JobColumns(options, nowMillis, SlurmText::shortDuration, "N/A", expectedStart).columns;
+    static Columns<JobRecord> ofQueue(
+            SlurmOptions options, ZoneId zone, long nowMillis, ToLongFunction<String> expectedStart) {
+        return new JobColumns(options, zone, nowMillis, SlurmText::shortDuration, "N/A", expectedStart).columns;
     }
 
-    static Columns<JobRecord> ofAccounting(SlurmOptions options, long nowMillis) {
+    static Columns<JobRecord> ofAccounting(SlurmOptions options, ZoneId zone, long nowMillis) {
         Columns<JobRecord> columns =
-                new JobColumns(options, nowMillis, SlurmText::duration, "Unknown", uid -> 0).columns;
+                new JobColumns(options, zone, nowMillis, SlurmText::duration, "Unknown", uid -> 0).columns;
         // Slurm's accounting knows no COMPLETING, and TorchX fails on it.
         columns.add(
                 "T State JobState",
@@ -206,7 +211,7 @@ final class JobColumns {
                 "V Submit SubmitTime",
                 "SUBMIT_TIME",
                 19,
-                row -> SlurmText.time(row.run().submitMillis(), unknown));
+                row -> SlurmText.time(row.run().submitMillis(), zone, unknown));
         columns.add(
                 "S Start StartTime",
                 "START_TIME",
@@ -215,8 +220,9 @@ final class JobColumns {
                         Math.max(
                                 row.run().startMillis(),
                                 expectedStart.applyAsLong(row.job().getUid())),
+                        zone,
                         unknown));
-        columns.add("End", "", 19, row -> SlurmText.time(row.run().endMillis(), unknown));
+        columns.add("End", "", 19, row -> SlurmText.time(row.run().endMillis(), zone, unknown));
         columns.add(
                 "e EndTime",
                 "END_TIME",
@@ -225,6 +231,7 @@ final class JobColumns {
                         row.state() == SlurmState.RUNNING && limit(row) > 0
                                 ? nowMillis + limit(row) - row.elapsedMillis(nowMillis)
                                 : row.run().endMillis(),
+                        zone,
                         unknown));
     }
 

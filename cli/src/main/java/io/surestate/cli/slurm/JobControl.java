@@ -49,6 +49,9 @@ final class JobControl {
     /** A job requeues itself with its own token, so its account needs no credentials. */
     void requeue(String ids, boolean hold) {
         RequeueJobRequest.Builder request = RequeueJobRequest.newBuilder().setHold(hold);
+        if (context.environment().containsKey("SURESTATE_HOSTFILE")) {
+            context.caller().requireOwnProcess();
+        }
         Optional<JobAllocation> inside = JobAllocation.find(context.environment());
         Optional<String> own = inside.flatMap(job -> job.uidIfNamed(ids));
         if (own.isPresent()) {
@@ -90,7 +93,7 @@ final class JobControl {
         }
         try (Session session = connection.open()) {
             List<Job> jobs = find(session, ids);
-            new ClusterQueries(session, context.environment()).requireJobChanges();
+            new ClusterQueries(session, context).requireJobChanges();
             JobChangeLoop.run(context, jobs, job -> {
                 UpdateJobRequest.Builder request = updateOf(session, job);
                 changes.forEach(change -> change.accept(job, request));
@@ -132,7 +135,7 @@ final class JobControl {
         if (ids.isEmpty()) {
             throw CliException.usage("job: missing (expected: job ids)");
         }
-        ClusterQueries cluster = new ClusterQueries(session, context.environment());
+        ClusterQueries cluster = new ClusterQueries(session, context);
         return JobSelection.ids(List.of(ids.replaceFirst("(?i)^job(id)?,", ""))).stream()
                 .map(id -> cluster.find(id)
                         .orElseThrow(() -> JobSelection.invalidId(id))

@@ -175,7 +175,7 @@ final class JobSelection {
     }
 
     private Predicate<JobRecord> nodeFilter() {
-        Set<String> nodes = Set.copyOf(options.hosts("nodelist"));
+        Set<String> nodes = Set.copyOf(options.readingFilesOf(cluster.caller()).hosts("nodelist"));
         return row -> !options.has("nodelist") || row.nodes().stream().anyMatch(nodes::contains);
     }
 

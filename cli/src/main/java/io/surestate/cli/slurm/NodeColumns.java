@@ -10,6 +10,7 @@ import io.surestate.api.v1.NodeStatus;
 import io.surestate.cli.input.Values;
 import io.surestate.cli.node.NodeLists;
 import io.surestate.manifest.dialect.EnumNames;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -29,15 +30,18 @@ final class NodeColumns {
 
     private final Columns<List<NodeLists.Entry>> columns = new Columns<>();
 
-    private NodeColumns() {
+    private final ZoneId zone;
+
+    private NodeColumns(ZoneId zone) {
+        this.zone = zone;
         partition();
         hardware();
         status();
         totals();
     }
 
-    static Columns<List<NodeLists.Entry>> create() {
-        return new NodeColumns().columns;
+    static Columns<List<NodeLists.Entry>> create(ZoneId zone) {
+        return new NodeColumns(zone).columns;
     }
 
     static boolean isTotal(Columns.Column<?> column) {
@@ -143,7 +147,7 @@ final class NodeColumns {
         add(
                 "H TimeStamp",
                 "TIMESTAMP",
-                entry -> SlurmText.time(entry.node().getStatus().getCordon().getSinceMillis(), "Unknown"));
+                entry -> SlurmText.time(entry.node().getStatus().getCordon().getSinceMillis(), zone, "Unknown"));
     }
 
     private void totals() {

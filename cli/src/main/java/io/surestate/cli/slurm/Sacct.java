@@ -8,7 +8,6 @@ import io.surestate.cli.connect.Session;
 import io.surestate.cli.slurm.batch.ClusterQueries;
 import io.surestate.cli.slurm.batch.OptionSyntax;
 import io.surestate.cli.slurm.batch.SlurmOptions;
-import java.time.ZoneId;
 import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -40,12 +39,12 @@ final class Sacct extends SlurmCommand {
     int run(List<String> words) {
         SlurmOptions options = SYNTAX.parse(words);
         options.requireNoOperands();
-        Columns<JobRecord> columns =
-                JobColumns.ofAccounting(options, context.time().millis());
+        Columns<JobRecord> columns = JobColumns.ofAccounting(
+                options, context.caller().zone(), context.time().millis());
         AccountingTable<JobRecord> table = new AccountingTable<>(columns, format(options), options);
         try (Session session = connection.open()) {
             List<JobRecord> rows =
-                    columns.sort(select(options, new ClusterQueries(session, context.environment())), List.of("JobID"));
+                    columns.sort(select(options, new ClusterQueries(session, context)), List.of("JobID"));
             if (options.has("json")) {
                 SlurmJson.print(
                         "sacct",
@@ -72,7 +71,8 @@ final class Sacct extends SlurmCommand {
     }
 
     private List<JobRecord> select(SlurmOptions options, ClusterQueries cluster) {
-        TimeWindow window = TimeWindow.of(options, context.time().instant().atZone(ZoneId.systemDefault()));
+        TimeWindow window = TimeWindow.of(
+                options, context.time().instant().atZone(context.caller().zone()));
         if (window.missesEndedJobs(options)) {
             context.err()
                     .println("sacct: warning: -s looks at one instant; for jobs that have ended, give both -S and -E");

@@ -75,7 +75,7 @@ final class Sacctmgr extends SlurmCommand {
         AccountingTable<Association> table =
                 new AccountingTable<>(columns, options.get("format").orElse(entity.format), options);
         try (Session session = connection.open()) {
-            List<Association> rows = Association.list(session, context.environment(), options.list("user")).stream()
+            List<Association> rows = Association.list(session, context, options.list("user")).stream()
                     .filter(row -> shows(entity, row, options))
                     .filter(row ->
                             !options.has("account") || options.list("account").contains(row.account()))

@@ -14,7 +14,7 @@ import io.surestate.cli.slurm.batch.Components;
 import io.surestate.cli.slurm.batch.SbatchOptions;
 import io.surestate.cli.slurm.batch.Script;
 import io.surestate.cli.slurm.batch.SlurmOptions;
-import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -48,8 +48,8 @@ final class Sbatch extends SlurmCommand {
         }
         Submitter submitter = Submitter.of(context, "sbatch");
         SlurmOptions options = SbatchOptions.merge(script, commandLine, submitter);
-        if (options.has("wait") || options.namesHostFile()) {
-            context.caller().requireOwnProcess();
+        if (options.has("wait")) {
+            context.caller().attach();
         }
         try (Session session = connection.open()) {
             SlurmSubmission submission = new SlurmSubmission(context, session);
@@ -72,12 +72,6 @@ final class Sbatch extends SlurmCommand {
         }
     }
 
-    /** The options decide that, once they are merged with those of the script. */
-    @Override
-    boolean mayNameFile(List<String> words) {
-        return false;
-    }
-
     private Script script(SlurmOptions commandLine) {
         Optional<String> file = commandLine.operands().stream().findFirst();
         if (commandLine.has("wrap") && file.isPresent()) {
@@ -90,12 +84,13 @@ final class Sbatch extends SlurmCommand {
                 .get("wrap")
                 .map(command -> Script.of("wrap", "#!/bin/sh\n" + command + "\n"))
                 .orElseGet(() -> {
-                    if (file.isPresent() && !Files.exists(context.caller().file(file.get()))) {
+                    if (file.isPresent()
+                            && context.caller().status(Path.of(file.get())).isEmpty()) {
                         throw CliException.usage(file.get() + ": no such file (expected: a batch script)");
                     }
                     return ManifestFiles.read(
-                            file.map(name -> context.caller().file(name).toString())
-                                    .orElse("-"),
+                            context.caller(),
+                            file.orElse("-"),
                             context.in(),
                             "a batch script",
                             (source, text) -> Script.of(file.orElse("sbatch"), text));

@@ -74,7 +74,7 @@ final class Scancel extends SlurmCommand {
             options.put("me", "");
         }
         try (Session session = connection.open()) {
-            ClusterQueries cluster = new ClusterQueries(session, context.environment());
+            ClusterQueries cluster = new ClusterQueries(session, context);
             List<Job> jobs =
                     new ArrayList<>(ids.isEmpty() ? cluster.jobs("", false).toList() : List.of());
             List<String> unknown = new ArrayList<>();

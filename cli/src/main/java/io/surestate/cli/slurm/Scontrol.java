@@ -125,8 +125,7 @@ final class Scontrol extends SlurmCommand {
     }
 
     private void showJobs(Session session, String ids, SlurmOptions options) {
-        JobSelection selection =
-                new JobSelection(new ClusterQueries(session, context.environment()).withWaitReasons(), options);
+        JobSelection selection = new JobSelection(new ClusterQueries(session, context).withWaitReasons(), options);
         List<Job> jobs =
                 ids.isEmpty() ? selection.since(0, false) : selection.require(JobSelection.ids(List.of(ids)), true);
         if (jobs.isEmpty()) {
@@ -135,8 +134,8 @@ final class Scontrol extends SlurmCommand {
             }
             context.out().println("No jobs in the system");
         }
-        Columns<JobRecord> columns =
-                JobColumns.ofAccounting(options, context.time().millis());
+        Columns<JobRecord> columns = JobColumns.ofAccounting(
+                options, context.caller().zone(), context.time().millis());
         columns.add("JobId", "", columns.get("JobIDRaw").value());
         for (JobRecord row : selection.records(jobs, !ids.isEmpty())) {
             String first = row.index().isEmpty() ? "JobId JobName" : "JobId ArrayJobId ArrayTaskId JobName";
@@ -154,7 +153,8 @@ final class Scontrol extends SlurmCommand {
         if (nodes.isEmpty() && !names.isEmpty()) {
             throw CliException.refused("NOT_FOUND: Node " + list + " not found");
         }
-        Columns<List<NodeLists.Entry>> columns = NodeColumns.create();
+        Columns<List<NodeLists.Entry>> columns =
+                NodeColumns.create(context.caller().zone());
         nodes.forEach(node -> print(NODE.stream().map(keys -> line(keys, columns, List.of(node))), options));
     }
 
@@ -183,7 +183,10 @@ final class Scontrol extends SlurmCommand {
                 Stream.of(
                         "PartitionName=" + name,
                         "Default=" + (name.equals("all") ? "YES" : "NO") + " MaxTime=UNLIMITED",
-                        "Nodes=" + NodeColumns.create().get("N").text(nodes),
+                        "Nodes="
+                                + NodeColumns.create(context.caller().zone())
+                                        .get("N")
+                                        .text(nodes),
                         "State=UP TotalCPUs=" + cpus + " TotalNodes=" + nodes.size()),
                 options);
     }
@@ -191,7 +194,7 @@ final class Scontrol extends SlurmCommand {
     private void showConfig(Session session) {
         context.out()
                 .println("Configuration data as of "
-                        + SlurmText.time(context.time().millis(), ""));
+                        + SlurmText.time(context.time().millis(), context.caller().zone(), ""));
         SlurmConfig.of(session.status().getMeta())
                 .forEach((key, value) -> context.out().println(String.format(Locale.ROOT, "%-23s = %s", key, value)));
     }

@@ -35,7 +35,7 @@ final class Seff extends SlurmCommand {
         }
         try (Session session = connection.open()) {
             List<MeasuredJob> jobs =
-                    MeasuredJob.find(session, new ClusterQueries(session, context.environment()), options.operands());
+                    MeasuredJob.find(session, new ClusterQueries(session, context), options.operands());
             context.out().print(jobs.stream().map(this::report).collect(Collectors.joining("\n")));
         }
         return ExitCode.DONE;

@@ -46,7 +46,8 @@ final class Sinfo extends SlurmCommand {
         SlurmOptions options = SYNTAX.parse(words);
         options.requireNoOperands();
         options.addDefaults(context.environment(), Map.of("SINFO_SORT", "sort"));
-        Columns<List<NodeLists.Entry>> columns = NodeColumns.create();
+        Columns<List<NodeLists.Entry>> columns =
+                NodeColumns.create(context.caller().zone());
         List<NodeLists.Entry> nodes = select(options);
         RowFormat<List<NodeLists.Entry>> format = new RowFormat<>(columns, options, defaultFormat(options, nodes));
         List<Columns.Column<List<NodeLists.Entry>>> common = options.has("json")
@@ -76,7 +77,7 @@ final class Sinfo extends SlurmCommand {
     }
 
     private List<NodeLists.Entry> select(SlurmOptions options) {
-        Set<String> names = Set.copyOf(options.hosts("nodes"));
+        Set<String> names = Set.copyOf(options.readingFilesOf(context.caller()).hosts("nodes"));
         List<String> states = options.get("states", Sinfo::states).orElse(List.of("all"));
         try (Session session = connection.open()) {
             List<NodeLists.Entry> nodes = NodeLists.all(session);

@@ -61,17 +61,9 @@ public abstract class SlurmCommand implements Callable<Integer> {
 
     @Override
     public final Integer call() {
-        if (mayNameFile(arguments)) {
-            context.caller().requireOwnProcess();
-        }
         return arguments.equals(List.of("--version")) || arguments.equals(List.of("-V"))
                 ? new Version(context).call()
                 : run(arguments);
-    }
-
-    /** A list of nodes may be the name of a file. */
-    boolean mayNameFile(List<String> words) {
-        return words.stream().anyMatch(word -> word.contains("/"));
     }
 
     abstract int run(List<String> words);

@@ -34,7 +34,7 @@ final class SlurmSubmission {
     SlurmSubmission(CliContext context, Session session) {
         this.context = context;
         this.session = session;
-        this.cluster = new ClusterQueries(session, context.environment());
+        this.cluster = new ClusterQueries(session, context);
     }
 
     Job.Builder translate(Script script, SlurmOptions options, List<String> arguments, Submitter submitter) {

@@ -32,8 +32,8 @@ final class SlurmText {
     }
 
     /** Local time; {@code absent} for 0. */
-    static String time(long millis, String absent) {
-        return millis == 0 ? absent : TIME.format(Instant.ofEpochMilli(millis).atZone(ZoneId.systemDefault()));
+    static String time(long millis, ZoneId zone, String absent) {
+        return millis == 0 ? absent : TIME.format(Instant.ofEpochMilli(millis).atZone(zone));
     }
 
     static String size(long bytes) {

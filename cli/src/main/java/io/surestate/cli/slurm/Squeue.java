@@ -68,14 +68,15 @@ final class Squeue extends SlurmCommand {
         }
         long now = context.time().millis();
         Map<String, Long> expectedStarts = new HashMap<>();
-        Columns<JobRecord> columns = JobColumns.ofQueue(options, now, uid -> expectedStarts.getOrDefault(uid, 0L));
+        Columns<JobRecord> columns =
+                JobColumns.ofQueue(options, context.caller().zone(), now, uid -> expectedStarts.getOrDefault(uid, 0L));
         RowFormat<JobRecord> format = new RowFormat<>(columns, options, defaultFormat(options));
         List<String> ids = JobSelection.ids(Stream.concat(options.get("jobs").stream(), options.operands().stream())
                 .toList());
         boolean finishedToo =
                 options.get("state", SlurmState::parse).orElseThrow().stream().anyMatch(SlurmState::isFinal);
         try (Session session = connection.open()) {
-            ClusterQueries cluster = new ClusterQueries(session, context.environment()).withWaitReasons();
+            ClusterQueries cluster = new ClusterQueries(session, context).withWaitReasons();
             JobSelection selection = new JobSelection(cluster, options);
             List<Job> jobs = ids.isEmpty()
                     ? selection.since(now - FINISHED_AGE_MAX.toMillis(), finishedToo)

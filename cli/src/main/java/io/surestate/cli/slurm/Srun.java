@@ -107,17 +107,10 @@ final class Srun extends SlurmCommand {
         }
     }
 
-    /** The options decide that. */
-    @Override
-    boolean mayNameFile(List<String> words) {
-        return false;
-    }
-
     /** For the caller's terminal, its files, or its place in a job. */
     private boolean needsOwnProcess(SlurmOptions options) {
         return options.has("pty")
                 || options.has("jobid")
-                || options.namesHostFile()
                 || options.get("input").filter(JobInput::isLocalFile).isPresent()
                 || context.environment().containsKey("SURESTATE_HOSTFILE");
     }

@@ -30,7 +30,7 @@ final class Sshare extends SlurmCommand {
         AccountingTable<Association> table = new AccountingTable<>(
                 Association.columns(), options.get("format").orElse(DEFAULT), options);
         try (Session session = connection.open()) {
-            List<Association> rows = Association.list(session, context.environment(), options.list("users")).stream()
+            List<Association> rows = Association.list(session, context, options.list("users")).stream()
                     .filter(row -> row.isUser() || !options.has("Users"))
                     .filter(row ->
                             !options.has("accounts") || options.list("accounts").contains(row.account()))

@@ -43,10 +43,9 @@ final class Sstat extends SlurmCommand {
         AccountingTable<MeasuredJob> table =
                 new AccountingTable<>(columns(), options.get("format").orElse(DEFAULT), options);
         try (Session session = connection.open()) {
-            List<MeasuredJob> running =
-                    MeasuredJob.find(session, new ClusterQueries(session, context.environment()), ids).stream()
-                            .filter(job -> job.record().state() == SlurmState.RUNNING)
-                            .toList();
+            List<MeasuredJob> running = MeasuredJob.find(session, new ClusterQueries(session, context), ids).stream()
+                    .filter(job -> job.record().state() == SlurmState.RUNNING)
+                    .toList();
             table.print(running, context.out());
             if (running.isEmpty()) {
                 context.err().println("sstat: no steps running for job " + String.join(",", ids));

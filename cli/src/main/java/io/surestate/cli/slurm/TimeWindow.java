@@ -36,7 +36,7 @@ record TimeWindow(long startMillis, long endMillis, List<SlurmState> states) {
             throw Values.bad(
                     "--endtime",
                     options.get("endtime").orElse(""),
-                    "no earlier than --starttime, which is " + SlurmText.time(window.startMillis(), ""));
+                    "no earlier than --starttime, which is " + SlurmText.time(window.startMillis(), now.getZone(), ""));
         }
         return window;
     }

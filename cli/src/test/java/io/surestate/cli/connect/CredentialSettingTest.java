@@ -2,6 +2,7 @@ package io.surestate.cli.connect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.surestate.cli.Caller;
 import io.surestate.cli.CommandRun;
 import io.surestate.cli.ExitCode;
 import io.surestate.cli.FakeCluster;
@@ -26,7 +27,8 @@ class CredentialSettingTest {
     }
 
     private Source resolve(Map<String, String> environment, Source options, String server) {
-        return new CredentialSetting(environment, home).resolve(options, Endpoint.parseList(server));
+        return new CredentialSetting(new UserFiles(environment, home, Caller.SELF))
+                .resolve(options, Endpoint.parseList(server));
     }
 
     @Test

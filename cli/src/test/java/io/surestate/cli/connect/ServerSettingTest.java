@@ -3,6 +3,7 @@ package io.surestate.cli.connect;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.surestate.cli.Caller;
 import io.surestate.cli.CliException;
 import io.surestate.client.Endpoint;
 import io.surestate.manifest.config.ConfigException;
@@ -23,7 +24,7 @@ class ServerSettingTest {
     }
 
     private String chosen(Map<String, String> environment, String option) {
-        return new ServerSetting(environment, home)
+        return new ServerSetting(new UserFiles(environment, home, Caller.SELF))
                 .servers(option).stream()
                         .map(Endpoint::toString)
                         .reduce((a, b) -> a + "," + b)
@@ -47,6 +48,17 @@ class ServerSettingTest {
         configure(elsewhere, "server: e:5\n");
 
         assertThat(chosen(Map.of("XDG_CONFIG_HOME", elsewhere.toString()), "")).isEqualTo("e:5");
+    }
+
+    @Test
+    void looksBelowHomeUnlessOnlyTheAccountsHomeHasSettings(@TempDir Path other) throws IOException {
+        Map<String, String> environment = Map.of("HOME", other.toString());
+        configure(home.resolve(".config"), "server: account:1\n");
+        assertThat(chosen(environment, "")).isEqualTo("account:1");
+
+        configure(other.resolve(".config"), "server: variable:2\n");
+        assertThat(chosen(environment, "")).isEqualTo("variable:2");
+        assertThat(chosen(Map.of("HOME", ""), "")).isEqualTo("account:1");
     }
 
     @Test

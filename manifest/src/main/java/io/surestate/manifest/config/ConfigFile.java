@@ -53,13 +53,31 @@ public final class ConfigFile {
 
     /** With a further check, whose {@link IllegalArgumentException} is shown like those of the record. */
     public static <T extends Record> T read(Path file, Class<T> type, Consumer<T> check) {
-        try {
+        Content content = () -> {
             long size = Files.size(file);
             if (size > FileLimits.MANIFEST_BYTES_MAX) {
                 throw new ConfigException(
                         file + ": " + size + " bytes (expected: at most " + FileLimits.MANIFEST_BYTES_MAX + ")");
             }
-            String yaml = Text.decode(Files.readAllBytes(file));
+            return Files.readAllBytes(file);
+        };
+        return load(file, content, type, check);
+    }
+
+    /** Supplies the bytes of a file. */
+    public interface Content {
+        byte[] read() throws IOException;
+    }
+
+    /** As {@link #read}, of a file that somebody else opens. */
+    public static <T extends Record> T load(Path file, Content content, Class<T> type, Consumer<T> check) {
+        try {
+            byte[] bytes = content.read();
+            if (bytes.length > FileLimits.MANIFEST_BYTES_MAX) {
+                throw new ConfigException(
+                        file + ": too large (expected: at most " + FileLimits.MANIFEST_BYTES_MAX + " bytes)");
+            }
+            String yaml = Text.decode(bytes);
             if (yaml.indexOf('\0') >= 0) {
                 throw notUtf8(file);
             }

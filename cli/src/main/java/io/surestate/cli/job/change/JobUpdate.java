@@ -61,7 +61,7 @@ public final class JobUpdate extends ClusterCommand {
                 .setJob(job);
         time.map(SchedulingOptions::limitMillis).ifPresent(request::setTimeLimitMillis);
         priority.ifPresent(request::setPriority);
-        new ClusterQueries(session, context.environment()).requireJobChanges();
+        new ClusterQueries(session, context).requireJobChanges();
         UpdateJobResponse reply = session.call(JobsGrpc.getUpdateJobMethod(), request.build());
         Warnings.print(context, reply.getWarningsList());
         context.out().println(reply.getJob().getName() + " updated");

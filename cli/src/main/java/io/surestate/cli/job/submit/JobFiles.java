@@ -3,8 +3,10 @@ package io.surestate.cli.job.submit;
 import io.surestate.api.v1.Job;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.CliException;
+import io.surestate.cli.FileStatus;
 import io.surestate.cli.connect.Session;
 import io.surestate.cli.input.GeneratedName;
+import io.surestate.cli.input.ManifestDirectory;
 import io.surestate.cli.input.ManifestFiles;
 import io.surestate.cli.input.Submitter;
 import io.surestate.cli.slurm.batch.ClusterQueries;
@@ -13,7 +15,6 @@ import io.surestate.cli.slurm.batch.SbatchOptions;
 import io.surestate.cli.slurm.batch.Script;
 import io.surestate.manifest.dialect.ManifestReader;
 import io.surestate.manifest.kubernetes.KubernetesImport;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,10 +37,14 @@ record JobFiles(
 
     /** Returns at least one job. */
     List<Submission> read(String file) {
-        if (!file.equals("-") && Files.isDirectory(Path.of(file))) {
+        if (!file.equals("-")
+                && context.caller()
+                        .status(Path.of(file))
+                        .filter(FileStatus::isDirectory)
+                        .isPresent()) {
             return fromKubernetes(file, manifestsIn(Path.of(file)));
         }
-        return ManifestFiles.read(file, context.in(), WHAT, this::parse);
+        return ManifestFiles.read(context.caller(), file, context.in(), WHAT, this::parse);
     }
 
     private List<Submission> parse(String source, String text) {
@@ -62,7 +67,7 @@ record JobFiles(
                 batch,
                 SbatchOptions.merge(batch, options.asSbatchOptions(), submitter),
                 submitter,
-                new ClusterQueries(session, context.environment()));
+                new ClusterQueries(session, context));
         Job.Builder job = Job.newBuilder()
                 .setName(GeneratedName.ofMany(sbatch.name(), context.random()))
                 .setTenant(sbatch.tenant())
@@ -74,8 +79,9 @@ record JobFiles(
     private Map<String, String> manifestsIn(Path directory) {
         Map<String, String> manifests = new LinkedHashMap<>();
         long chars = 0;
-        for (Path file : ManifestFiles.list(directory)) {
-            String text = ManifestFiles.read(file.toString(), context.in(), WHAT, (source, whole) -> whole);
+        for (Path file : ManifestDirectory.list(context.caller(), directory)) {
+            String text =
+                    ManifestFiles.read(context.caller(), file.toString(), context.in(), WHAT, (source, whole) -> whole);
             chars += text.length();
             if (chars > DIRECTORY_CHARS_MAX) {
                 throw CliException.usage(

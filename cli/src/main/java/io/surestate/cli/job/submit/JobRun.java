@@ -76,6 +76,9 @@ public final class JobRun extends ClusterCommand {
 
     @Override
     protected int execute(Session session) {
+        if (follow || wait) {
+            context.caller().attach();
+        }
         Submitter submitter = Submitter.of(context, "ssctl");
         if (command.isEmpty() && !options.hasImage()) {
             throw CliException.usage("COMMAND: missing (expected: a program and its arguments after --, or --image)");

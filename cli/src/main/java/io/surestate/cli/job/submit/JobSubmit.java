@@ -99,6 +99,9 @@ public final class JobSubmit extends ClusterCommand {
             throw CliException.usage(
                     "FILE: " + (file.isEmpty() ? "missing" : "two") + " (expected: one job file or script)");
         }
+        if (wait) {
+            context.caller().attach();
+        }
         Submitter submitter = Submitter.of(context, "ssctl");
         List<Submission> requested = new JobFiles(context, session, submitter, options, kubernetes, arguments)
                 .read(file.isEmpty() ? script : file);

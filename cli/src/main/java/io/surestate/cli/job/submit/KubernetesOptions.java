@@ -2,13 +2,13 @@ package io.surestate.cli.job.submit;
 
 import io.surestate.api.v1.Job;
 import io.surestate.cli.CliException;
+import io.surestate.cli.FileStatus;
 import io.surestate.cli.input.GeneratedName;
 import io.surestate.cli.input.Submitter;
 import io.surestate.cli.input.Values;
 import io.surestate.manifest.kubernetes.ImportOptions;
 import io.surestate.manifest.kubernetes.KubernetesImport;
 import io.surestate.manifest.kubernetes.RegistryImage;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -59,7 +59,11 @@ final class KubernetesOptions {
         manifests.forEach(translation::add);
         List<Job> jobs = translation.jobs();
         for (RegistryImage image : translation.images()) {
-            if (!Files.isDirectory(image.layout(images))) {
+            if (submitter
+                    .caller()
+                    .status(image.layout(images))
+                    .filter(FileStatus::isDirectory)
+                    .isEmpty()) {
                 submitter.warn(image.layout(images) + " does not exist here; if the nodes lack it too, run there: "
                         + image.copyCommand(images));
             }

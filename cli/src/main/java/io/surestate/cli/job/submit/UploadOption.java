@@ -65,6 +65,7 @@ final class UploadOption {
     }
 
     private String packAndSend(Path directory, Session session, String tenant, boolean checkOnly, Submitter submitter) {
+        submitter.caller().requireOwnProcess();
         if (directory.toString().isEmpty() || !Files.isDirectory(directory)) {
             throw Values.bad("--upload", directory.toString(), "a directory");
         }

@@ -3,12 +3,10 @@ package io.surestate.cli.slurm.batch;
 import io.surestate.api.Names;
 import io.surestate.api.SubmitterIds;
 import io.surestate.api.v1.TaskGroup;
+import io.surestate.cli.Caller;
+import io.surestate.cli.input.ProcFiles;
 import io.surestate.cli.input.Submitter;
 import io.surestate.cli.input.Values;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -68,19 +66,14 @@ public record CallerLimits(Optional<String> umask, Map<String, String> soft, Opt
 
     /** Lets the tasks have the group that the submitter chose with newgrp or sg. */
     public static void passGroup(Submitter submitter, TaskGroup.Builder group) {
-        read(submitter.proc(), submitter.environment()).ids().ifPresent(ids -> ids.addTo(group));
+        read(submitter.caller(), submitter.environment()).ids().ifPresent(ids -> ids.addTo(group));
     }
 
-    public static CallerLimits read(Path proc, Map<String, String> environment) {
-        return parse(text(proc.resolve("status")), text(proc.resolve("limits")), environment);
-    }
-
-    private static String text(Path file) {
-        try {
-            return Files.readString(file, StandardCharsets.ISO_8859_1);
-        } catch (IOException notLinux) {
-            return "";
-        }
+    public static CallerLimits read(Caller caller, Map<String, String> environment) {
+        return parse(
+                ProcFiles.read(caller, "self/status").orElse(""),
+                ProcFiles.read(caller, "self/limits").orElse(""),
+                environment);
     }
 
     static CallerLimits parse(String status, String limits, Map<String, String> environment) {

@@ -5,6 +5,7 @@ import io.surestate.api.ConfigResources;
 import io.surestate.api.JobNumbers;
 import io.surestate.api.NodeAccounts;
 import io.surestate.api.Roles;
+import io.surestate.api.Text;
 import io.surestate.api.v1.AccessGrpc;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.ConfigurationGrpc;
@@ -30,6 +31,8 @@ import io.surestate.api.v1.NodeUsage;
 import io.surestate.api.v1.SchedulingGrpc;
 import io.surestate.api.v1.WaitReason;
 import io.surestate.api.v1.WhoAmIRequest;
+import io.surestate.cli.Caller;
+import io.surestate.cli.CliContext;
 import io.surestate.cli.CliException;
 import io.surestate.cli.connect.Session;
 import io.surestate.cli.input.Values;
@@ -37,7 +40,6 @@ import io.surestate.cli.node.NodeLists;
 import io.surestate.client.SurestateException;
 import io.surestate.statemachine.decision.FeatureLevels;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -54,8 +56,10 @@ import java.util.stream.StreamSupport;
 /** Looks up jobs and nodes by Slurm's ids, names and users. Not thread-safe. */
 public final class ClusterQueries implements SbatchJob.ClusterFacts {
     private static final int SEARCHED_JOBS_MAX = 20_000;
+    private static final int ACCOUNTS_BYTES_MAX = 1 << 20;
 
     private final Session session;
+    private final Caller caller;
     /** By job uid; filled when an id is not found in the caller's own tenant. */
     private final Map<String, String> tenants = new HashMap<>();
 
@@ -71,21 +75,26 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
 
     private boolean listsWaitReasons;
 
-    public ClusterQueries(Session session, Map<String, String> environment) {
+    public ClusterQueries(Session session, CliContext context) {
         this.session = session;
-        this.localUser = localUser(environment);
-        this.accounts =
-                Optional.ofNullable(environment.get(NodeAccounts.VARIABLE)).map(ClusterQueries::readAccounts);
+        this.caller = context.caller();
+        this.localUser = localUser(context.environment(), caller);
+        this.accounts = Optional.ofNullable(context.environment().get(NodeAccounts.VARIABLE))
+                .map(file -> readAccounts(context.caller(), file));
+    }
+
+    public Caller caller() {
+        return caller;
     }
 
     /** The caller's account. Under cron, for one, no variable names it. */
-    public static String localUser(Map<String, String> environment) {
-        return environment.getOrDefault("USER", System.getProperty("user.name"));
+    public static String localUser(Map<String, String> environment, Caller caller) {
+        return environment.getOrDefault("USER", caller.account().name());
     }
 
-    private static NodeAccounts readAccounts(String file) {
+    private static NodeAccounts readAccounts(Caller caller, String file) {
         try {
-            return NodeAccounts.parse(Files.readString(Path.of(file)));
+            return NodeAccounts.parse(Text.decode(caller.read(Path.of(file), ACCOUNTS_BYTES_MAX)));
         } catch (IOException | IllegalArgumentException unreadable) {
             throw Values.bad(NodeAccounts.VARIABLE, file, "the file that the node's agent has written");
         }

@@ -14,10 +14,10 @@ import io.surestate.api.v1.LeaseEnd;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NodeUsage;
 import io.surestate.api.v1.TaskGroup;
+import io.surestate.cli.FileStatus;
 import io.surestate.cli.input.Submitter;
 import io.surestate.cli.input.Times;
 import io.surestate.cli.input.Values;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -175,7 +175,7 @@ public final class SbatchJob {
             new Segments(options, hardwareFor(share, nodes), cluster.featureLevel(), submitter).applyTo(group);
         }
         files(group);
-        CallerLimits limits = CallerLimits.read(submitter.proc(), submitter.environment());
+        CallerLimits limits = CallerLimits.read(submitter.caller(), submitter.environment());
         Map<String, String> environment = environment(share);
         limits.umask().ifPresent(mask -> environment.putIfAbsent("SLURM_UMASK", mask));
         environment.putAll(variables);
@@ -277,11 +277,15 @@ public final class SbatchJob {
                 TASKS,
                 Integer.toString(share.tasks()),
                 COMMAND,
-                Files.isRegularFile(submitter.directory().resolve(script.source()))
+                submitter
+                                .caller()
+                                .status(submitter.directory().resolve(script.source()))
+                                .filter(FileStatus::isRegularFile)
+                                .isPresent()
                         ? submitter.absolute(script.source())
                         : "(null)"));
         options.get("comment").ifPresent(comment -> notes.put(COMMENT, comment));
-        notes.put(USER, ClusterQueries.localUser(submitter.environment()));
+        notes.put(USER, ClusterQueries.localUser(submitter.environment(), submitter.caller()));
         return notes;
     }
 
@@ -350,7 +354,7 @@ public final class SbatchJob {
         env.putIfAbsent("PERL_BADLANG", "0");
         env.put("SLURM_JOB_NAME", name());
         Segments.addVariable(options, env);
-        env.put("SLURM_SUBMIT_HOST", Submitter.host());
+        env.put("SLURM_SUBMIT_HOST", submitter.host());
         env.put("SLURM_CLUSTER_NAME", "surestate");
         env.put("SLURM_JOB_PARTITION", options.get("partition").orElse("all"));
         env.put("SLURM_TASKS_PER_NODE", TaskCounts.format(TaskCounts.distribute(share.tasks(), share.nodes())));

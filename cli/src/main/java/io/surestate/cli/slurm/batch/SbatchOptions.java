@@ -204,7 +204,7 @@ public final class SbatchOptions {
     }
 
     private static void checkValues(SlurmOptions options, Submitter submitter) {
-        OptionValues.check(options);
+        OptionValues.check(options.readingFilesOf(submitter.caller()));
         CallerLimits.checkUmask(options, submitter);
     }
 

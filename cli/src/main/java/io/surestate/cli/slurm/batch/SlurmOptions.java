@@ -1,11 +1,13 @@
 package io.surestate.cli.slurm.batch;
 
+import io.surestate.api.Text;
 import io.surestate.api.limits.NodeLimits;
+import io.surestate.cli.Caller;
+import io.surestate.cli.FileStatus;
 import io.surestate.cli.input.Values;
 import io.surestate.manifest.hardware.HardwareException;
 import io.surestate.manifest.hardware.HostList;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,6 +41,7 @@ public final class SlurmOptions {
 
     private final List<String> conflicts = new ArrayList<>();
     private final List<SlurmOptions> laterComponents = new ArrayList<>();
+    private Optional<Caller> files = Optional.empty();
 
     private record Given(String value, String where) {}
 
@@ -76,6 +79,7 @@ public final class SlurmOptions {
     }
 
     void putAll(SlurmOptions later) {
+        files = files.or(() -> later.files);
         conflicts.addAll(later.conflicts);
         later.values.forEach((name, given) -> put(name, given.value(), given.where()));
     }
@@ -162,22 +166,25 @@ public final class SlurmOptions {
                 .orElse(List.of());
     }
 
-    /** Whether {@link #hosts} would read a file for some option. */
-    public boolean namesHostFile() {
-        return components().stream()
-                .flatMap(component ->
-                        Stream.of("nodelist", "exclude", "nodes").flatMap(name -> component.get(name).stream()))
-                .anyMatch(text -> text.contains("/"));
+    /** Lets {@link #hosts} read files. */
+    public SlurmOptions readingFilesOf(Caller caller) {
+        files = Optional.of(caller);
+        return this;
     }
 
-    private static String hostFile(String option, String name) {
+    private String hostFile(String option, String name) {
         String expected = "a readable file of host names, of at most " + HOST_FILE_BYTES_MAX + " bytes";
         try {
             Path file = Path.of(name);
-            if (!Files.isRegularFile(file) || Files.size(file) > HOST_FILE_BYTES_MAX) {
+            Caller caller = files.filter(reader -> reader.status(file)
+                            .filter(FileStatus::isRegularFile)
+                            .isPresent())
+                    .orElseThrow(() -> Values.bad(option, name, expected));
+            byte[] bytes = caller.read(file, HOST_FILE_BYTES_MAX + 1);
+            if (bytes.length > HOST_FILE_BYTES_MAX) {
                 throw Values.bad(option, name, expected);
             }
-            return Files.readString(file).replaceAll("#.*", "");
+            return Text.decode(bytes).replaceAll("#.*", "");
         } catch (IOException | InvalidPathException unreadable) {
             throw Values.bad(option, name, expected);
         }

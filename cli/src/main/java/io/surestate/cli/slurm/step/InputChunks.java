@@ -4,12 +4,11 @@ import com.google.protobuf.ByteString;
 import io.surestate.api.limits.AgentLimits;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.CliException;
+import io.surestate.cli.StandardInput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -32,36 +31,18 @@ public final class InputChunks {
     private InputChunks() {}
 
     public static InputChunks ofStandardInput(CliContext context) {
-        return isWriteOnly(context)
+        StandardInput kind = context.caller().input();
+        return kind == StandardInput.WRITE_ONLY
                 ? start(context, InputStream.nullInputStream(), false)
-                : start(context, context.in(), isTerminal(context));
+                : start(context, context.in(), kind == StandardInput.TERMINAL);
     }
 
     public static InputChunks ofFile(CliContext context, Path file) {
+        context.caller().requireOwnProcess();
         try {
             return start(context, Files.newInputStream(file), false);
         } catch (IOException unreadable) {
             throw CliException.usage("--input: " + file + " (expected: a readable file)");
-        }
-    }
-
-    /** As under nohup, which means that there is no input. */
-    private static boolean isWriteOnly(CliContext context) {
-        try {
-            return !Files.getPosixFilePermissions(context.caller().proc().resolve("fd/0"), LinkOption.NOFOLLOW_LINKS)
-                    .contains(PosixFilePermission.OWNER_READ);
-        } catch (IOException | UnsupportedOperationException unknown) {
-            return false;
-        }
-    }
-
-    private static boolean isTerminal(CliContext context) {
-        try {
-            return Files.readSymbolicLink(context.caller().proc().resolve("fd/0"))
-                    .toString()
-                    .matches("/dev/(pts/|tty).*");
-        } catch (IOException | UnsupportedOperationException unknown) {
-            return false;
         }
     }
 

@@ -46,7 +46,7 @@ final class StepPlan {
         this.container = container;
         this.shares = shares;
         this.id = id;
-        this.limits = CallerLimits.read(Caller.SELF.proc(), job.environment());
+        this.limits = CallerLimits.read(Caller.SELF, job.environment());
         this.tasks = shares.stream().mapToInt(Slots.Share::tasks).sum();
     }
 
