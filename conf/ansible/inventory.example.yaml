@@ -1,4 +1,4 @@
-# A host's name is its server id and node name. A host may be in both groups.
+# A host's name is its server id and node name. A host may be in several groups.
 surestate_servers:
   hosts:
     server-1:
@@ -10,6 +10,10 @@ surestate_agents:
   vars:
     surestate_agent_config:
       domains: [{level: rack, name: r1}]
+# Optional.
+surestate_login_hosts:
+  hosts:
+    login-1:
 all:
   vars:
     surestate_version: 0.5.0

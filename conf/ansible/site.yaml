@@ -1,7 +1,7 @@
 # Installs, configures or upgrades a cluster: ansible-playbook -i INVENTORY site.yaml
 # With localhost, this play also runs if no group matches, which Ansible would report as a success.
 - name: Check the inventory
-  hosts: surestate_servers:surestate_agents:localhost
+  hosts: surestate_servers:surestate_agents:surestate_login_hosts:localhost
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -32,6 +32,14 @@
   max_fail_percentage: 0
   tasks:
     - ansible.builtin.import_role: {name: surestate, tasks_from: agent}
+
+- name: Login hosts
+  hosts: surestate_login_hosts
+  gather_facts: false
+  become: true
+  max_fail_percentage: 0
+  tasks:
+    - ansible.builtin.import_role: {name: surestate, tasks_from: login}
 
 - name: Feature level
   hosts: surestate_servers[0]

@@ -18,3 +18,8 @@ surestate_raise_feature_level: true
 
 # The agent recommends the programs that containers and network isolation need.
 surestate_install_recommends: true
+
+# On login hosts and nodes, one process runs the short commands of all users.
+surestate_command_service: true
+# On login hosts, sbatch and the others come first on everybody's PATH.
+surestate_slurm_commands: true

@@ -19,6 +19,8 @@
     enabled: true
     state: "{{ 'restarted' if surestate_written.changed else 'started' }}"
 
+- ansible.builtin.import_tasks: commands.yaml
+
 - name: Wait until the node is ready
   delegate_to: localhost
   become: false

@@ -11,7 +11,7 @@
       Its groups are: {{ groups | join(', ') }}.
 
 - name: Check the variables
-  when: surestate_is_server | bool or surestate_is_agent | bool
+  when: surestate_is_server | bool or surestate_is_agent | bool or surestate_is_login_host | bool
   ansible.builtin.assert:
     quiet: true
     that:

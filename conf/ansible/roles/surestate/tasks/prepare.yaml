@@ -43,6 +43,12 @@
         creates: "{{ surestate_cluster_dir }}/hosts/{{ item }}/surestate-agent.yaml"
       loop: "{{ groups.surestate_agents | default([]) }}"
 
+    - name: Create the files of the login hosts
+      ansible.builtin.command:
+        argv: ["{{ surestate_ssctl }}", cluster, enrol, --dir, "{{ surestate_cluster_dir }}", --role, login, "{{ item }}"]
+        creates: "{{ surestate_cluster_dir }}/hosts/{{ item }}/surestate-login.yaml"
+      loop: "{{ groups.surestate_login_hosts | default([]) }}"
+
     - name: Check that all servers are healthy
       ansible.builtin.import_tasks: healthy.yaml
       when: not surestate_is_new

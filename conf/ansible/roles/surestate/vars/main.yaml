@@ -1,6 +1,7 @@
 surestate_host_dir: "{{ surestate_cluster_dir }}/hosts/{{ inventory_hostname }}"
 surestate_is_server: "{{ inventory_hostname in groups.surestate_servers }}"
 surestate_is_agent: "{{ inventory_hostname in groups.surestate_agents | default([]) }}"
+surestate_is_login_host: "{{ inventory_hostname in groups.surestate_login_hosts | default([]) }}"
 surestate_package_names: >-
   {{ ['surestate-common', 'surestate-cli']
      + (['surestate-server'] if surestate_is_server | bool else [])

@@ -24,6 +24,8 @@ class AnsibleIT {
               hosts: {h1: {ansible_host: 10.77.0.1}, h2: {ansible_host: 10.77.0.2}, h3: {ansible_host: 10.77.0.3}}
             surestate_agents:
               hosts: {h3: {}}
+            surestate_login_hosts:
+              hosts: {h2: {}}
             """;
     private static final String ONE_RPM_HOST = """
             surestate_servers:
@@ -51,6 +53,12 @@ class AnsibleIT {
         assertThat(play(VERSION).exit()).isZero();
         run(ssctl("job run --name long -- sleep 3000"));
         assertThat(run(ssctl("job run --follow -- echo hello"))).contains("hello");
+        run(tool("exec 2 useradd -m alice"));
+        Files.writeString(directory.resolve("people.yaml"), "tenant: {name: vision, members: {accounts: [alice]}}");
+        run(ssctl("apply -f people.yaml"));
+        assertThat(run(tool("exec 2 runuser -l alice -c 'ssctl whoami && sinfo'")))
+                .containsPattern("alice +member +vision");
+        run(tool("exec 3 systemctl is-active surestate-commands"));
         String leader = run(ssctl("server list"))
                 .lines()
                 .filter(line -> line.contains("LEADER"))

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,13 +85,14 @@ class PackagesIT {
                 .doesNotHaveDuplicates();
     }
 
-    @Test
-    void theServersUnitIsShutOffFromTheMachine() {
+    @ParameterizedTest
+    @ValueSource(strings = {"surestated.service", "surestate-commands.service"})
+    void aUnitIsShutOffFromTheMachine(String unit) {
         assumeTrue(has("systemd-analyze"), "no systemd-analyze here");
         Path units = Shell.source().resolve("conf/systemd");
         String security =
-                run("systemd-analyze security --no-pager --offline=true " + units.resolve("surestated.service"));
-        String level = security.replaceAll("(?s).*exposure level for surestated.service: ([0-9.]+).*", "$1");
+                run("systemd-analyze security --no-pager --offline=true " + units.resolve(unit));
+        String level = security.replaceAll("(?s).*exposure level for \\S+: ([0-9.]+).*", "$1");
         assertThat(Double.parseDouble(level)).isLessThan(2.5);
     }
 
@@ -139,11 +142,16 @@ class PackagesIT {
                 .commands('#')
                 .forEach(command -> node(meant(command)));
         String said =
-                node("systemd-analyze verify surestated.service surestate-agent.service surestate-keeper.service");
+                node("systemd-analyze verify surestated.service surestate-agent.service surestate-keeper.service surestate-commands.service surestate-login.service");
         assertThat(said.lines().filter(line -> line.contains("surestate"))).isEmpty();
         await().atMost(SOON)
                 .until(() -> node("systemctl show surestated -p StatusText").contains("leads"));
         await().atMost(SOON).until(() -> node("ssctl node list").contains("READY"));
+
+        node("systemctl enable --now surestate-commands");
+        await().atMost(SOON).until(() -> node("journalctl -u surestate-commands").contains("listening"));
+        // No JVM starts within this limit.
+        assertThat(node("sh -c 'ulimit -v 100000; ssctl node list'")).contains("READY");
 
         // What the agent starts may do no more than itself: it reads there what is wrong with GPUs.
         assertThat(node("ssctl job run --name log --follow -- dmesg")).isNotBlank();
@@ -160,8 +168,8 @@ class PackagesIT {
 
         node("dpkg -i " + packages());
         await().atMost(SOON)
-                .until(() -> node("systemctl is-active surestated surestate-agent surestate-keeper")
-                        .equals("active\nactive\nactive\n"));
+                .until(() -> node("systemctl is-active surestated surestate-agent surestate-keeper surestate-commands")
+                        .equals("active\n".repeat(4)));
         await().atMost(SOON).until(() -> node("ssctl job get steady").contains("RUNNING"));
         assertThat(pids()).isEqualTo(before);
 
