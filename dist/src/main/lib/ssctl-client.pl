@@ -222,8 +222,10 @@ sub handle {
         my $error = write_all($type eq 'O' ? *STDOUT : *STDERR, $payload);
         send_frame($error ? 'N' : 'A', $error);
     } elsif ($type eq 'M') {
+        # As "use filetest 'access'", which perl-base lacks: -w asks the kernel, so ACLs count.
+        BEGIN { $^H |= 0x400000 }
         my $mode = (stat $payload)[2];
-        send_frame(defined $mode ? ('A', $mode) : ('N', failure()));
+        send_frame(defined $mode ? ('A', $mode . (-w $payload ? ' w' : '')) : ('N', failure()));
     } elsif ($type eq 'G') {
         return 'own' if !send_file(@words);
     } elsif ($type eq 'K') {

@@ -1,7 +1,7 @@
 package io.surestate.cli;
 
-/** The type and the permissions of a file, as the field {@code st_mode} of stat(2) has them. */
-public record FileStatus(int mode) {
+/** The type and the permissions of a file, as the field {@code st_mode} of stat(2) has them, and whether the caller may write to it. */
+public record FileStatus(int mode, boolean writable) {
     private static final int TYPE = 0xF000;
     private static final int REGULAR = 0x8000;
     private static final int DIRECTORY = 0x4000;

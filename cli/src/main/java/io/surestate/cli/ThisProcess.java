@@ -56,7 +56,7 @@ final class ThisProcess {
 
     static Optional<FileStatus> status(Path file) {
         try {
-            return Optional.of(new FileStatus((Integer) Files.getAttribute(file, "unix:mode")));
+            return Optional.of(new FileStatus((Integer) Files.getAttribute(file, "unix:mode"), Files.isWritable(file)));
         } catch (IOException missingOrHidden) {
             return Optional.empty();
         }

@@ -21,7 +21,7 @@ final class Frames {
     /** The command must start over: in the user's resident process if the payload is {@code user}, else in a new JVM. */
     static final char DECLINE = 'D';
 
-    /** Asks for the mode of a file, in decimal. */
+    /** Asks for the mode of a file, in decimal, followed by a space and {@code w} if the caller may write to it. */
     static final char STATUS = 'M';
     /** Asks for the start of a file: the number of bytes and the path, separated by NUL. */
     static final char READ_FILE = 'G';

@@ -77,8 +77,8 @@ final class RemoteCaller implements Caller {
     @Override
     public Optional<FileStatus> status(Path file) {
         try {
-            String mode = new String(ask(Frames.STATUS, file.toString()), StandardCharsets.US_ASCII);
-            return Optional.of(new FileStatus(Integer.parseInt(mode)));
+            String[] words = new String(ask(Frames.STATUS, file.toString()), StandardCharsets.US_ASCII).split(" ", 2);
+            return Optional.of(new FileStatus(Integer.parseInt(words[0]), words.length > 1));
         } catch (IOException | NumberFormatException missing) {
             return Optional.empty();
         }

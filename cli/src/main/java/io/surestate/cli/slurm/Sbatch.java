@@ -8,6 +8,7 @@ import io.surestate.cli.ExitCode;
 import io.surestate.cli.connect.Connection;
 import io.surestate.cli.connect.Session;
 import io.surestate.cli.input.ManifestFiles;
+import io.surestate.cli.input.OutputPaths;
 import io.surestate.cli.input.Submitter;
 import io.surestate.cli.input.Values;
 import io.surestate.cli.slurm.batch.Components;
@@ -53,13 +54,10 @@ final class Sbatch extends SlurmCommand {
         }
         try (Session session = connection.open()) {
             SlurmSubmission submission = new SlurmSubmission(context, session);
-            Job job = submission.send(
-                    submission.translate(
-                            script,
-                            options,
-                            commandLine.operands().stream().skip(1).toList(),
-                            submitter),
-                    options);
+            Job.Builder request = submission.translate(
+                    script, options, commandLine.operands().stream().skip(1).toList(), submitter);
+            OutputPaths.check(request.getSpec(), submitter);
+            Job job = submission.send(request, options);
             if (options.has("test-only")) {
                 return ExitCode.DONE;
             }

@@ -17,6 +17,7 @@ import io.surestate.cli.CliContext;
 import io.surestate.cli.CliException;
 import io.surestate.cli.ExitCode;
 import io.surestate.cli.connect.Session;
+import io.surestate.cli.input.OutputPaths;
 import io.surestate.cli.input.Submitter;
 import io.surestate.cli.job.follow.SizeReports;
 import io.surestate.cli.output.Ages;
@@ -52,6 +53,7 @@ record Submission(Job job, boolean defaultMemory) {
                 throw CliException.refused(field + " (expected: a cluster at feature level " + LEVEL + ")");
             }
         });
+        OutputPaths.check(job.getSpec(), submitter);
         SubmitJobRequest.Builder request =
                 SubmitJobRequest.newBuilder().setHeader(header).setJob(job).setAllowFuture(allowFuture);
         for (int choice = 0; ; choice++) {
