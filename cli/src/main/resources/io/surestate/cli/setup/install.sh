@@ -1,5 +1,6 @@
 #!/bin/sh
 # Installs this directory's files with the owners and modes that the systemd units need. Run as root.
+# shellcheck disable=SC2030,SC2031 # install_login changes $to for itself only.
 set -eu
 
 case ${1:-} in
