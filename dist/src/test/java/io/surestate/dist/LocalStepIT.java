@@ -90,6 +90,22 @@ class LocalStepIT {
     }
 
     @Test
+    void aNonBlockingPipeGetsAllOutput() throws IOException {
+        Files.writeString(directory.resolve("reader.pl"), """
+                use Fcntl;
+                pipe my $from, my $out; fcntl $out, F_SETFL, O_NONBLOCK;
+                if (!fork) { open STDOUT, '>&', $out; exec @ARGV }
+                sub has_room { vec(my $bits = '', fileno $out, 1) = 1; select undef, $bits, undef, 0 }
+                select undef, undef, undef, 0.05 while has_room();
+                close $out;
+                1 while sysread $from, $all, 512, length $all;
+                print length $all;
+                """);
+
+        assertThat(run("perl reader.pl srun seq 200000").output()).isEqualTo("1288895");
+    }
+
+    @Test
     void aTaskFindsTheInstallationOfSsctl() throws IOException {
         Files.createSymbolicLink(directory.resolve("ssctl"), Path.of(SSCTL));
         String home = Path.of(SSCTL).toRealPath().getParent().getParent() + "\n";

@@ -9,7 +9,7 @@ use Step::Job qw(fail state_directory);
 use Step::Process qw(READ_BYTES pause);
 use Step::Protocol qw(PRINTED_FILE);
 
-use constant FIRST_EXIT_POLL_SECONDS => 0.0005;
+use constant { FIRST_EXIT_POLL_SECONDS => 0.0005, EINTR => 4, EAGAIN => 11 };
 
 # A PMI server, if there is one, is served in the same wait and sees the ranks' errors.
 sub new {
@@ -27,7 +27,7 @@ sub open_stream {
         undef $to;
         open $to, '>>', $path or fail("$path: $!");
     }
-    $to->autoflush(1);
+    binmode $to;
     pipe my $from, my $end or fail("pipe: $!");
     $self->{streams}->add([ $from, { from => $from, to => $to, label => $label // '', pending => '', kind => $kind } ]);
     return $end;
@@ -48,6 +48,18 @@ sub mark_printed {
     return;
 }
 
+# Waits for a full pipe even if it has O_NONBLOCK, as Node.js leaves its pipes. What cannot be written is dropped.
+sub write_all {
+    my ($to, $text) = @_;
+    while (length $text) {
+        my $written = syswrite $to, $text;
+        return if !defined $written && $! != EAGAIN && $! != EINTR;
+        IO::Select->new($to)->can_write if !defined $written;
+        substr $text, 0, $written // 0, '';
+    }
+    return;
+}
+
 # Writes whole lines, so that ranks do not garble each other's. With $all, it also writes the rest.
 sub emit {
     my ($self, $stream, $all) = @_;
@@ -59,7 +71,7 @@ sub emit {
         $text =~ s/^/$stream->{label}/mg;
         $text =~ s/(?<![\n\r])\z/\n/;
     }
-    print { $stream->{to} } $text;
+    write_all($stream->{to}, $text);
     $self->mark_printed;
     return;
 }
