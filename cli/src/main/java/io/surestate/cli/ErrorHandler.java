@@ -12,6 +12,7 @@ import io.surestate.tls.TlsException;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
@@ -30,9 +31,21 @@ final class ErrorHandler implements IExecutionExceptionHandler, IParameterExcept
         this.err = err;
     }
 
+    /** Runs a command without picocli. */
+    int run(IntSupplier command) {
+        try {
+            return command.getAsInt();
+        } catch (RuntimeException failure) {
+            return report(failure);
+        }
+    }
+
     @Override
-    public int handleExecutionException(Exception failure, CommandLine command, CommandLine.ParseResult parsed)
-            throws Exception {
+    public int handleExecutionException(Exception failure, CommandLine command, CommandLine.ParseResult parsed) {
+        return report(failure);
+    }
+
+    private int report(Exception failure) {
         if (failure instanceof SurestateException refused) {
             return refused(refused);
         }
@@ -55,7 +68,8 @@ final class ErrorHandler implements IExecutionExceptionHandler, IParameterExcept
             printError("USAGE: " + failure.getMessage());
             return ExitCode.USAGE;
         }
-        throw failure;
+        failure.printStackTrace(err);
+        return ExitCode.REFUSED;
     }
 
     private int refused(SurestateException refused) {

@@ -1,6 +1,7 @@
 package io.surestate.cli;
 
 import io.surestate.cli.connect.Connection;
+import io.surestate.cli.slurm.SlurmCommand;
 import java.io.OutputStreamWriter;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -46,6 +47,13 @@ public final class Ssctl {
             return run(
                     Stream.concat(words.stream().skip(1), Stream.of("--help")).toArray(String[]::new));
         }
+        Optional<SlurmCommand> slurm = SlurmCommand.plain(context, connection, words);
+        if (slurm.isPresent()) {
+            return errorHandler().run(() -> {
+                context.caller().begin("ssctl slurm " + words.get(1));
+                return slurm.get().call();
+            });
+        }
         List<String> rewritten = Nouns.rewrite(words, this::takesValue);
         return commandLine(Set.copyOf(rewritten)).execute(rewritten.toArray(String[]::new));
     }
@@ -70,7 +78,7 @@ public final class Ssctl {
 
         CommandLine root = group(new Root(connection, visible.keySet()), visible, words);
         RootHelp.install(root);
-        ErrorHandler failures = new ErrorHandler(context.err(), connection::loginFailure);
+        ErrorHandler failures = errorHandler();
         return root.setExecutionExceptionHandler(failures)
                 .setParameterExceptionHandler(failures)
                 .setExecutionStrategy(this::execute)
@@ -79,6 +87,10 @@ public final class Ssctl {
                 .setExpandAtFiles(!words.contains("slurm") || Collections.disjoint(words, Set.of("sbatch", "srun")))
                 .setOut(writer(context.out()))
                 .setErr(writer(context.err()));
+    }
+
+    private ErrorHandler errorHandler() {
+        return new ErrorHandler(context.err(), connection::loginFailure);
     }
 
     private int execute(CommandLine.ParseResult parsed) {

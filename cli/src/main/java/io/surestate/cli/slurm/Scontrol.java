@@ -194,7 +194,8 @@ final class Scontrol extends SlurmCommand {
     private void showConfig(Session session) {
         context.out()
                 .println("Configuration data as of "
-                        + SlurmText.time(context.time().millis(), context.caller().zone(), ""));
+                        + SlurmText.time(
+                                context.time().millis(), context.caller().zone(), ""));
         SlurmConfig.of(session.status().getMeta())
                 .forEach((key, value) -> context.out().println(String.format(Locale.ROOT, "%-23s = %s", key, value)));
     }

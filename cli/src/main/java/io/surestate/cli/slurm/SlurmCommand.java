@@ -6,6 +6,7 @@ import io.surestate.cli.connect.Connection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Stack;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
@@ -44,6 +45,25 @@ public abstract class SlurmCommand implements Callable<Integer> {
         commands.put("sstat", () -> new Sstat(context, connection));
         commands.put("seff", () -> new Seff(context, connection));
         return commands;
+    }
+
+    /**
+     * The command of a line such as {@code slurm squeue -h}, if picocli would only pass on its arguments. Building a command
+     * line with that library takes nearly as long as such a command.
+     */
+    public static Optional<SlurmCommand> plain(CliContext context, Connection connection, List<String> words) {
+        if (words.size() < 2 || !words.get(0).equals("slurm")) {
+            return Optional.empty();
+        }
+        List<String> rest = words.subList(2, words.size());
+        if (rest.indexOf("--help") == 0 || rest.stream().anyMatch(word -> word.startsWith("@"))) {
+            return Optional.empty();
+        }
+        return Optional.ofNullable(all(context, connection).get(words.get(1))).map(maker -> {
+            SlurmCommand command = (SlurmCommand) maker.get();
+            command.arguments = rest;
+            return command;
+        });
     }
 
     /** Keeps everything but a leading {@code --help} from picocli. */

@@ -19,6 +19,7 @@ import io.surestate.cli.Samples;
 import io.surestate.cli.slurm.batch.SbatchJob;
 import java.io.IOException;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -225,7 +226,8 @@ class SacctTest {
 
         assertThat(sacct("-j 31 -o State,Submit,Start,Elapsed,CPUTimeRaw,Restarts"))
                 .isEqualTo(
-                        "FAILED|" + SlurmText.time(at(20), "") + "|" + SlurmText.time(at(50), "") + "|00:00:15|15|1");
+                        "FAILED|" + SlurmText.time(at(20), ZoneId.systemDefault(), "") + "|"
+                                + SlurmText.time(at(50), ZoneId.systemDefault(), "") + "|00:00:15|15|1");
         assertThat(sacct("-j 31 -o State -s NF")).isEqualTo("NODE_FAIL");
         assertThat(sacct("-j 31 -o State -s R -S @30")).isEmpty();
     }
