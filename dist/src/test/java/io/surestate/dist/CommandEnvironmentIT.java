@@ -83,7 +83,7 @@ class CommandEnvironmentIT {
         assertThat(host.succeed("cd " + proc + "; cat limits status; ls -l fd cwd"))
                 .containsPattern("cpu time +unlimited")
                 .containsPattern("Umask:\\s+0077")
-                .containsPattern("SigIgn:\\s+0{13}")
+                .containsPattern("SigIgn:\\s+\\w{12}0{4}")
                 .doesNotContain("held");
         host.served("sinfo");
         assertThat(host.residentStarts()).isEqualTo(before);

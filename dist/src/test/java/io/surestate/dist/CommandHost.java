@@ -26,7 +26,8 @@ final class CommandHost implements AutoCloseable {
         int port = FreePorts.take(1).get(0);
         Files.createDirectories(directory.resolve("jdk/bin"));
         Files.copy(Path.of(System.getProperty("java.home"), "release"), directory.resolve("jdk/release"));
-        Path java = Files.writeString(directory.resolve("jdk/bin/java"), """
+        Path java = Files.writeString(
+                directory.resolve("jdk/bin/java"), """
                 #!/bin/sh
                 for word; do case $word in io.surestate.*Main) echo "${word##*.}" >>%s/jvms; break;; esac; done
                 exec %s/bin/java "$@"

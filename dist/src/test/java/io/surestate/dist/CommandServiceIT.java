@@ -140,8 +140,7 @@ class CommandServiceIT {
 
     @Test
     void anAttachedCommandOutlivesTheServiceAndOthersFallBack() {
-        Shell.Running srun = host.shell.start(
-                as(ALICE, "mkfifo later; srun sh -c 'echo runs; cat' < <(cat later)"));
+        Shell.Running srun = host.shell.start(as(ALICE, "mkfifo later; srun sh -c 'echo runs; cat' < <(cat later)"));
         await().atMost(SOON).until(() -> srun.text().contains("runs"));
         try {
             stopService();
@@ -162,7 +161,7 @@ class CommandServiceIT {
         Files.writeString(host.directory.resolve("mock.pl"), """
                 socket my $listener, 1, 1, 0; bind $listener, pack 'S Z108', 1, $ARGV[0] or die; listen $listener, 9;
                 chmod 0666, $ARGV[0]; $| = 1; print "listening\\n";
-                while (accept my $caller, $listener) { print "called\\n" }
+                while (accept my $caller, $listener) { print "called\\n"; close $caller }
                 """);
         host.succeed("install -d -m 1777 public; install -d -o " + BOB + " public/service");
         Shell.Running mock = host.shell.start(setpriv(BOB) + " perl mock.pl public/service/socket");

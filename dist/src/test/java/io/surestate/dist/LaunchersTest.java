@@ -26,7 +26,8 @@ class LaunchersTest {
         home = directory.toRealPath().resolve("R&D  tools #[2] \\new");
         Files.createDirectories(home.resolve("bin"));
         Files.createDirectories(home.resolve("lib"));
-        for (String script : List.of("ssctl", "surestated", "surestate-agent", "surestate-commands", "surestate-login", "surestate-java")) {
+        for (String script : List.of(
+                "ssctl", "surestated", "surestate-agent", "surestate-commands", "surestate-login", "surestate-java")) {
             Files.copy(Shell.source().resolve("dist/src/main/bin/" + script), home.resolve("bin/" + script));
         }
         Files.writeString(home.resolve("release"), "JAVA_VERSION=\"17.0.15\"\n");

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +14,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The Debian packages as a machine with systemd takes them. What a machine lacks skips the test, which says so. */
 class PackagesIT {
@@ -90,8 +90,7 @@ class PackagesIT {
     void aUnitIsShutOffFromTheMachine(String unit) {
         assumeTrue(has("systemd-analyze"), "no systemd-analyze here");
         Path units = Shell.source().resolve("conf/systemd");
-        String security =
-                run("systemd-analyze security --no-pager --offline=true " + units.resolve(unit));
+        String security = run("systemd-analyze security --no-pager --offline=true " + units.resolve(unit));
         String level = security.replaceAll("(?s).*exposure level for \\S+: ([0-9.]+).*", "$1");
         assertThat(Double.parseDouble(level)).isLessThan(2.5);
     }
@@ -141,15 +140,16 @@ class PackagesIT {
         Document.of("docs/start/install.md", "docs/start/configure.md")
                 .commands('#')
                 .forEach(command -> node(meant(command)));
-        String said =
-                node("systemd-analyze verify surestated.service surestate-agent.service surestate-keeper.service surestate-commands.service surestate-login.service");
+        String said = node(
+                "systemd-analyze verify surestated.service surestate-agent.service surestate-keeper.service surestate-commands.service surestate-login.service");
         assertThat(said.lines().filter(line -> line.contains("surestate"))).isEmpty();
         await().atMost(SOON)
                 .until(() -> node("systemctl show surestated -p StatusText").contains("leads"));
         await().atMost(SOON).until(() -> node("ssctl node list").contains("READY"));
 
         node("systemctl enable --now surestate-commands");
-        await().atMost(SOON).until(() -> node("journalctl -u surestate-commands").contains("listening"));
+        await().atMost(SOON)
+                .until(() -> node("journalctl -u surestate-commands").contains("listening"));
         // No JVM starts within this limit.
         assertThat(node("sh -c 'ulimit -v 100000; ssctl node list'")).contains("READY");
 

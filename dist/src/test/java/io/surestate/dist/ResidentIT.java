@@ -3,19 +3,16 @@ package io.surestate.dist;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.surestate.cli.resident.ResidentCommands;
 import io.surestate.cli.local.FreePorts;
+import io.surestate.cli.resident.ResidentCommands;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -103,7 +100,7 @@ class ResidentIT {
                 "echo absent >hosts && sinfo -n ./hosts -o %n; HOSTNAMES",
                 "echo 'server: \"127.0.0.1:x\"' >own.yaml && SSCTL_SERVER= SSCTL_CONFIG=own.yaml squeue; own.yaml: server",
                 "mkdir -p h/.config/surestate && echo 'sever: a' >h/.config/surestate/config.yaml && HOME=$PWD/h SSCTL_SERVER= squeue; sever",
-                "TZ=Asia/Tokyo sbatch --hold -J tz --begin 2090-01-01T09:00 --wrap true && TZ=UTC squeue -n tz -o %S; 2090-01-01T00:00"
+                "sbatch -H -J tz --wrap true && echo $(($(date -u +%s -d $(TZ=Asia/Tokyo squeue -h -n tz -o %V)) - $(date -u +%s -d $(TZ=UTC squeue -h -n tz -o %V)))); 32400"
             })
     void filesAndVariablesAreThoseOfTheCaller(String command, String expected) {
         assertThat(served(command).output()).contains(expected);
@@ -175,10 +172,10 @@ class ResidentIT {
 
     @Test
     @Tag("packaging")
-    void aSubmissionIsNotRepeatedIfTheProcessDiesDuringIt() throws IOException, InterruptedException {
+    void aChangeIsNotRepeatedIfTheProcessDiesDuringIt() throws IOException, InterruptedException {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Shell.Running waiting =
-                    shell.start("ssctl --timeout 1h --server 127.0.0.1:" + silent.getLocalPort() + " slurm sbatch --wrap true");
+                    shell.start("ssctl --timeout 1h --server 127.0.0.1:" + silent.getLocalPort() + " job cancel any");
             silent.accept().close();
             residents().forEach(ProcessHandle::destroyForcibly);
 
