@@ -118,6 +118,7 @@ class CommandServiceIT {
     }
 
     @Test
+    @SuppressWarnings("try") // The connection only has to stay open.
     void aUserWhoseCallsAllHangHoldsUpNobodyElse() throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             List<Shell.Running> hanging = Stream.generate(() -> host.shell.start(
