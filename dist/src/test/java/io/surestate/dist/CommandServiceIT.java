@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -125,7 +124,7 @@ class CommandServiceIT {
                             as(ALICE, "exec ssctl --timeout 1h --server 127.0.0.1:" + silent.getLocalPort() + " ps")))
                     .limit(10)
                     .toList();
-            try (Socket unused = silent.accept()) {
+            try {
                 await().atMost(SOON)
                         .until(() -> hanging.stream()
                                         .filter(call -> call.text().contains("waiting"))
