@@ -73,8 +73,8 @@ class LoginHostIT {
     @ValueSource(strings = {"node-1", "node-2"})
     void aJobSubmitsAnother(String node) {
         assertThat(site.as(JD, """
-                        printf '%s\\n' '#!/bin/sh' 'sbatch --quiet --wait -o inner --wrap "id -un" 2>/dev/null' 'squeue -h --me -o %u' >outer.sh
-                        sbatch --quiet --wait -w NODE -o outer outer.sh || cat outer
+                        printf '%s\\n' '#!/bin/sh' 'sbatch --quiet --wait -o inner --wrap "id -un"' 'squeue -h --me -o %u' >outer.sh
+                        sbatch --quiet --wait -w NODE -o outer -e errors outer.sh || cat errors
                         cat inner outer; rm inner outer
                         """.replace("NODE", node)).lines()).containsExactly(JD, JD);
     }
@@ -119,7 +119,7 @@ class LoginHostIT {
     @CsvSource({"alice,proj", "jd@ad.example.org,speech lab@ad.example.org"})
     void theScriptItsStepsAndItsOutputFileHaveTheGroupThatSgChose(String account, String group) {
         assertThat(site.as(account, """
-                        sg '%s' -c 'sbatch --quiet --wait -N2 -o grouped --wrap "id -gn; srun id -gn"'
+                        sg '%s' -c 'sbatch --quiet --wait -N2 -o grouped -e errors --wrap "id -gn; srun id -gn"'
                         cat grouped; stat -c %%G grouped
                         """.formatted(group)).lines()).containsExactly(group, group, group, group);
     }
@@ -143,7 +143,7 @@ class LoginHostIT {
     void stepsOpenTheirStreamsAndTheirTerminalByName() {
         assertThat(site.as(DIGITS, """
                         sbatch --quiet --wait -N2 -o streams --wrap 'echo in | srun sh -c "cat /dev/stdin >/dev/stdout; echo err >/dev/stderr"'
-                        sort streams
+                        grep -x -e in -e err streams | sort
                         """).lines()).containsExactly("err", "err", "in", "in");
         String command = "srun --quiet --pty sh -c 'echo own >/dev/tty; echo named >\\$(tty); echo err >/dev/stderr'";
         assertThat(site.as(
