@@ -24,7 +24,7 @@ record HostLogin(List<Endpoint> servers, TlsStore trusted, Supplier<String> toke
      *
      * @param servers those of the settings
      * @param ca that of the settings
-     * @param unexplained gets the reason for going on without a token
+     * @param unexplained gets the failure of the first socket, which may explain a later refusal
      */
     static Optional<HostLogin> find(
             CliContext context, Optional<List<Endpoint>> servers, Optional<TlsStore> ca, Consumer<String> unexplained) {
@@ -34,10 +34,9 @@ record HostLogin(List<Endpoint> servers, TlsStore trusted, Supplier<String> toke
         }
         LoginAnswer answer;
         try {
-            answer = socket.ask();
+            answer = socket.ask(unexplained);
         } catch (IOException failed) {
             if (context.caller().account().isSystem() || ca.isPresent() || areLocalBeside(servers, "")) {
-                unexplained.accept(String.valueOf(failed.getMessage()));
                 return Optional.empty();
             }
             throw failed instanceof LoginAnswer.Refusal

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -43,12 +44,18 @@ record LoginClient(Caller caller, List<Path> paths) {
 
     /** Returns the first answer, or throws the failure of the first socket, with a message for users. */
     LoginAnswer ask() throws IOException {
+        return ask(failure -> {});
+    }
+
+    /** As above, and reports the failure of the first socket even if another answers. */
+    LoginAnswer ask(Consumer<String> passedOver) throws IOException {
         try {
-            return ask(paths.get(0));
+            return askAt(paths.get(0));
         } catch (IOException first) {
+            passedOver.accept(String.valueOf(first.getMessage()));
             for (Path next : paths.subList(1, paths.size())) {
                 try {
-                    return ask(next);
+                    return askAt(next);
                 } catch (IOException also) {
                     first.addSuppressed(also);
                 }
@@ -57,7 +64,7 @@ record LoginClient(Caller caller, List<Path> paths) {
         }
     }
 
-    private LoginAnswer ask(Path socket) throws IOException {
+    private LoginAnswer askAt(Path socket) throws IOException {
         String service = "the login service at " + socket + " ";
         byte[] answer;
         try {

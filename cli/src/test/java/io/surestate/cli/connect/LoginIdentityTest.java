@@ -184,6 +184,15 @@ class LoginIdentityTest {
         }
     }
 
+    @Test
+    void theNextSocketAnswersAndTheFailureOfTheFirstIsKept() throws IOException {
+        StringBuilder failure = new StringBuilder();
+        LoginClient login = new LoginClient(Caller.SELF, List.of(home.resolve("down"), socket));
+
+        assertThat(login.ask(failure::append).token()).isEqualTo("alice");
+        assertThat(failure).contains("down does not answer");
+    }
+
     private LoginToken token(CliContext.Pause pause) throws IOException {
         LoginClient login = new LoginClient(Caller.SELF, List.of(socket));
         return new LoginToken(login, login.ask(), now::get, pause);

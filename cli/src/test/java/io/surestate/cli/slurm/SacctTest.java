@@ -225,9 +225,8 @@ class SacctTest {
         firstRunEnds(JobEventKind.JOB_EVENT_KIND_NODE_LOST, "");
 
         assertThat(sacct("-j 31 -o State,Submit,Start,Elapsed,CPUTimeRaw,Restarts"))
-                .isEqualTo(
-                        "FAILED|" + SlurmText.time(at(20), ZoneId.systemDefault(), "") + "|"
-                                + SlurmText.time(at(50), ZoneId.systemDefault(), "") + "|00:00:15|15|1");
+                .isEqualTo("FAILED|" + SlurmText.time(at(20), ZoneId.systemDefault(), "") + "|"
+                        + SlurmText.time(at(50), ZoneId.systemDefault(), "") + "|00:00:15|15|1");
         assertThat(sacct("-j 31 -o State -s NF")).isEqualTo("NODE_FAIL");
         assertThat(sacct("-j 31 -o State -s R -S @30")).isEmpty();
     }
