@@ -181,8 +181,10 @@ class LoginHostIT {
         String job = runningJob(JD, "");
         assertThat(site.run("as", JD, ssh + "node-2 true").output()).contains(JD + " has no running job on this node");
 
-        Shell.Running session =
-                site.startAs(JD, ssh + "node-1 'cat /proc/self/cgroup; /usr/lib/surestate/slurm/squeue -h --me -o job=%i && exec sleep 3000'");
+        Shell.Running session = site.startAs(
+                JD,
+                ssh
+                        + "node-1 'cat /proc/self/cgroup; /usr/lib/surestate/slurm/squeue -h --me -o job=%i && exec sleep 3000'");
         await().atMost(SOON)
                 .until(() ->
                         session.text().contains("job=") || !session.process().isAlive());
