@@ -75,6 +75,10 @@ public final class UserRemove extends ClusterCommand {
                                 ? name + " has no tokens, services, live jobs or private secrets.\n"
                                 : shown.table());
         context.out().flush();
+        if (shown.isEmpty()) {
+            context.err()
+                    .println("ssctl: warning: check the name, in which case matters, against ssctl get jobs --all");
+        }
         if (dryRun) {
             return ExitCode.DONE;
         }

@@ -47,6 +47,10 @@ final class ResidentServer implements AutoCloseable {
 
     /** Listens for everybody who can enter the socket's directory. */
     static ResidentServer bind(Path socket, Host host) throws IOException {
+        if (Files.exists(socket)
+                && !Files.readAttributes(socket, BasicFileAttributes.class).isOther()) {
+            throw new IOException("it exists, and is no socket");
+        }
         Files.deleteIfExists(socket);
         ServerSocketChannel listener =
                 ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(UnixDomainSocketAddress.of(socket), BACKLOG);

@@ -84,6 +84,8 @@ class LoginServiceTest {
                 SocketChannel client = SocketChannel.open(UnixDomainSocketAddress.of(path))) {
             String reply = new String(Channels.newInputStream(client).readAllBytes(), UTF_8);
 
+            assertThatThrownBy(() -> LoginSocket.open(path, List.of("c:3"), tls, anybody))
+                    .hasMessageContaining("another login service");
             assertThat(reply).startsWith("server=a:1,b:2\nca=").endsWith("refresh=60\n");
             assertThat(token(reply).account()).isEqualTo(System.getProperty("user.name"));
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(path)))

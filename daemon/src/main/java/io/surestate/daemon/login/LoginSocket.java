@@ -7,15 +7,19 @@ import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -38,13 +42,15 @@ public final class LoginSocket implements AutoCloseable {
     private static final long PAUSE_AFTER_ERROR_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final ServerSocketChannel listener;
+    private final FileChannel lock;
     private final ExecutorService threads = Executors.newFixedThreadPool(ACCEPTORS + LOOKUPS, work -> {
         Thread thread = new Thread(work, "surestate-login");
         thread.setDaemon(true);
         return thread;
     });
 
-    private LoginSocket(ServerSocketChannel listener) {
+    private LoginSocket(ServerSocketChannel listener, FileChannel lock) {
+        this.lock = lock;
         this.listener = listener;
     }
 
@@ -60,13 +66,14 @@ public final class LoginSocket implements AutoCloseable {
         if (Files.notExists(parent)) {
             Files.setPosixFilePermissions(Files.createDirectory(parent), PosixFilePermissions.fromString("rwxr-xr-x"));
         }
-        if (Files.exists(path)
-                && Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
-                        .isOther()) {
-            Files.delete(path);
-        }
-        LoginSocket socket = new LoginSocket(ServerSocketChannel.open(StandardProtocolFamily.UNIX));
+        FileChannel lock = lock(path);
+        LoginSocket socket = new LoginSocket(ServerSocketChannel.open(StandardProtocolFamily.UNIX), lock);
         try {
+            if (Files.exists(path)
+                    && Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
+                            .isOther()) {
+                Files.delete(path);
+            }
             socket.listener.bind(UnixDomainSocketAddress.of(path), BACKLOG);
             Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-rw-rw-"));
         } catch (IOException unusable) {
@@ -78,6 +85,23 @@ public final class LoginSocket implements AutoCloseable {
             socket.threads.execute(() -> socket.accept(replies));
         }
         return socket;
+    }
+
+    /** Keeps a second process from taking the socket of one that still serves it. */
+    private static FileChannel lock(Path socket) throws IOException {
+        FileChannel file = FileChannel.open(
+                Path.of(socket + ".lock"),
+                Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        try {
+            if (file.tryLock() != null) {
+                return file;
+            }
+        } catch (OverlappingFileLockException heldInThisProcess) {
+            // Reported below.
+        }
+        file.close();
+        throw new IOException("another login service is listening there");
     }
 
     private void accept(LoginReplies replies) {
@@ -121,7 +145,8 @@ public final class LoginSocket implements AutoCloseable {
     /** Leaves the socket's file, from which clients can tell that the service is down. */
     @Override
     public void close() throws IOException {
-        try (listener) {
+        try (lock;
+                listener) {
             threads.shutdown();
         }
     }
