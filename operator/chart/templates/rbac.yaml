@@ -17,7 +17,7 @@ rules:
   - apiGroups: [surestate.io]
     resources: [surestateclusters/status]
     verbs: [patch]
-  {{- range list "jobs" "secrets" "tenants" "reservations" "settings" "tokens" "attestations" "budgets" "fabricpools" "pools" "regions" "accesses" "users" }}
+  {{- range list "jobs" "secrets" "tenants" "reservations" "settings" "tokens" "attestations" "budgets" "fabricpools" "pools" "regions" "accesses" "users" "jobclasses" }}
   - apiGroups: [surestate.io]
     resources: [surestate{{ . }}]
     verbs: [list, watch, patch]

@@ -347,6 +347,7 @@ class OperatorIT {
                 .forEach((kind, fields) ->
                         site.apply("Surestate" + kind, "vision", "{clusterName: main, " + fields + "}"));
         site.apply("SurestateAccess", "vision", "{clusterName: main, jobVisibility: OWN}");
+        site.apply("SurestateJobClass", "vision", "{clusterName: main, qos: true}");
         site.apply("SurestateUser", "vision", "{clusterName: main, disabled: true}");
         for (Class<?> kind : ConfigKinds.class.getClasses()) {
             site.awaitReason(kind.asSubclass(SurestateResource.class), "vision", "Synced", "Synced");

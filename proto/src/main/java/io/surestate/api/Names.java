@@ -1,6 +1,7 @@
 package io.surestate.api;
 
 import io.surestate.api.limits.ApiLimits;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -106,5 +107,10 @@ public final class Names {
             out.append("...");
         }
         return out.append('"').toString();
+    }
+
+    /** The tenant that stands for one of Slurm's accounts, whose names may have capitals and underscores. */
+    public static String ofAccount(String account) {
+        return account.toLowerCase(Locale.ROOT).replace('_', '-');
     }
 }

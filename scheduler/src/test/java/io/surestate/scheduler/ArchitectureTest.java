@@ -26,6 +26,7 @@ class ArchitectureTest {
                     "..scheduler.estimate",
                     "..scheduler.power",
                     "..scheduler.service",
+                    "..scheduler.jobclass",
                     "..scheduler.autoscale")
             .should()
             .dependOnClassesThat()
@@ -37,5 +38,6 @@ class ArchitectureTest {
                     "..scheduler.estimate",
                     "..scheduler.power",
                     "..scheduler.service",
+                    "..scheduler.jobclass",
                     "..scheduler.autoscale");
 }

@@ -12,6 +12,7 @@ import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.ledger.CapacityChanges;
 import io.surestate.statemachine.ledger.DerivedChanges;
+import io.surestate.statemachine.node.NodePartitions;
 import io.surestate.statemachine.request.RequestDeduplicator;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.Change;
@@ -100,6 +101,7 @@ public final class Core {
         try {
             outcome = handlers.decide(txn, envelope);
             ResourceKinds.runDeletionCallbacks(txn);
+            NodePartitions.settle(state, txn);
             DerivedChanges.settle(txn);
             CapacityChanges.record(state, txn);
         } catch (RuntimeException defect) {

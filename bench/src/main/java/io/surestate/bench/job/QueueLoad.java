@@ -1,5 +1,8 @@
 package io.surestate.bench.job;
 
+import io.surestate.api.JobClasses;
+import io.surestate.api.v1.ApplyResourcesRequest;
+import io.surestate.api.v1.ConfigurationGrpc;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ExplainJobRequest;
 import io.surestate.api.v1.GetQueueRequest;
@@ -20,6 +23,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -28,6 +32,7 @@ import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Measures three servers under a long queue: first of impossible jobs, then of jobs that wait for a full cluster. */
@@ -66,6 +71,16 @@ public final class QueueLoad implements Callable<Integer> {
             description = "Jobs of ten tenants that are added once the cluster is full.")
     private int waiting;
 
+    @Option(
+            names = "--classes",
+            paramLabel = "N",
+            description =
+                    "Spread the waiting jobs over so many partitions with a limit for each user, with fair share among users. Default: none.")
+    private int classes;
+
+    @Option(names = "--users", paramLabel = "N", description = "Users of the waiting jobs. Default: 2000.")
+    private int users = 2_000;
+
     private final AtomicInteger refused = new AtomicInteger();
 
     @Override
@@ -74,6 +89,7 @@ public final class QueueLoad implements Callable<Integer> {
         BenchCluster.run((cluster, api, threads) -> {
             cluster.startFakeNodes("fake", nodes + "x8");
             ReadyNodes.await(api, nodes);
+            declareClasses(api);
             idle("no jobs");
             Callers.run(
                     threads,
@@ -102,10 +118,40 @@ public final class QueueLoad implements Callable<Integer> {
         return CommandLine.ExitCode.OK;
     }
 
-    private static Job.Builder waitingJob(String prefix, int number) {
-        return FakeJobs.job(
+    private void declareClasses(Api api) {
+        if (classes == 0) {
+            return;
+        }
+        ApplyResourcesRequest.Builder request = ApplyResourcesRequest.newBuilder();
+        request.addResourcesBuilder().getQueuesettingsBuilder().setUserFairShare(true);
+        request.addResourcesBuilder().getJobclassBuilder().setName("unlimited").setIsDefault(true);
+        for (int number = 0; number < classes; number++) {
+            request.addResourcesBuilder()
+                    .getJobclassBuilder()
+                    .setName("c" + number)
+                    .setPriority(number % 3)
+                    .getPerUserBuilder()
+                    .getAmountsBuilder()
+                    .addDevicesBuilder()
+                    .setName("gpu")
+                    .setAmount(16);
+        }
+        api.client().call(ConfigurationGrpc.getApplyResourcesMethod(), request.build(), CALL);
+    }
+
+    /** A user belongs to one tenant, and uses any class. */
+    private Job.Builder waitingJob(String prefix, int number) {
+        Job.Builder job = FakeJobs.job(
                         prefix + number, 1, 1 << number % 4, TimeUnit.MINUTES.toMillis(1 + number % 997), DAY_MILLIS)
                 .setTenant("t" + number % TENANTS);
+        job.getSpecBuilder()
+                .addAnnotationsBuilder()
+                .setKey(JobClasses.USER_ANNOTATION)
+                .setValue("u" + number % Math.max(1, users));
+        if (classes > 0) {
+            job.getSpecBuilder().setJobClass("c" + new SplittableRandom(number).nextInt(classes));
+        }
+        return job;
     }
 
     private void submit(Api api, Job.Builder job) {

@@ -86,4 +86,12 @@ public final class ConfigKinds {
     public static final class SurestateUser extends SurestateResource {
         private static final long serialVersionUID = 1L;
     }
+
+    /** The kind {@code jobclass}. */
+    @Group(SurestateResource.GROUP)
+    @Version(SurestateResource.VERSION)
+    @Plural("surestatejobclasses")
+    public static final class SurestateJobClass extends SurestateResource {
+        private static final long serialVersionUID = 1L;
+    }
 }

@@ -22,7 +22,8 @@ public final class ConfigReconcilers {
                 new PoolReconciler(connections),
                 new RegionReconciler(connections),
                 new AccessReconciler(connections),
-                new UserReconciler(connections));
+                new UserReconciler(connections),
+                new JobClassReconciler(connections));
     }
 
     private static final class TenantReconciler extends ConfigReconciler<ConfigKinds.SurestateTenant> {
@@ -88,6 +89,12 @@ public final class ConfigReconcilers {
     private static final class UserReconciler extends ConfigReconciler<ConfigKinds.SurestateUser> {
         UserReconciler(Connections connections) {
             super("user", connections);
+        }
+    }
+
+    private static final class JobClassReconciler extends ConfigReconciler<ConfigKinds.SurestateJobClass> {
+        JobClassReconciler(Connections connections) {
+            super("jobclass", connections);
         }
     }
 }

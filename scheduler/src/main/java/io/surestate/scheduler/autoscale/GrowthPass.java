@@ -21,7 +21,9 @@ import io.surestate.scheduler.cluster.BackfillReservation;
 import io.surestate.scheduler.cluster.JobFacts;
 import io.surestate.scheduler.cluster.QueueSnapshot;
 import io.surestate.scheduler.filter.NodeFilters;
+import io.surestate.scheduler.jobclass.ClassRules;
 import io.surestate.scheduler.tenant.Quantities;
+import io.surestate.scheduler.tenant.QuotaAccounts;
 import io.surestate.scheduler.tenant.QuotaMeter;
 import io.surestate.scheduler.tenant.TenantTree;
 import io.surestate.scheduler.tenant.TenantUsage;
@@ -56,6 +58,7 @@ final class GrowthPass {
     private final DefaultScheduler scheduler;
     private final ExpectedNodes expected;
     private final QuotaMeter meter;
+    private final ClassRules rules;
     private final TenantUsage quota;
     private final ReservationCalendar calendar;
     private final long bootMillis;
@@ -91,6 +94,7 @@ final class GrowthPass {
         this.scheduler = scheduler;
         this.expected = expected;
         this.meter = new QuotaMeter(state.meta().getAcceleratorsList());
+        this.rules = new ClassRules(state);
         this.quota = new TenantUsage(new TenantTree(state.policy().tenants()));
         this.calendar = ReservationCalendar.at(state.policy().reservations(), queue.now())
                 .with(queue.preallocated());
@@ -169,20 +173,28 @@ final class GrowthPass {
     }
 
     private void countUsage() {
-        if (state.policy().tenants().isEmpty()) {
+        if (state.policy().tenants().isEmpty() && !rules.hasAccounts()) {
             return;
         }
+        Set<String> running = new TreeSet<>();
         for (NodeEntry entry : state.nodes()) {
             entry.allocations().stream()
                     .filter(held -> held.getState() != AllocationState.ALLOCATION_STATE_RELEASING)
                     .forEach(held -> quota.add(
-                            held.getTenant(),
-                            meter.of(held.getClaim(), entry.node().getSpec())));
+                            state.job(held.getTask().getJobUid())
+                                    .map(job -> rules.accounts(job.job()))
+                                    .orElse(QuotaAccounts.of(held.getTenant())),
+                            meter.of(held.getClaim(), entry.node().getSpec()),
+                            1,
+                            running.add(held.getTask().getJobUid()) ? 1 : 0));
         }
     }
 
     private void place(Job job, Set<String> excluded) {
-        if (quota.violation(job.getTenant(), JobFacts.request(state, meter, job.getSpec()))
+        QuotaAccounts accounts = rules.accounts(job);
+        int tasks =
+                job.getSpec().getGroupsList().stream().mapToInt(GroupSize::min).sum();
+        if (quota.violation(accounts, accounts.counted(JobFacts.request(state, meter, job.getSpec()), tasks, 1))
                 .isPresent()) {
             return;
         }
@@ -263,11 +275,13 @@ final class GrowthPass {
                                 .node()
                                 .getSpec()))
                 .reduce(Quantities.ZERO, Quantities::plus);
-        if (quota.violation(job.getTenant(), taken).isPresent()) {
+        QuotaAccounts accounts = rules.accounts(job);
+        int tasks = found.get().getPlacementsCount();
+        if (quota.violation(accounts, accounts.counted(taken, tasks, 1)).isPresent()) {
             scheduler.undo();
             return Optional.empty();
         }
-        quota.add(job.getTenant(), taken);
+        quota.add(accounts, taken, tasks, 1);
         return found;
     }
 }

@@ -1,6 +1,7 @@
 package io.surestate.scheduler.autoscale;
 
 import io.surestate.api.DeviceCondition;
+import io.surestate.api.JobClasses;
 import io.surestate.api.LabelSelector;
 import io.surestate.api.PowerDraw;
 import io.surestate.api.Words;
@@ -62,6 +63,9 @@ final class NodeChecks {
         }
         if (needs.getPooledMemoryBytes() + needs.getPooledStorageBytes() > 0 && !spec.getAttachesPools()) {
             return Optional.of("has no attach hook");
+        }
+        if (!JobClasses.admits(group, spec)) {
+            return Optional.of("is not in class " + group.getJobClass());
         }
         LabelSelector selector = LabelSelector.of(group.getNodeSelectorList());
         return unattested(node, group.getTrusted())

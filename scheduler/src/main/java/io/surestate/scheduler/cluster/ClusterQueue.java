@@ -148,7 +148,11 @@ public final class ClusterQueue {
         now = clusterMillis;
         if (!state.equals(tracker.state())) {
             changed |= !state.growing().isEmpty();
+            boolean sameRules = tracker.rules().holdIn(state);
             tracker.follow(state, now + state.meta().getWallOffsetMillis());
+            if (!sameRules) {
+                pending.reclassify(now);
+            }
             pending.queue().setStarvationLimit(JobFacts.settings(state.meta()).getStarvationLimitMillis());
             if (learns) {
                 preallocator.followTenants();
@@ -299,6 +303,7 @@ public final class ClusterQueue {
 
     private boolean canPreempt() {
         return !tracker.tree().created().isEmpty()
+                || tracker.rules().hasPreemption()
                 || !tracker.state().policy().reservations().isEmpty();
     }
 
@@ -382,9 +387,13 @@ public final class ClusterQueue {
         return gangs.stream().anyMatch(gang -> gang.getJobUid().equals(job.getUid()));
     }
 
-    /** Returns the maximum quota that a queued job exceeded when its request was last tried. */
+    /** Returns the maximum quota or class limit that a queued job exceeded when its request was last tried. */
     public Optional<TenantUsage.Violation> violation(String uid) {
-        return pending.named(uid).map(entry -> entry.requests().lastFailure).flatMap(RequestClass.Failure::violation);
+        return pending.named(uid)
+                .flatMap(entry -> entry.limited()
+                        .violation()
+                        .or(() -> Optional.ofNullable(entry.requests().lastFailure)
+                                .flatMap(RequestClass.Failure::violation)));
     }
 
     /** Returns the nodes that a queued job waits to avoid, as of when its request was last tried. */
@@ -446,6 +455,11 @@ public final class ClusterQueue {
     }
 
     private Optional<RequestClass.Failure> failure(PendingJobs.Entry entry) {
+        Optional<TenantUsage.Violation> limit = entry.limited().violation();
+        if (limit.isPresent()) {
+            return limit.map(
+                    exceeded -> new RequestClass.Failure(exceeded.describe(), exceeded.waitReason(), limit, false));
+        }
         return head.filter(own -> own.job().getUid().equals(entry.job().getUid()))
                         .isPresent()
                 ? headFailure

@@ -14,6 +14,7 @@ import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.queue.QueuedJob;
+import io.surestate.scheduler.tenant.QuotaAccounts;
 import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.scheduler.view.NodeSignals;
 import io.surestate.scheduler.view.PlacementViews;
@@ -76,15 +77,12 @@ final class Growth {
                     .without(head.filter(reservation -> !reservation.lendsTo(left, left, calendar.now()))
                             .map(BackfillReservation::reserved)
                             .orElse(Reserved.NOTHING));
+            QuotaAccounts accounts = tracker.rules().accounts(job);
             new QuotaPlacer(scheduler, tracker)
-                    .place(
-                            gang(state, entry),
-                            job.getTenant(),
-                            usage,
-                            tracker.imex().narrowForGrowth(state, entry, scope))
+                    .place(gang(state, entry), accounts, usage, tracker.imex().narrowForGrowth(state, entry, scope))
                     .placement()
                     .ifPresent(placement -> {
-                        usage.add(job.getTenant(), tracker.measure(placement));
+                        usage.add(accounts, tracker.measure(placement), placement.getPlacementsCount(), 0);
                         grown.add(placement);
                     });
         }

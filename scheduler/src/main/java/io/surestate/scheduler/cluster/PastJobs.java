@@ -1,10 +1,12 @@
 package io.surestate.scheduler.cluster;
 
+import io.surestate.api.JobClasses;
 import io.surestate.api.v1.Job;
 import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.queue.RunHistory;
 import io.surestate.scheduler.tenant.DecayedUsage;
 import io.surestate.scheduler.tenant.Quantities;
+import io.surestate.scheduler.tenant.QuotaAccounts;
 import io.surestate.scheduler.tenant.QuotaMeter;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.ArrayList;
@@ -40,6 +42,10 @@ public final class PastJobs {
         long ended = finished.getStatus().getFinishedMillis();
         Quantities request = JobFacts.request(state, meter, finished.getSpec());
         usage.charge(finished.getTenant(), request, started, ended, now);
+        if (state.meta().getQueueSettings().getUserFairShare()) {
+            usage.charge(
+                    QuotaAccounts.share(finished.getTenant(), JobClasses.user(finished)), request, started, ended, now);
+        }
         JobFacts.runTime(finished)
                 .ifPresent(ran -> runs.add(new Run(ended, JobFacts.queued(0, finished, request), ran)));
     }

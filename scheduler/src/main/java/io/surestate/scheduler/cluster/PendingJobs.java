@@ -3,11 +3,13 @@ package io.surestate.scheduler.cluster;
 import io.surestate.api.v1.Job;
 import io.surestate.scheduler.AvoidedNodes;
 import io.surestate.scheduler.PendingGang;
+import io.surestate.scheduler.jobclass.ClassRules;
 import io.surestate.scheduler.queue.Backfill;
 import io.surestate.scheduler.queue.JobQueue;
 import io.surestate.scheduler.queue.QueueOrder;
 import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.queue.RunHistory;
+import io.surestate.scheduler.tenant.QuotaAccounts;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,7 +21,11 @@ import java.util.concurrent.ConcurrentHashMap;
 /** The jobs that wait for the built-in scheduler, in the queue and by request class. Not thread-safe, except {@link #named}. */
 final class PendingJobs {
     /** A job in the queue. */
-    record Entry(long id, Job job, RequestClass requests) {
+    record Entry(long id, Job job, RequestClass requests, LimitedRequest limited) {
+        QuotaAccounts accounts() {
+            return limited.key.accounts();
+        }
+
         PendingGang gang(UsageTracker tracker) {
             return new PendingGang(
                     job.getUid(),
@@ -37,6 +43,7 @@ final class PendingJobs {
     private final Map<String, Entry> byUid = new ConcurrentHashMap<>();
     private final Map<Long, Entry> byId = new LinkedHashMap<>();
     private final Map<RequestClass.Key, RequestClass> classes = new LinkedHashMap<>();
+    private final Map<LimitedRequest.Key, LimitedRequest> byAccounts = new LinkedHashMap<>();
     private long nextId;
     private long classesCreated;
 
@@ -67,17 +74,30 @@ final class PendingJobs {
 
     /** Adds a job, or replaces an older version of it. */
     void put(Job job, long clusterMillis) {
+        ClassRules rules = tracker.rules();
         RequestClass requests = classes.computeIfAbsent(
                 new RequestClass.Key(
-                        job.getTenant(), JobFacts.needs(job.getSpec()), SuspectNodes.at(job, clusterMillis)),
+                        job.getTenant(),
+                        JobFacts.needs(job.getSpec()),
+                        SuspectNodes.at(job, clusterMillis),
+                        rules.hasPreemption() ? job.getSpec().getQos() : ""),
                 key -> new RequestClass(key, classesCreated++));
         requests.add(JobFacts.limit(job));
+        LimitedRequest limited =
+                byAccounts.computeIfAbsent(new LimitedRequest.Key(requests, rules.accounts(job)), LimitedRequest::new);
+        limited.jobs++;
         long id = named(job.getUid()).map(Entry::id).orElseGet(() -> nextId++);
         remove(job.getUid());
-        Entry entry = new Entry(id, job, requests);
+        Entry entry = new Entry(id, job, requests, limited);
         byUid.put(job.getUid(), entry);
         byId.put(id, entry);
-        queue.add(JobFacts.queued(id, job, requests.request(tracker)));
+        queue.add(JobFacts.queued(id, job, requests.request(tracker))
+                .in(entry.accounts().share(), rules.priority(job)));
+    }
+
+    /** Queues all jobs again, after the classes or the setting for fair share have changed. */
+    void reclassify(long clusterMillis) {
+        List.copyOf(byId.values()).forEach(entry -> put(entry.job(), clusterMillis));
     }
 
     /** Removes a job, and returns whether it was queued. */
@@ -89,6 +109,9 @@ final class PendingJobs {
         byId.remove(entry.id());
         queue.remove(entry.id());
         entry.requests().remove(JobFacts.limit(entry.job()));
+        if (--entry.limited().jobs == 0) {
+            byAccounts.remove(entry.limited().key);
+        }
         if (entry.requests().isEmpty()) {
             classes.remove(entry.requests().key);
         }

@@ -9,6 +9,7 @@ import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.calendar.Window;
+import io.surestate.scheduler.jobclass.ClassRules;
 import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.tenant.Quantities;
 import io.surestate.scheduler.tenant.TenantTree;
@@ -24,7 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Preempts gangs for advance reservations, to reclaim guaranteed quota, and by priority within a tenant. Not thread-safe. */
+/** Preempts gangs for advance reservations, to reclaim guaranteed quota, by priority within a tenant, and by class. Not thread-safe. */
 final class Preemptor {
     /** This many jobs of each tenant and priority may preempt. */
     private static final int CANDIDATES_PER_QUEUE = 32;
@@ -178,10 +179,11 @@ final class Preemptor {
      * Returns whether the job must respect the head's backfill reservation. A guarantee overrides only that of another
      * tenant.
      */
-    private static boolean yieldsTo(Job job, Job head) {
+    private boolean yieldsTo(Job job, Job head) {
+        ClassRules rules = tracker.rules();
         return head.getTenant().equals(job.getTenant())
-                && !head.getUid().equals(job.getUid())
-                && head.getSpec().getPriority() >= job.getSpec().getPriority();
+                ? !head.getUid().equals(job.getUid()) && rules.priority(head) >= rules.priority(job)
+                : rules.preempts(job) && rules.priority(head) > rules.priority(job);
     }
 
     /**
@@ -189,13 +191,16 @@ final class Preemptor {
      * ago come first.
      */
     private List<QueuedJob> candidates(long now) {
-        if (tracker.tree().created().isEmpty()) {
+        boolean byClass = tracker.rules().hasPreemption();
+        if (tracker.tree().created().isEmpty() && !byClass) {
             return List.of();
         }
         Map<RequestClass, QueuedJob> firstOfClass = new LinkedHashMap<>();
         for (QueuedJob job : pending.queue()
-                .firstOf(tenant -> !tracker.tree().ancestry(tenant).isEmpty(), CANDIDATES_PER_QUEUE, now)) {
-            firstOfClass.putIfAbsent(pending.of(job).requests(), job);
+                .firstOf(tenant -> byClass || !tracker.tree().ancestry(tenant).isEmpty(), CANDIDATES_PER_QUEUE, now)) {
+            if (pending.of(job).limited().violation().isEmpty()) {
+                firstOfClass.putIfAbsent(pending.of(job).requests(), job);
+            }
         }
         List<QueuedJob> all = firstOfClass.values().stream()
                 .filter(job -> {
@@ -217,6 +222,10 @@ final class Preemptor {
     /** Returns the guarantee levels at which the job might start, deepest first. */
     private List<Integer> levels(QueuedJob job) {
         List<TenantTree.Member> ancestry = tracker.tree().ancestry(job.tenant());
+        boolean byClass = tracker.rules().preempts(pending.of(job).job());
+        if (ancestry.isEmpty() || tracker.rules().isPreemptible(pending.of(job).job())) {
+            return byClass ? List.of(0) : List.of();
+        }
         boolean byPriority = ancestry.get(ancestry.size() - 1).tenant().getPreemptLowerPriority();
         Quantities request = pending.of(job).requests().request(tracker);
         List<Integer> levels = new ArrayList<>();
@@ -230,7 +239,7 @@ final class Preemptor {
                 levels.add(level);
             }
         }
-        if (byPriority) {
+        if (byPriority || byClass) {
             levels.add(0);
         }
         return levels;

@@ -8,7 +8,9 @@ import io.surestate.api.v1.TaskGroup;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
+import io.surestate.scheduler.tenant.ClassLimit;
 import io.surestate.scheduler.tenant.Quantities;
+import io.surestate.scheduler.tenant.QuotaAccounts;
 import io.surestate.scheduler.tenant.TenantUsage;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,10 +19,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Places gangs within the maximum quotas of their tenants. An elastic gang shrinks to fit, and gives up its spares
+ * Places gangs within the maximum quotas of their tenants and the limits of their classes. An elastic gang shrinks to fit, and gives up its spares
  * first.
  */
 final class QuotaPlacer {
@@ -47,23 +50,24 @@ final class QuotaPlacer {
      * placement. If it is exceeded, the gang is tried again at a size that this quota allows, and then on nodes without
      * that class.
      */
-    Result place(PendingGang gang, String tenant, TenantUsage usage, NodeScope scope) {
-        if (usage.tree().ancestry(tenant).stream()
-                .allMatch(member -> member.max().isEmpty())) {
+    Result place(PendingGang gang, QuotaAccounts accounts, TenantUsage usage, NodeScope scope) {
+        if (accounts.limits().isEmpty()
+                && usage.tree().ancestry(accounts.tenant()).stream()
+                        .allMatch(member -> member.max().isEmpty())) {
             return new Result(scheduler.take(gang, scope), Optional.empty());
         }
-        Result first = attempt(gang, tenant, usage, scope, Set.of());
+        Result first = attempt(gang, accounts, usage, scope, Set.of());
         Set<String> classes = new TreeSet<>();
         Result last = first;
         while (exceedsFurtherClass(last, classes)) {
             classes.add(last.violation().orElseThrow().resource());
-            Result smaller = attempt(gang, tenant, usage, scope, classes);
+            Result smaller = attempt(gang, accounts, usage, scope, classes);
             Set<String> avoided = new TreeSet<>(classes);
             last = smaller.placement().isPresent()
                     ? smaller
                     : attempt(
                             gang,
-                            tenant,
+                            accounts,
                             usage,
                             scope.filter(node -> !tracker.meter().hasAny(tracker.spec(node), avoided)),
                             Set.of());
@@ -79,7 +83,7 @@ final class QuotaPlacer {
     }
 
     private static boolean isDeviceClass(String resource) {
-        return Quotas.isDevice(resource) && !Quotas.DEVICE_KINDS.contains(resource);
+        return Quotas.isDevice(resource) && !ClassLimit.isCount(resource) && !Quotas.DEVICE_KINDS.contains(resource);
     }
 
     /**
@@ -88,28 +92,32 @@ final class QuotaPlacer {
      *
      * @param assumed the device classes under which every device of the gang is counted
      */
-    private Result attempt(PendingGang gang, String tenant, TenantUsage usage, NodeScope scope, Set<String> assumed) {
+    private Result attempt(
+            PendingGang gang, QuotaAccounts accounts, TenantUsage usage, NodeScope scope, Set<String> assumed) {
+        int jobs = tracker.holdsResources(gang.jobUid()) ? 0 : 1;
         List<JobSpec> variants = new ArrayList<>();
         Optional<TenantUsage.Violation> violation = Optional.empty();
         for (JobSpec variant : gang.variants()) {
             Quantities needed = variant.getGroupsList().stream()
-                    .map(group -> perTask(group, assumed).times(gang.joined().isEmpty() ? GroupSize.min(group) : 0))
-                    .reduce(Quantities.ZERO, Quantities::plus);
-            violation = usage.violation(tenant, needed);
+                    .map(group -> perTask(group, accounts, assumed)
+                            .times(gang.joined().isEmpty() ? GroupSize.min(group) : 0))
+                    .reduce(accounts.counted(Quantities.ZERO, 0, jobs), Quantities::plus);
+            violation = usage.violation(accounts, needed);
             if (violation.isEmpty()) {
                 variants.add(shrunk(
                         gang,
                         variant,
                         needed,
-                        more -> usage.violation(tenant, more).isEmpty(),
-                        assumed));
+                        more -> usage.violation(accounts, more).isEmpty(),
+                        group -> perTask(group, accounts, assumed)));
             }
         }
         if (variants.isEmpty()) {
             return new Result(Optional.empty(), violation);
         }
         Optional<GangPlacement> placement = scheduler.take(gang.withVariants(variants), scope);
-        violation = placement.flatMap(placed -> usage.violation(tenant, tracker.measure(placed)));
+        violation = placement.flatMap(placed -> usage.violation(
+                accounts, accounts.counted(tracker.measure(placed), placed.getPlacementsCount(), jobs)));
         if (violation.isPresent()) {
             scheduler.undo();
             return new Result(Optional.empty(), violation);
@@ -123,7 +131,11 @@ final class QuotaPlacer {
      * @param needed what the gang takes at its minimum size, or nothing if it already runs
      */
     private JobSpec shrunk(
-            PendingGang gang, JobSpec variant, Quantities needed, Predicate<Quantities> allowed, Set<String> assumed) {
+            PendingGang gang,
+            JobSpec variant,
+            Quantities needed,
+            Predicate<Quantities> allowed,
+            Function<TaskGroup, Quantities> perTask) {
         JobSpec.Builder shrunk = variant.toBuilder();
         Quantities taken = needed;
         for (int i = 0; i < variant.getGroupsCount(); i++) {
@@ -138,7 +150,7 @@ final class QuotaPlacer {
             int wanted =
                     Math.max(0, GroupSize.target(group) - tasks) + Math.max(0, GroupSize.wantedSpares(group) - spares);
             Quantities before = taken;
-            Quantities each = perTask(group, assumed);
+            Quantities each = perTask.apply(group);
             int more = Bisection.first(0, wanted, count -> !allowed.test(before.plus(each.times(count + 1L))))
                     .orElse(wanted);
             if (more < wanted) {
@@ -152,10 +164,10 @@ final class QuotaPlacer {
     }
 
     /** Returns what one task takes, with all its devices counted under each of the assumed classes. */
-    private Quantities perTask(TaskGroup group, Set<String> assumed) {
+    private Quantities perTask(TaskGroup group, QuotaAccounts accounts, Set<String> assumed) {
         Quantities certain = tracker.meter().perTask(group.getResources());
         Map<String, Long> open = new TreeMap<>();
         assumed.forEach(name -> open.put(name, certain.devices().longValue() - certain.clamped(name)));
-        return certain.plus(Quantities.of(open));
+        return accounts.counted(certain.plus(Quantities.of(open)), 1, 0);
     }
 }

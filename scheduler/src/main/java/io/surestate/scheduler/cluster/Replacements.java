@@ -12,6 +12,7 @@ import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.calendar.ReservationCalendar;
+import io.surestate.scheduler.tenant.QuotaAccounts;
 import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.scheduler.view.FutureViews;
 import io.surestate.scheduler.view.NodeSignals;
@@ -88,20 +89,19 @@ final class Replacements {
         List<Allocation> suspect = new ArrayList<>();
         state.nominatedFor(job.getUid()).forEach(one -> (InPlaceRestart.isSuspect(job, one) ? suspect : kept).add(one));
         TenantUsage usage = tracker.usage().overlay();
-        suspect.forEach(one -> usage.add(
-                job.getTenant(),
-                tracker.meter().of(one.getClaim(), tracker.spec(one.getNode())).times(-1)));
+        QuotaAccounts accounts = tracker.rules().accounts(job);
+        suspect.forEach(one -> usage.add(accounts, tracker.measure(one).times(-1), -1, 0));
         PendingGang gang = gang(job, kept);
         QuotaPlacer placer = new QuotaPlacer(scheduler, tracker);
         scheduler.show(PlacementViews.of(state, signals, Reserved.NOTHING));
         Optional<GangPlacement> placed =
-                placer.place(gang, job.getTenant(), usage, scope).placement();
+                placer.place(gang, accounts, usage, scope).placement();
         if (placed.isPresent() || suspect.isEmpty()) {
             return placed;
         }
         // Its suspect nominations may hold the last of a budget, a fabric pool or a licence.
         scheduler.show(new FutureViews(state, List.of(), true).after(suspect));
-        return placer.place(gang, job.getTenant(), usage, scope).placement();
+        return placer.place(gang, accounts, usage, scope).placement();
     }
 
     /** Describes the gang at its minimum size. Further tasks and spares join once it runs. */

@@ -24,8 +24,13 @@ final class RequestClass {
     private static final int FAILURES_KEPT = 16;
     private static final long NEVER = -1;
 
-    /** @param suspects nodes that its jobs wait to avoid */
-    record Key(String tenant, JobSpec needs, Set<String> suspects) {}
+    /**
+     * What its jobs have in common.
+     *
+     * @param suspects nodes that they wait to avoid
+     * @param qos theirs if classes preempt each other, and otherwise empty
+     */
+    record Key(String tenant, JobSpec needs, Set<String> suspects, String qos) {}
 
     /**
      * Why a search failed.

@@ -21,6 +21,7 @@ import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.queue.Reservation;
 import io.surestate.scheduler.tenant.FairShare;
 import io.surestate.scheduler.tenant.Quantities;
+import io.surestate.scheduler.tenant.QuotaAccounts;
 import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.scheduler.view.NodeSignals;
 import io.surestate.scheduler.view.PlacementViews;
@@ -141,7 +142,8 @@ final class SchedulingPass implements Capacity, Reservation {
     public boolean tryPlace(QueuedJob job) {
         PendingJobs.Entry entry = parts.pending().of(job);
         RequestClass requests = entry.requests();
-        if (isBlocked(requests, restrictions(requests, job))) {
+        if (entry.limited().isHeldBack(tracker, quota, planned.size())
+                || isBlocked(requests, restrictions(requests, job))) {
             return false;
         }
         full = !planned.isEmpty()
@@ -222,18 +224,22 @@ final class SchedulingPass implements Capacity, Reservation {
             first.addAll(imageLocality.preferred(entry.job().getSpec(), scope));
         }
         QuotaPlacer.Result result = first.stream()
-                .map(nodes -> placer.place(gang, requests.tenant(), quota, nodes))
+                .map(nodes -> placer.place(gang, entry.accounts(), quota, nodes))
                 .filter(tried -> tried.placement().isPresent())
                 .findFirst()
-                .orElseGet(() -> placer.place(gang, requests.tenant(), quota, scope));
+                .orElseGet(() -> placer.place(gang, entry.accounts(), quota, scope));
         if (result.placement().isEmpty() && restrictions.backfill() != 0) {
             result = preallocated(requests, limit)
                     .map(nodes -> tracker.imex().narrow(tracker.state(), entry.job(), nodes))
-                    .map(nodes -> placer.place(gang, requests.tenant(), quota, nodes))
+                    .map(nodes -> placer.place(gang, entry.accounts(), quota, nodes))
                     .filter(tried -> tried.placement().isPresent())
                     .orElse(result);
         }
-        if (result.placement().isEmpty()) {
+        if (result.violation().flatMap(TenantUsage.Violation::limit).isPresent()) {
+            // The jobs of other users may well fit.
+            parts.budget().failed(requests);
+            entry.limited().holdBack(result.violation().orElseThrow(), tracker);
+        } else if (result.placement().isEmpty()) {
             failed(entry, restrictions, permitted, result.violation());
         } else {
             requests.placed(tracker.inventoryChangeCount());
@@ -303,7 +309,7 @@ final class SchedulingPass implements Capacity, Reservation {
                 || tracker.usage().total(exceeded.tenant()).clamped(exceeded.resource()) == exceeded.used();
         return new RequestClass.Failure(
                 exceeded.describe() + (byRunningJobs ? "" : ", counting jobs ahead of it"),
-                WaitReasons.of(WaitCode.WAIT_CODE_QUOTA, exceeded.resource()),
+                exceeded.waitReason(),
                 Optional.of(exceeded),
                 behindHead);
     }
@@ -365,8 +371,9 @@ final class SchedulingPass implements Capacity, Reservation {
     public void take(QueuedJob job, long time) {
         GangPlacement placement = found.orElseThrow();
         Quantities taken = tracker.measure(placement);
-        shares.charge(job.tenant(), taken);
-        quota.add(job.tenant(), taken);
+        QuotaAccounts accounts = parts.pending().of(job).accounts();
+        shares.charge(accounts, taken);
+        quota.add(accounts, taken, placement.getPlacementsCount(), 1);
         planned.add(new PlannedGang(job, placement));
         placements += placement.getPlacementsCount();
         full = planned.size() >= GANGS_PER_PLAN_MAX
@@ -389,6 +396,10 @@ final class SchedulingPass implements Capacity, Reservation {
     @Override
     public Optional<Reservation> reserve(QueuedJob job, long time, boolean tentative) {
         PendingJobs.Entry entry = parts.pending().of(job);
+        if (entry.limited().violation().isPresent()) {
+            // It holds back nobody else.
+            return Optional.empty();
+        }
         RequestClass requests = entry.requests();
         Optional<RequestClass.Failure> failure = requests.failure(tracker.releaseCount(), restrictions(requests, job));
         if (full || failure.isEmpty() || requests.infeasibleAtInventory == tracker.inventoryChangeCount()) {

@@ -8,7 +8,9 @@ import io.surestate.scheduler.tenant.FairShare;
 import io.surestate.scheduler.tenant.TenantReport;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -23,6 +25,7 @@ final class SnapshotBuilder {
     private final long now;
     private final List<QueueSnapshot.Position> first = new ArrayList<>();
     private final List<QueueSnapshot.Position> firstSelected = new ArrayList<>();
+    private final Map<String, Integer> queuedByUser = new TreeMap<>();
     private int queuePosition;
     private int selectedJobs;
     private double workAhead;
@@ -47,6 +50,9 @@ final class SnapshotBuilder {
         TenantReport report = new TenantReport(tracker.usage(), tracker.fairShare(now));
         pending.classes()
                 .forEach(requests -> report.addPending(requests.tenant(), requests.request(tracker), requests.jobs()));
+        if (tracker.rules().userFairShare()) {
+            report.listUsers(queuedByUser);
+        }
         return new QueueSnapshot(
                 tracker.state(),
                 clusterMillis,
@@ -64,9 +70,12 @@ final class SnapshotBuilder {
         PendingJobs.Entry entry = pending.of(queued);
         boolean feasible = entry.requests().infeasibleAtInventory != tracker.inventoryChangeCount();
         queuePosition++;
+        if (tracker.rules().userFairShare()) {
+            queuedByUser.merge(queued.share(), 1, Integer::sum);
+        }
         if (feasible && first.size() < SchedulingLimits.ESTIMATED_JOBS_MAX) {
             first.add(position(entry, true));
-            shares.charge(queued.tenant(), entry.requests().request(tracker));
+            shares.charge(entry.accounts(), entry.requests().request(tracker));
         }
         if (selected.test(entry.job())) {
             selectedJobs++;

@@ -74,7 +74,7 @@ final class Successors {
         return new QuotaPlacer(scheduler, tracker)
                 .place(
                         entry.gang(tracker),
-                        job.getTenant(),
+                        entry.accounts(),
                         tracker.usage().overlay(),
                         tracker.imex().narrow(tracker.state(), job, permitted))
                 .placement()

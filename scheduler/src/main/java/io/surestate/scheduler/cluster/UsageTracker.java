@@ -7,9 +7,11 @@ import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.scheduler.calendar.PreallocatedNodes;
 import io.surestate.scheduler.calendar.ReservationCalendar;
+import io.surestate.scheduler.jobclass.ClassRules;
 import io.surestate.scheduler.tenant.DecayedUsage;
 import io.surestate.scheduler.tenant.FairShare;
 import io.surestate.scheduler.tenant.Quantities;
+import io.surestate.scheduler.tenant.QuotaAccounts;
 import io.surestate.scheduler.tenant.QuotaMeter;
 import io.surestate.scheduler.tenant.TenantTree;
 import io.surestate.scheduler.tenant.TenantUsage;
@@ -39,6 +41,11 @@ final class UsageTracker {
     private QuotaMeter meter = new QuotaMeter(List.of());
     private TenantUsage usage = new TenantUsage(new TenantTree(List.of()));
     private Quantities capacity = Quantities.ZERO;
+    private ClassRules rules = new ClassRules(ClusterState.empty());
+    private JobCharges charges = new JobCharges();
+    /** Holds the state that is being followed, while {@link #state} is still the previous one. */
+    private ClusterState following = ClusterState.empty();
+
     private DecayedUsage past;
     private List<PreallocatedNodes> preallocated = List.of();
     private long releaseCount;
@@ -56,6 +63,15 @@ final class UsageTracker {
 
     QuotaMeter meter() {
         return meter;
+    }
+
+    ClassRules rules() {
+        return rules;
+    }
+
+    /** Returns whether a job already counts as running for the limits of its classes. */
+    boolean holdsResources(String jobUid) {
+        return charges.holdsResources(jobUid);
     }
 
     TenantTree tree() {
@@ -134,8 +150,13 @@ final class UsageTracker {
     void follow(ClusterState next, long now) {
         ClusterMeta meta = next.meta();
         boolean recount = !next.policy().isSameAs(state.policy())
-                || !meta.getAcceleratorsList().equals(state.meta().getAcceleratorsList());
+                || !meta.getAcceleratorsList().equals(state.meta().getAcceleratorsList())
+                || !rules.holdIn(next);
+        following = next;
         if (recount) {
+            charges.shares().forEach(changedTenants::add);
+            charges = new JobCharges();
+            rules = rules.holdIn(next) ? rules : new ClassRules(next);
             changedTenants.addAll(usage.tenants());
             meter = new QuotaMeter(meta.getAcceleratorsList());
             usage = new TenantUsage(new TenantTree(next.policy().tenants()));
@@ -161,7 +182,7 @@ final class UsageTracker {
         }
         state = next;
         past.setHalfLife(JobFacts.settings(meta).getHalfLifeMillis());
-        changedTenants.forEach(tenant -> past.use(tenant, usage.own(tenant), now));
+        changedTenants.forEach(tenant -> past.use(tenant, held(tenant), now));
         changedTenants.clear();
     }
 
@@ -229,12 +250,26 @@ final class UsageTracker {
     }
 
     private void count(Allocation allocation, NodeEntry entry, int sign) {
-        if (counts(allocation)) {
-            usage.add(
-                    allocation.getTenant(),
-                    meter.of(allocation.getClaim(), entry.node().getSpec()).times(sign));
-            changedTenants.add(allocation.getTenant());
+        if (!counts(allocation)) {
+            return;
         }
+        Quantities amounts = meter.of(allocation.getClaim(), entry.node().getSpec());
+        if (rules.hasAccounts() && allocation.hasTask()) {
+            changedTenants.add(charges.count(usage, allocation, amounts, sign, this::accountsOf)
+                    .share());
+        } else {
+            usage.add(allocation.getTenant(), amounts.times(sign));
+        }
+        changedTenants.add(allocation.getTenant());
+    }
+
+    private Optional<QuotaAccounts> accountsOf(String jobUid) {
+        return following.job(jobUid).map(entry -> rules.accounts(entry.job()));
+    }
+
+    /** Returns what a tenant itself, or one of its users, holds. */
+    private Quantities held(String share) {
+        return QuotaAccounts.isOfUser(share) ? usage.account(share) : usage.own(share);
     }
 
     static boolean counts(Allocation allocation) {
@@ -268,8 +303,12 @@ final class UsageTracker {
     void restore(DecayedUsage ofFinishedJobs, long now) {
         past = ofFinishedJobs;
         allocations()
-                .forEach(allocation -> past.charge(
-                        allocation.getTenant(), measure(allocation), allocation.getCreatedMillis(), now, now));
-        usage.tenants().forEach(tenant -> past.use(tenant, usage.own(tenant), now));
+                .forEach(allocation -> Stream.concat(
+                                Stream.of(allocation.getTenant()),
+                                accountsOf(allocation.getTask().getJobUid()).map(QuotaAccounts::share).stream())
+                        .distinct()
+                        .forEach(share ->
+                                past.charge(share, measure(allocation), allocation.getCreatedMillis(), now, now)));
+        Stream.concat(usage.tenants().stream(), charges.shares()).forEach(share -> past.use(share, held(share), now));
     }
 }

@@ -5,6 +5,7 @@ import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Placement;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.NodeScope;
+import io.surestate.scheduler.jobclass.ClassRules;
 import io.surestate.scheduler.tenant.Quantities;
 import io.surestate.scheduler.tenant.TenantTree;
 import io.surestate.scheduler.tenant.TenantUsage;
@@ -24,7 +25,8 @@ import java.util.stream.Collectors;
  * Finds the cheapest gangs whose preemption lets one job start at a given guarantee level. Single use.
  *
  * <p>The job outranks each victim by level, or by priority at the same level, and a running gang's rank never falls.
- * The ranks of the running gangs therefore only improve, which rules out cycles.
+ * The ranks of the running gangs therefore only improve, which rules out cycles. A job of a preemptible class
+ * ranks below all others, and among its kind by the priority of its classes.
  */
 final class VictimSearch {
     /** At most this many searches try to spare a single victim. */
@@ -95,10 +97,16 @@ final class VictimSearch {
     }
 
     private boolean outranks(Victim victim) {
+        ClassRules rules = tracker.rules();
+        if (rules.mayPreempt(job.job(), victim.job())) {
+            return true;
+        }
+        if (rules.isPreemptible(job.job())) {
+            return false;
+        }
         if (victim.job().getTenant().equals(tenant)) {
             return tracker.tree().member(tenant).tenant().getPreemptLowerPriority()
-                    && victim.job().getSpec().getPriority()
-                            < job.job().getSpec().getPriority()
+                    && rules.priority(victim.job()) < rules.priority(job.job())
                     && victim.level() <= level;
         }
         int common = tracker.tree().commonDepth(tenant, victim.job().getTenant());
@@ -113,7 +121,7 @@ final class VictimSearch {
                 .flatMap(victim -> victim.allocations().stream())
                 .toList()));
         return new QuotaPlacer(scheduler, tracker)
-                .place(job.gang(tracker).smallest(), tenant, usage, scope)
+                .place(job.gang(tracker).smallest(), job.accounts(), usage, scope)
                 .placement()
                 .filter(placement -> reachesLevel(placement, usage))
                 .map(placement -> new Solution(victims, placement));
@@ -164,7 +172,9 @@ final class VictimSearch {
         GangPlacement.Builder gang = solution.placement().toBuilder().setNominate(true);
         for (Victim victim : solution.victims()) {
             String why =
-                    victim.job().getTenant().equals(tenant) ? "higher priority of " : "borrowed quota reclaimed for ";
+                    victim.job().getTenant().equals(tenant) || tracker.rules().mayPreempt(job.job(), victim.job())
+                            ? "higher priority of "
+                            : "borrowed quota reclaimed for ";
             gang.addAllEvictions(
                     Victim.evictions(victim.allocations(), why + JobFacts.nameFor(victim.job(), job.job())));
         }

@@ -29,6 +29,7 @@ import io.surestate.scheduler.filter.BackfillFilter;
 import io.surestate.scheduler.filter.NodeFilters;
 import io.surestate.scheduler.filter.ReservationFilter;
 import io.surestate.scheduler.filter.TrustedFilter;
+import io.surestate.scheduler.tenant.ClassLimit;
 import io.surestate.scheduler.tenant.TenantTree;
 import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.scheduler.view.PlacementViews;
@@ -207,9 +208,9 @@ public final class Explainer {
         explanation.setReason(trials.queue().reason(job.getUid()).orElse("jobs ahead of it"));
         Optional<TenantUsage.Violation> violation = trials.queue().violation(job.getUid());
         violation.ifPresent(exceeded -> explanation.addConstraints(ConstraintEffect.newBuilder()
-                .setConstraint("quota")
-                .setDetail("at most " + Quotas.format(exceeded.resource(), exceeded.max()) + " " + exceeded.resource()
-                        + " for tenant " + exceeded.tenant())
+                .setConstraint(exceeded.limit().isPresent() ? "classLimit" : "quota")
+                .setDetail("at most " + Quotas.format(exceeded.resource(), exceeded.max()) + " "
+                        + ClassLimit.shown(exceeded.resource()) + " for " + exceeded.holder())
                 .setExcludedNodes(effects.nodes())));
         Optional<ConstraintEffect> amount = effects.shortage(job)
                 .map(shortage -> ConstraintEffect.newBuilder()

@@ -12,6 +12,7 @@ import io.surestate.api.v1.TenantLimits;
 import io.surestate.api.v1.Topology;
 import io.surestate.scheduler.capacity.TaskFilter;
 import io.surestate.scheduler.cluster.BackfillReservation;
+import io.surestate.scheduler.filter.ClassFilter;
 import io.surestate.scheduler.filter.NodeFilters;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.ArrayList;
@@ -159,7 +160,10 @@ record Relaxation(
                                     .clearMemoryBytes()));
             // The order matters, because of several equal suggestions the first is made.
             List<TaskFilter> filters = NodeFilters.of(group());
-            filters.stream().filter(TaskFilter::isStatic).forEach(this::drop);
+            // A job cannot be without a partition.
+            filters.stream()
+                    .filter(filter -> filter.isStatic() && !(filter instanceof ClassFilter))
+                    .forEach(this::drop);
             drop("topology", "drop topology", changed -> changed.setTopology(Topology.getDefaultInstance()));
             filters.stream().filter(filter -> !filter.isStatic()).forEach(this::drop);
             drop(

@@ -71,7 +71,9 @@ public final class StartTrials {
                         Optional.empty()));
             }
         }
-        return best.or(() -> violation.flatMap(exceeded -> higherQuota(job, exceeded)));
+        return best.or(() -> violation
+                .filter(exceeded -> exceeded.limit().isEmpty())
+                .flatMap(exceeded -> higherQuota(job, exceeded)));
     }
 
     private Optional<Suggestion> higherQuota(Job job, TenantUsage.Violation violation) {

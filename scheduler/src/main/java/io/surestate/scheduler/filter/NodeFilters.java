@@ -16,6 +16,7 @@ public final class NodeFilters {
     /** Returns the filters that a task group sets. */
     public static List<TaskFilter> of(TaskGroup group) {
         List<TaskFilter> filters = new ArrayList<>();
+        ClassFilter.of(group).ifPresent(filters::add);
         PoolFilter.of(group).ifPresent(filters::add);
         NodeSelectorFilter.of(group).ifPresent(filters::add);
         TrustedFilter.of(group).ifPresent(filters::add);

@@ -95,7 +95,7 @@ public final class JobQueue {
         extract(entry);
         Map<String, TenantQueue> tenants = Objects.requireNonNull(byPriority.get(job.priority()));
         if (queueOf(job).isEmpty()) {
-            tenants.remove(job.tenant());
+            tenants.remove(job.share());
         }
         if (tenants.isEmpty()) {
             byPriority.remove(job.priority());
@@ -131,7 +131,7 @@ public final class JobQueue {
     /**
      * Starts the jobs that may start now, and returns them in that order. Each has been taken from {@code capacity}.
      *
-     * @param fairShare orders tenants; it may change with each job that is taken
+     * @param fairShare orders the shares of jobs; it may change with each job that is taken
      */
     public List<QueuedJob> pass(long now, Capacity capacity, Comparator<String> fairShare) {
         passes++;
@@ -294,6 +294,6 @@ public final class JobQueue {
     private TenantQueue queueOf(QueuedJob job) {
         return byPriority
                 .computeIfAbsent(job.priority(), absent -> new TreeMap<>())
-                .computeIfAbsent(job.tenant(), tenant -> new TenantQueue(tenant, backfill == Backfill.EASY));
+                .computeIfAbsent(job.share(), share -> new TenantQueue(job.tenant(), share, backfill == Backfill.EASY));
     }
 }

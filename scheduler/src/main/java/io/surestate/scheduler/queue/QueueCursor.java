@@ -33,7 +33,7 @@ final class QueueCursor {
         this.jobs = jobs;
         this.overdueBefore = overdueBefore;
         this.positions = new PriorityQueue<>(Comparator.comparingLong(this::starvingSince)
-                .thenComparing(position -> position.queue().tenant, fairShare)
+                .thenComparing(position -> position.queue().share, fairShare)
                 .thenComparing(Position::entry, ties));
     }
 

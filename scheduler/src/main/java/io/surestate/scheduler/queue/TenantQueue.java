@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** The jobs of one tenant at one priority. Not thread-safe. */
+/** The jobs of one tenant, or of one of its users, at one priority. Not thread-safe. */
 final class TenantQueue {
     /** After each overdue job, this many small ones may start before the next. */
     private static final int PASSES_MAX = 8;
@@ -13,6 +13,7 @@ final class TenantQueue {
     private static final double SMALL = 0.1;
 
     final String tenant;
+    final String share;
     /** Records when one of its overdue jobs last started. */
     long overdueStart = Long.MIN_VALUE;
 
@@ -23,7 +24,8 @@ final class TenantQueue {
     private final TreeSet<SortedJob> byBackfill;
 
     /** @param backfillsInOrder whether both keys of each job are equal */
-    TenantQueue(String tenant, boolean backfillsInOrder) {
+    TenantQueue(String tenant, String share, boolean backfillsInOrder) {
+        this.share = share;
         this.tenant = tenant;
         this.byBackfill = backfillsInOrder ? byOrder : new TreeSet<>(SortedJob.BY_BACKFILL);
     }

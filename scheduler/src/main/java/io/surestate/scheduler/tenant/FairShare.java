@@ -5,13 +5,16 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Orders tenants by hierarchical dominant-resource fairness at one moment. Among siblings, those below their guarantee
  * come first, then the one with the least dominant share per weight. A share is the mean of present and decayed usage:
- * the past alone would let one tenant take a whole empty cluster before its share moved. Not thread-safe.
+ * the past alone would let one tenant take a whole empty cluster before its share moved. Users of one
+ * tenant are ordered by their own dominant shares. Not thread-safe.
  */
 public final class FairShare implements Comparator<String> {
     private final TenantUsage usage;
@@ -19,7 +22,10 @@ public final class FairShare implements Comparator<String> {
     private final Quantities capacity;
     private final long now;
     private final Map<String, double[]> keys = new LinkedHashMap<>();
+    private final Map<String, Position> positions = new LinkedHashMap<>();
     private final Map<String, Map<String, Double>> pastTotals = new LinkedHashMap<>();
+
+    private record Position(String tenant, double userShare) {}
 
     public FairShare(TenantUsage usage, DecayedUsage past, Quantities capacity, long now) {
         this.usage = usage;
@@ -29,16 +35,48 @@ public final class FairShare implements Comparator<String> {
     }
 
     /** Adds to the present usage. */
-    public void charge(String tenant, Quantities amounts) {
-        usage.add(tenant, amounts);
-        keys.keySet().removeIf(other -> usage.tree().commonDepth(tenant, other) > 0);
+    public void charge(QuotaAccounts accounts, Quantities amounts) {
+        usage.add(accounts, amounts, 0, 0);
+        keys.keySet().removeIf(other -> usage.tree().commonDepth(accounts.tenant(), other) > 0);
+        positions.remove(accounts.share());
     }
 
+    /** Compares two {@link QuotaAccounts#share shares}: by their tenants, and then by their users. */
     @Override
     public int compare(String one, String other) {
-        return one.equals(other)
+        if (one.equals(other)) {
+            return 0;
+        }
+        Position first = positions.computeIfAbsent(one, this::position);
+        Position second = positions.computeIfAbsent(other, this::position);
+        int byTenant = first.tenant().equals(second.tenant())
                 ? 0
-                : Arrays.compare(keys.computeIfAbsent(one, this::key), keys.computeIfAbsent(other, this::key));
+                : Arrays.compare(
+                        keys.computeIfAbsent(first.tenant(), this::key),
+                        keys.computeIfAbsent(second.tenant(), this::key));
+        return byTenant != 0 ? byTenant : Double.compare(first.userShare(), second.userShare());
+    }
+
+    private Position position(String share) {
+        return new Position(QuotaAccounts.tenantOf(share), QuotaAccounts.isOfUser(share) ? userShare(share) : 0);
+    }
+
+    /** Returns the dominant share of a user within a tenant. */
+    public double userShare(String share) {
+        return share(usage.account(share), average(share));
+    }
+
+    /** Returns the users and tenants that have used anything recently. */
+    public Set<String> recent() {
+        Set<String> shares = new LinkedHashSet<>(past.tenants());
+        shares.addAll(usage.tree().imported().shares());
+        return shares;
+    }
+
+    private Map<String, Double> average(String share) {
+        Map<String, Double> average = past.average(share, now);
+        usage.tree().imported().addTo(average, share, now, past.halfLife());
+        return average;
     }
 
     /**
@@ -51,7 +89,7 @@ public final class FairShare implements Comparator<String> {
         for (int level = 0; level < path.size(); level++) {
             key[level] = rank(usage.tree().member(path.get(level)));
         }
-        key[path.size()] = share(usage.own(tenant), past.average(tenant, now));
+        key[path.size()] = share(usage.own(tenant), average(tenant));
         return key;
     }
 
@@ -67,13 +105,13 @@ public final class FairShare implements Comparator<String> {
     /** Returns the dominant share of a tenant with its descendants. */
     public double share(String tenant) {
         if (pastTotals.isEmpty()) {
-            past.tenants().forEach(this::addPast);
+            recent().stream().filter(share -> !QuotaAccounts.isOfUser(share)).forEach(this::addPast);
         }
         return share(usage.total(tenant), pastTotals.getOrDefault(tenant, Collections.emptyMap()));
     }
 
     private void addPast(String tenant) {
-        Map<String, Double> average = past.average(tenant, now);
+        Map<String, Double> average = average(tenant);
         for (String name : usage.tree().path(tenant)) {
             Map<String, Double> total = pastTotals.computeIfAbsent(name, absent -> new LinkedHashMap<>());
             average.forEach((resource, amount) -> total.merge(resource, amount, Double::sum));

@@ -4,13 +4,16 @@ import io.surestate.api.Quotas;
 import io.surestate.api.v1.ResourceUsage;
 import io.surestate.api.v1.Tenant;
 import io.surestate.api.v1.TenantStatus;
+import io.surestate.api.v1.UserShare;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Reports what each tenant has, borrows and is owed. Single use. */
@@ -22,6 +25,7 @@ public final class TenantReport {
     private final FairShare shares;
     private final TenantUsage pending;
     private final Map<String, Integer> pendingJobs = new TreeMap<>();
+    private final Map<String, Map<String, Integer>> users = new TreeMap<>();
 
     public TenantReport(TenantUsage usage, FairShare shares) {
         this.usage = usage;
@@ -34,6 +38,32 @@ public final class TenantReport {
     public void addPending(String tenant, Quantities request, int jobs) {
         pending.add(tenant, request.times(jobs));
         tree.path(tenant).forEach(name -> pendingJobs.merge(name, jobs, Integer::sum));
+    }
+
+    /** Lists the users of each tenant too, given the queued jobs by {@link QuotaAccounts#share}. */
+    public void listUsers(Map<String, Integer> queued) {
+        Stream.concat(queued.keySet().stream(), shares.recent().stream())
+                .filter(QuotaAccounts::isOfUser)
+                .forEach(share -> users.computeIfAbsent(QuotaAccounts.tenantOf(share), absent -> new TreeMap<>())
+                        .put(share, queued.getOrDefault(share, 0)));
+    }
+
+    private List<UserShare> users(String tenant, double fairShare) {
+        Map<String, Integer> queued = users.getOrDefault(tenant, Collections.emptyMap());
+        Predicate<String> isActive = share ->
+                queued.getOrDefault(share, 0) > 0 || !usage.account(share).isZero();
+        long active = queued.keySet().stream().filter(isActive).count();
+        return queued.entrySet().stream()
+                .map(user -> UserShare.newBuilder()
+                        .setName(QuotaAccounts.userOf(user.getKey()))
+                        .setSharePpm((int) Math.rint(shares.userShare(user.getKey()) * MILLION))
+                        .setFairSharePpm(
+                                isActive.test(user.getKey())
+                                        ? (int) Math.rint(fairShare * MILLION / (double) active)
+                                        : 0)
+                        .setPendingJobs(user.getValue())
+                        .build())
+                .toList();
     }
 
     /** Returns the tenants that were created or have jobs, each before its children. */
@@ -77,6 +107,7 @@ public final class TenantReport {
                 .setTenant(member.tenant())
                 .setSharePpm((int) Math.rint(shares.share(member.name()) * MILLION))
                 .setFairSharePpm((int) Math.rint(fairShare * MILLION))
+                .addAllUsers(users(member.name(), fairShare))
                 .setPendingJobs(pendingJobs.getOrDefault(member.name(), 0));
         resources.forEach(resource ->
                 status.addResources(usage(member, resource, used.clamped(resource), requested.clamped(resource))));

@@ -13,6 +13,7 @@ import java.util.TreeMap;
 /** The tenants with their quotas. A name that was never created is a top-level tenant of weight 1. Immutable. */
 public final class TenantTree {
     private final Map<String, Member> members = new TreeMap<>();
+    private final ImportedUsage imported;
 
     /**
      * One tenant.
@@ -48,6 +49,7 @@ public final class TenantTree {
 
     /** @param tenants a valid tree */
     public TenantTree(Collection<Tenant> tenants) {
+        imported = new ImportedUsage(tenants);
         Map<String, Tenant> byName = new TreeMap<>();
         tenants.forEach(tenant -> byName.put(tenant.getName(), tenant));
         for (Tenant tenant : tenants) {
@@ -57,6 +59,10 @@ public final class TenantTree {
             }
             members.put(tenant.getName(), new Member(tenant, path));
         }
+    }
+
+    ImportedUsage imported() {
+        return imported;
     }
 
     static boolean isWithin(Quantities usage, String resource, Map<String, Long> limits) {

@@ -1,6 +1,9 @@
 package io.surestate.scheduler.tenant;
 
 import io.surestate.api.Quotas;
+import io.surestate.api.WaitReasons;
+import io.surestate.api.v1.WaitCode;
+import io.surestate.api.v1.WaitReason;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,12 +19,35 @@ public final class TenantUsage {
     private final Map<String, Quantities> own = new TreeMap<>();
     private final Map<String, Quantities> total = new LinkedHashMap<>();
 
-    /** A maximum that a job would exceed. */
-    public record Violation(String tenant, String resource, long max, long used, long requested) {
+    /** By the share of a user, and by the holder of a class limit. */
+    private final Map<String, Quantities> accounts = new LinkedHashMap<>();
+
+    /**
+     * A maximum that a job would exceed.
+     *
+     * @param limit empty = it is that of the tenant
+     */
+    public record Violation(
+            String tenant, String resource, long max, long used, long requested, Optional<ClassLimit> limit) {
+        public Violation(String tenant, String resource, long max, long used, long requested) {
+            this(tenant, resource, max, used, requested, Optional.empty());
+        }
+
+        /** Returns whose maximum it is, such as {@code tenant vision}. */
+        public String holder() {
+            return limit.map(ClassLimit::holder).orElse("tenant " + tenant);
+        }
+
+        public WaitReason waitReason() {
+            return WaitReasons.of(
+                    limit.map(ClassLimit::waitCode).orElse(WaitCode.WAIT_CODE_QUOTA), ClassLimit.shown(resource));
+        }
+
         /** Describes the violation as the reason of a pending job. */
         public String describe() {
-            return "quota: " + Quotas.format(resource, requested) + " " + resource + " more for tenant " + tenant
-                    + ", which uses " + Quotas.format(resource, used) + " of at most " + Quotas.format(resource, max);
+            return (limit.isPresent() ? "limit: " : "quota: ") + Quotas.format(resource, requested) + " "
+                    + ClassLimit.shown(resource) + " more for " + holder() + ", which uses "
+                    + Quotas.format(resource, used) + " of at most " + Quotas.format(resource, max);
         }
     }
 
@@ -47,6 +73,23 @@ public final class TenantUsage {
     public void add(String tenant, Quantities amounts) {
         add(own, tenant, amounts);
         tree.path(tenant).forEach(name -> add(total, name, amounts));
+    }
+
+    /** Adds what some tasks of a job hold. {@code jobs} is 1 for its first, and -1 once it holds nothing more. */
+    public void add(QuotaAccounts to, Quantities amounts, long tasks, long jobs) {
+        add(to.tenant(), amounts);
+        if (QuotaAccounts.isOfUser(to.share())) {
+            add(accounts, to.share(), amounts);
+        }
+        Quantities counted = to.counted(amounts, tasks, jobs);
+        to.limits().forEach(limit -> add(accounts, limit.holder(), counted));
+    }
+
+    /** Returns the usage of a user's share, or of the holder of a class limit. */
+    public Quantities account(String key) {
+        return base.map(under -> under.account(key))
+                .orElse(Quantities.ZERO)
+                .plus(accounts.getOrDefault(key, Quantities.ZERO));
     }
 
     private static void add(Map<String, Quantities> usage, String tenant, Quantities amounts) {
@@ -88,6 +131,30 @@ public final class TenantUsage {
                             member.max().getOrDefault(resource, 0L),
                             used.clamped(resource),
                             request.clamped(resource)));
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** As above, and then for the class limits. The request must be {@link QuotaAccounts#counted}. */
+    public Optional<Violation> violation(QuotaAccounts of, Quantities request) {
+        return violation(of.tenant(), request).or(() -> classViolation(of, request));
+    }
+
+    public Optional<Violation> classViolation(QuotaAccounts of, Quantities request) {
+        for (ClassLimit limit : of.limits()) {
+            Quantities used = account(limit.holder());
+            Quantities after = used.plus(request);
+            for (String resource : request.resources()) {
+                if (!TenantTree.isWithin(after, resource, limit.max())) {
+                    return Optional.of(new Violation(
+                            of.tenant(),
+                            resource,
+                            limit.max().getOrDefault(resource, 0L),
+                            used.clamped(resource),
+                            request.clamped(resource),
+                            Optional.of(limit)));
                 }
             }
         }

@@ -13,6 +13,7 @@ import io.surestate.api.v1.TenantStatus;
 import io.surestate.scheduler.tenant.DecayedUsage;
 import io.surestate.scheduler.tenant.FairShare;
 import io.surestate.scheduler.tenant.Quantities;
+import io.surestate.scheduler.tenant.QuotaAccounts;
 import io.surestate.scheduler.tenant.TenantReport;
 import io.surestate.scheduler.tenant.TenantTree;
 import io.surestate.scheduler.tenant.TenantUsage;
@@ -147,8 +148,8 @@ class QueuePropertiesTest {
         assertThat(usage.violation("large", huge)).isEmpty();
         assertThat(usage.guaranteeLevel("small", huge)).isOne();
         FairShare shares = new FairShare(usage, new DecayedUsage(HOUR), huge.times(4), 0);
-        shares.charge("large", huge.times(3));
-        shares.charge("small", huge);
+        shares.charge(QuotaAccounts.of("large"), huge.times(3));
+        shares.charge(QuotaAccounts.of("small"), huge);
 
         assertThat(usage.violation("large", huge)).isPresent();
         assertThat(usage.guaranteeLevel("small", huge)).isZero();

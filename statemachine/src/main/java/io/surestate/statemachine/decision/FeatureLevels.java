@@ -164,6 +164,9 @@ public final class FeatureLevels {
     /** A job records who cancelled, signalled, changed or requeued it, and a restart keeps the owner of a service. */
     public static final int ACTING_PRINCIPALS = 10;
 
+    /** Jobs have classes, nodes list their partitions, and fair share can extend to users and to imported usage. */
+    public static final int JOB_CLASSES = 10;
+
     /** Highest level whose entries this build applies; of new clusters. */
     public static final int NEWEST = 10;
 

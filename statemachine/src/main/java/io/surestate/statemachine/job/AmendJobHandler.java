@@ -42,6 +42,9 @@ public final class AmendJobHandler {
         return priority.isPresent() || !command.hasTimeLimitMillis()
                 ? priority
                 : SubmissionLimits.timeLimitRefusal(limits, job, command.getTimeLimitMillis())
+                        .or(() -> command.getMayExtend()
+                                ? Optional.empty()
+                                : ClassBounds.timeLimitRefusal(txn.state(), job, command.getTimeLimitMillis()))
                         .or(() -> timeLimitRefusal(txn, job, command));
     }
 

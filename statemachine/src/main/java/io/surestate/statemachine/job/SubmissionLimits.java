@@ -31,8 +31,12 @@ public final class SubmissionLimits {
                         .build();
     }
 
-    /** The rejection of a job that exceeds a limit. Limits can be stored only from {@link FeatureLevels#TENANT_LIMITS}. */
+    /** The rejection of a job that exceeds a limit of its tenant, or the number of jobs that its classes allow. Limits can be stored only from {@link FeatureLevels#TENANT_LIMITS}. */
     public static Optional<Outcome> refusal(ClusterState state, Job job) {
+        return tenantRefusal(state, job).or(() -> ClassBounds.submissionRefusal(state, job));
+    }
+
+    private static Optional<Outcome> tenantRefusal(ClusterState state, Job job) {
         TenantLimits limits = state.policy().limits(job.getTenant());
         if (limits.getSerializedSize() == 0) {
             return Optional.empty();

@@ -2,6 +2,7 @@ package io.surestate.statemachine.ledger;
 
 import io.surestate.api.DeviceCondition;
 import io.surestate.api.ExpansionMemory;
+import io.surestate.api.JobClasses;
 import io.surestate.api.LabelSelector;
 import io.surestate.api.NodePools;
 import io.surestate.api.Words;
@@ -77,6 +78,8 @@ final class ClaimCheck {
                 && (!checksPools
                         || NodePools.admits(group, node.node().getSpec().getPool())
                         || conflicts.rejectClaim(placement, "node", placement.getNode(), "one of the group's pools"))
+                && (JobClasses.admits(group, node.node().getSpec())
+                        || conflicts.rejectClaim(placement, "node", placement.getNode(), "one of the job's class"))
                 && attested(placement, group, node)
                 && devicesReady(placement, group, node)
                 && check(placement, request, node, grantsAllDevices && group.getAllDevices());

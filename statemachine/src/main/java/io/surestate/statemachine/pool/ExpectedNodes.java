@@ -128,6 +128,7 @@ public final class ExpectedNodes {
                 ? planned
                 : NodeTemplates.spec(template).toBuilder()
                         .setPool(planned.getPool())
+                        .addAllJobClasses(planned.getJobClassesList())
                         .clearLabels()
                         .addAllLabels(planned.getLabelsList())
                         .addAllDomains(planned.getDomainsList())

@@ -6,10 +6,11 @@ import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.ClusterQueueSettings;
 import io.surestate.api.v1.ConfigResource.KindCase;
 import io.surestate.api.v1.QueueSettings;
+import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.Collection;
 import java.util.stream.Stream;
 
-/** The starvation limit and the half-life of fair share. Deleting the object restores their defaults. */
+/** The starvation limit and the settings of fair share. Deleting the object restores their defaults. */
 public final class QueueSettingsKind extends MetadataKind<ClusterQueueSettings> {
     private static final QueueSettings DEFAULTS = QueueSettings.newBuilder()
             .setStarvationLimitMillis(SchedulingLimits.STARVATION_LIMIT_MILLIS_DEFAULT)
@@ -37,6 +38,11 @@ public final class QueueSettingsKind extends MetadataKind<ClusterQueueSettings> 
         return object(row(requested));
     }
 
+    @Override
+    public int levelOf(ClusterQueueSettings settings) {
+        return settings.getUserFairShare() ? FeatureLevels.JOB_CLASSES : level();
+    }
+
     private static void requireRange(String field, long millis) {
         require(Ranges.durationProblem(
                 field, millis, SchedulingLimits.QUEUE_SETTING_MILLIS_MIN, SchedulingLimits.QUEUE_SETTING_MILLIS_MAX));
@@ -54,7 +60,8 @@ public final class QueueSettingsKind extends MetadataKind<ClusterQueueSettings> 
     }
 
     private static QueueSettings row(ClusterQueueSettings object) {
-        return QueueSettings.newBuilder()
+        QueueSettings.Builder row = QueueSettings.newBuilder();
+        return (object.getUserFairShare() ? row.setUserFairShare(true) : row)
                 .setStarvationLimitMillis(object.getStarvationLimitMillis())
                 .setHalfLifeMillis(object.getHalfLifeMillis())
                 .build();
@@ -62,7 +69,8 @@ public final class QueueSettingsKind extends MetadataKind<ClusterQueueSettings> 
 
     private static ClusterQueueSettings object(QueueSettings row) {
         QueueSettings effective = DEFAULTS.toBuilder().mergeFrom(row).build();
-        return ClusterQueueSettings.newBuilder()
+        ClusterQueueSettings.Builder object = ClusterQueueSettings.newBuilder();
+        return (row.getUserFairShare() ? object.setUserFairShare(true) : object)
                 .setName(SINGLETON)
                 .setStarvationLimitMillis(effective.getStarvationLimitMillis())
                 .setHalfLifeMillis(effective.getHalfLifeMillis())

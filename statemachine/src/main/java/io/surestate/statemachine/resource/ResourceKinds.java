@@ -31,6 +31,7 @@ public final class ResourceKinds {
     public static final QueueSettingsKind QUEUE_SETTINGS = new QueueSettingsKind();
     public static final AccessKind ACCESS = new AccessKind();
     public static final UserKind USER = new UserKind();
+    public static final JobClassKind JOB_CLASS = new JobClassKind();
 
     /** By name. */
     public static final List<ResourceKind<?>> ALL = List.of(
@@ -41,6 +42,7 @@ public final class ResourceKinds {
             DELIVERY,
             FABRIC_POOL,
             HISTORY_LIMITS,
+            JOB_CLASS,
             JOB_IMPORT,
             POOL,
             QUEUE_SETTINGS,

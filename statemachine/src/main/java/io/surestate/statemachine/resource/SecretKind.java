@@ -22,7 +22,7 @@ public final class SecretKind extends ResourceKind<Secret> {
         super(ConfigResource.KindCase.SECRET, Secret.class, Secret.parser(), Secret::getId, SecretLimits.SECRETS_MAX);
     }
 
-    /** @param owner empty = the secret is shared by the tenant */
+    /** The key of a secret. Without an owner, the tenant shares it. */
     public static String id(String tenant, String name, String owner) {
         return tenant + SEPARATOR + name + (owner.isEmpty() ? "" : SEPARATOR + owner);
     }

@@ -4,6 +4,7 @@ import io.surestate.api.Destination;
 import io.surestate.api.Names;
 import io.surestate.api.Ranges;
 import io.surestate.api.TaskSizes;
+import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.limits.LedgerLimits;
 import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.ConfigResource.KindCase;
@@ -11,6 +12,7 @@ import io.surestate.api.v1.Countable;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.IdlePolicy;
 import io.surestate.api.v1.NetworkPolicy;
+import io.surestate.api.v1.PastUsage;
 import io.surestate.api.v1.Quota;
 import io.surestate.api.v1.Tenant;
 import io.surestate.log.v1.Outcome;
@@ -53,12 +55,16 @@ public final class TenantKind extends ResourceKind<Tenant> {
                         .setIsolate(tenant.getNetwork().getIsolate())
                         .addAllAllow(tenant.getNetwork().getAllowList()))
                 .setMembers(UnixMembersAdmission.admit("members", tenant.getMembers()))
+                .addAllPastUsage(pastUsage(tenant.getPastUsageList()))
                 .setPreallocate(tenant.getPreallocate())
                 .setPreemptLowerPriority(tenant.getPreemptLowerPriority()));
     }
 
     @Override
     public int levelOf(Tenant tenant) {
+        if (tenant.getPastUsageCount() > 0) {
+            return FeatureLevels.JOB_CLASSES;
+        }
         return tenant.hasMembers() ? FeatureLevels.MEMBERS : level();
     }
 
@@ -85,7 +91,26 @@ public final class TenantKind extends ResourceKind<Tenant> {
                 .build();
     }
 
-    private static Quota quota(String field, Quota requested) {
+    private static List<PastUsage> pastUsage(List<PastUsage> given) {
+        require(Ranges.problem("pastUsage entries", given.size(), 0, SchedulingLimits.RECENT_TENANTS_MAX));
+        return given.stream()
+                .map(one -> {
+                    require(Ranges.problem(
+                            "pastUsage.user (characters)", one.getUser().length(), 0, ApiLimits.NAME_CHARS_MAX));
+                    if (one.getTimeMillis() <= 0) {
+                        throw new InvalidResourceException(
+                                "pastUsage.time: absent (expected: when the usage was read)");
+                    }
+                    return PastUsage.newBuilder()
+                            .setUser(one.getUser())
+                            .setAverage(quota("pastUsage", one.getAverage()))
+                            .setTimeMillis(one.getTimeMillis())
+                            .build();
+                })
+                .toList();
+    }
+
+    static Quota quota(String field, Quota requested) {
         require(Ranges.problem(field + ".cpu", requested.getCpuMillicores(), 0, Long.MAX_VALUE));
         require(Ranges.problem(field + ".memory", requested.getMemoryBytes(), 0, Long.MAX_VALUE));
         require(Ranges.problem(field + ".devices", requested.getDevicesCount(), 0, SchedulingLimits.QUOTA_DEVICES_MAX));

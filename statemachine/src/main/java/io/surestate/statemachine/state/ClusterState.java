@@ -1,5 +1,6 @@
 package io.surestate.statemachine.state;
 
+import io.surestate.api.JobClasses;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.ConfigResource.KindCase;
@@ -144,6 +145,11 @@ public final class ClusterState {
     /** By tenant, of those with pending jobs. */
     public SortedMap<String, Backlog> backlogs() {
         return jobs.backlogs();
+    }
+
+    /** The jobs that wait or run for a {@link JobClasses.Scope#holder}. Each element of an array counts. */
+    public long classJobs(String holder) {
+        return jobs.classJobs().getOrDefault(holder, 0L);
     }
 
     /** Running jobs below their desired tasks or spares, in queue order. */

@@ -1,5 +1,6 @@
 package io.surestate.statemachine.state;
 
+import io.surestate.api.JobClasses;
 import io.surestate.api.JobGates;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
@@ -15,6 +16,7 @@ import org.pcollections.TreePSet;
  *
  * @param withInputs uids of the jobs that copy the results of others
  * @param backlogs by tenant, of those with pending jobs
+ * @param classJobs the jobs that wait or run, by the holder of a class limit
  * @param bytes estimated heap of all jobs, without their tasks
  */
 record JobTable(
@@ -24,6 +26,7 @@ record JobTable(
         TreePSet<PendingJob> growing,
         TreePSet<String> withInputs,
         TreePMap<String, Backlog> backlogs,
+        TreePMap<String, Long> classJobs,
         int running,
         int stopping,
         int nominated,
@@ -35,6 +38,7 @@ record JobTable(
             TreePSet.empty(),
             TreePSet.empty(),
             TreePSet.empty(),
+            TreePMap.empty(),
             TreePMap.empty(),
             0,
             0,
@@ -109,6 +113,7 @@ record JobTable(
                 more,
                 withInputs,
                 backlogs,
+                classJobs,
                 running,
                 stopping,
                 nominated,
@@ -132,6 +137,7 @@ record JobTable(
                 entry.wantsMore() ? growing.plus(PendingJob.of(job)) : growing,
                 hasInputs(job) ? withInputs.plus(job.getUid()) : withInputs,
                 backlogsPlus(job.getTenant(), Backlog.of(job)),
+                classJobsPlus(job, 1),
                 running + (phase == JobPhase.JOB_PHASE_RUNNING ? 1 : 0),
                 stopping + (JobGates.isStopping(phase) ? 1 : 0),
                 nominated + (phase == JobPhase.JOB_PHASE_NOMINATED ? 1 : 0),
@@ -154,6 +160,7 @@ record JobTable(
                 entry.wantsMore() ? growing.minus(PendingJob.of(job)) : growing,
                 withInputs.minus(job.getUid()),
                 backlogsPlus(job.getTenant(), Backlog.of(job).negated()),
+                classJobsPlus(job, -1),
                 running - (phase == JobPhase.JOB_PHASE_RUNNING ? 1 : 0),
                 stopping - (JobGates.isStopping(phase) ? 1 : 0),
                 nominated - (phase == JobPhase.JOB_PHASE_NOMINATED ? 1 : 0),
@@ -163,6 +170,19 @@ record JobTable(
 
     private static boolean hasInputs(Job job) {
         return job.getSpec().getGroupsList().stream().anyMatch(group -> group.getInputsCount() > 0);
+    }
+
+    private TreePMap<String, Long> classJobsPlus(Job job, int sign) {
+        TreePMap<String, Long> counts = classJobs;
+        for (String name : JobClasses.of(job.getSpec())) {
+            long more = sign * (job.getStatus().hasArray() ? Backlog.of(job).jobs() : 1);
+            for (JobClasses.Scope scope : JobClasses.Scope.values()) {
+                String holder = scope.holder(name, job);
+                long sum = counts.getOrDefault(holder, 0L) + more;
+                counts = sum == 0 ? counts.minus(holder) : counts.plus(holder, sum);
+            }
+        }
+        return counts;
     }
 
     private TreePMap<String, Backlog> backlogsPlus(String tenant, Backlog more) {

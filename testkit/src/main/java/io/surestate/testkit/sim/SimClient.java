@@ -81,7 +81,7 @@ final class SimClient {
     /** Calls back with the job if it was accepted. */
     void submit(Job job, Consumer<Job> then) {
         String tenant = Authorizer.DEFAULT_TENANT;
-        Job admitted = JobAdmission.admit(job, tenant, Roles.ANONYMOUS);
+        Job admitted = SimClasses.admitted(JobAdmission.admit(job, tenant, Roles.ANONYMOUS));
         ask(Envelope.newBuilder().setSubmitJob(SubmitJob.newBuilder().setJob(admitted)), done -> {
             if (done.hasJob()) {
                 then.accept(done.getJob());

@@ -25,5 +25,7 @@ public enum SimFeature {
     /** Jobs with checkpoints stall, with and without suspects, and restart in place. */
     STALLS,
     /** A service is changed, scaled and rolled out, also to versions that never become ready. */
-    SERVICES
+    SERVICES,
+    /** Jobs have two classes, of which one preempts the other. Their nodes and limits keep changing. */
+    JOB_CLASSES
 }

@@ -59,6 +59,7 @@ final class SimWorkload {
                 ? SimJobs.withEnv(job, SimHooks.HOOK_MILLIS, random.nextInt(HOOK_MILLIS_MAX))
                 : job;
         job = settings.has(SimFeature.STALLS) ? SimStalls.watched(job) : job;
+        job = settings.has(SimFeature.JOB_CLASSES) ? SimClasses.classed(job, random) : job;
         job = world.budgets().varied(job);
         return licensed() && random.nextInt(3) == 0 ? SimJobs.licensed(job) : job;
     }

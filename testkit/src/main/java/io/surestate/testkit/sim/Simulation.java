@@ -95,6 +95,9 @@ public final class Simulation {
         if (settings.has(SimFeature.SERVICES)) {
             new SimServices(world).begin();
         }
+        if (settings.has(SimFeature.JOB_CLASSES)) {
+            new SimClasses(world).begin();
+        }
         world.pool().ifPresent(SimPool::begin);
         faults.begin();
         runUntil(settings.faultMillis());

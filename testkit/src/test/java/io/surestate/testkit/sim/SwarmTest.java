@@ -41,6 +41,7 @@ class SwarmTest {
                 .contains(
                         "budget",
                         "fabricpool",
+                        "jobclass",
                         "pool-on",
                         "pool-boots-without-devices",
                         "deleted",

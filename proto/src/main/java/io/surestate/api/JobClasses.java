@@ -1,0 +1,105 @@
+package io.surestate.api;
+
+import io.surestate.api.v1.ClassLimits;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobClass;
+import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.Label;
+import io.surestate.api.v1.NodeSpec;
+import io.surestate.api.v1.TaskGroup;
+import java.util.List;
+
+/** What servers, the scheduler and clients all need to know of job classes. Apply calls this. Pure. */
+public final class JobClasses {
+    /** The class with which an admin exempts a job from the default partition. */
+    public static final String NONE = "none";
+
+    /** Ends the name of a QOS whose Slurm name is that of a partition too. */
+    public static final String QOS_SUFFIX = "-qos";
+
+    /** The annotation in which sbatch names the account that called it. */
+    public static final String USER_ANNOTATION = "slurm/user";
+
+    /** Whose jobs a limit of a class counts together. */
+    public enum Scope {
+        USER("perUser"),
+        TENANT("perTenant"),
+        TOTAL("total");
+
+        private final String key;
+
+        Scope(String key) {
+            this.key = key;
+        }
+
+        /** As in a file. */
+        public String key() {
+            return key;
+        }
+
+        public ClassLimits limits(JobClass of) {
+            return switch (this) {
+                case USER -> of.getPerUser();
+                case TENANT -> of.getPerTenant();
+                case TOTAL -> of.getTotal();
+            };
+        }
+
+        /** Names those jobs, such as {@code user alice in class debug}. It is also the key under which they are counted. */
+        public String holder(String className, Job job) {
+            return switch (this) {
+                case USER -> "user " + user(job) + " in class " + className;
+                case TENANT -> "tenant " + job.getTenant() + " in class " + className;
+                case TOTAL -> "class " + className;
+            };
+        }
+    }
+
+    private JobClasses() {}
+
+    /** Whether it takes no job at all. */
+    public static boolean isClosed(JobClass one) {
+        return one.getTotal().hasSubmittedJobs() && one.getTotal().getSubmittedJobs() == 0;
+    }
+
+    public static boolean isValidName(String name) {
+        return name.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,62}") && !name.equals(NONE);
+    }
+
+    /** The partition, then the QOS, of those that the job has. */
+    public static List<String> of(JobSpec spec) {
+        if (spec.getJobClass().isEmpty()) {
+            return spec.getQos().isEmpty() ? List.of() : List.of(spec.getQos());
+        }
+        return spec.getQos().isEmpty() ? List.of(spec.getJobClass()) : List.of(spec.getJobClass(), spec.getQos());
+    }
+
+    /** The job's principal or, without authentication, the account that called sbatch. */
+    public static String user(Job job) {
+        return !job.getPrincipal().equals(Roles.ANONYMOUS)
+                ? job.getPrincipal()
+                : job.getSpec().getAnnotationsList().stream()
+                        .filter(note -> note.getKey().equals(USER_ANNOTATION))
+                        .map(Label::getValue)
+                        .findFirst()
+                        .orElse(Roles.ANONYMOUS);
+    }
+
+    /** The name of a QOS in Slurm's commands. */
+    public static String slurmName(String qos) {
+        return qos.endsWith(QOS_SUFFIX) ? qos.substring(0, qos.length() - QOS_SUFFIX.length()) : qos;
+    }
+
+    public static boolean hasNode(JobClass partition, String name, NodeSpec node) {
+        return !partition.getQos()
+                && (partition.getPoolsCount() == 0 || partition.getPoolsList().contains(node.getPool()))
+                && (partition.getNodesCount() == 0
+                        || partition.getNodesList().stream().anyMatch(pattern -> HostPattern.matches(pattern, name)))
+                && LabelSelector.of(partition.getNodeSelectorList()).matches(name, node);
+    }
+
+    /** Whether the node is in the partition of the group's job. */
+    public static boolean admits(TaskGroup group, NodeSpec node) {
+        return group.getJobClass().isEmpty() || node.getJobClassesList().contains(group.getJobClass());
+    }
+}

@@ -1,0 +1,202 @@
+package io.surestate.scheduler.jobclass;
+
+import io.surestate.api.JobClasses;
+import io.surestate.api.NameLists;
+import io.surestate.api.Names;
+import io.surestate.api.limits.JobClassLimits;
+import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobClass;
+import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.TaskGroup;
+import io.surestate.api.v1.TenantLimits;
+import io.surestate.statemachine.resource.ResourceKinds;
+import io.surestate.statemachine.state.ClusterState;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/** Gives a submitted job its partition, its QOS and its default time limit, or refuses it. Pure. */
+public final class ClassAdmission {
+    private static final String PARTITION_VARIABLE = "SLURM_JOB_PARTITION";
+
+    private final ClusterState state;
+    private final Map<String, JobClass> classes;
+    private final Job job;
+    private final ClassCheck check;
+
+    private ClassAdmission(ClusterState state, Job job) {
+        this.state = state;
+        this.classes = ResourceKinds.JOB_CLASS.in(state);
+        this.job = job;
+        this.check = new ClassCheck(state, job);
+    }
+
+    /**
+     * Returns the job with its classes. The caller has decided whether it may name {@link JobClasses#NONE}.
+     *
+     * @throws ClassRefusal with the rule that the job breaks
+     */
+    public static Job admit(ClusterState state, Job job) {
+        JobSpec spec = job.getSpec();
+        if (spec.getJobClass().equals(JobClasses.NONE)) {
+            return withClasses(job, "", "");
+        }
+        if (ResourceKinds.JOB_CLASS.in(state).isEmpty() && JobClasses.of(spec).isEmpty()) {
+            return job;
+        }
+        return new ClassAdmission(state, job).admitted();
+    }
+
+    private Job admitted() {
+        Optional<JobClass> qos = qos();
+        qos.flatMap(one -> refusal("qos", one, Optional.empty())).ifPresent(refused -> {
+            throw refused;
+        });
+        Optional<JobClass> partition = partition(qos);
+        Job classed = withClasses(
+                job,
+                partition.map(JobClass::getName).orElse(""),
+                qos.map(JobClass::getName).orElse(""));
+        return job.getSpec().getTimeLimitMillis() != 0
+                ? classed
+                : classed.toBuilder()
+                        .setSpec(classed.getSpec().toBuilder()
+                                .setTimeLimitMillis(defaultTimeLimit(Stream.concat(partition.stream(), qos.stream())
+                                        .toList())))
+                        .build();
+    }
+
+    private Stream<JobClass> all(boolean qos) {
+        return classes.values().stream().filter(one -> one.getQos() == qos);
+    }
+
+    private Optional<JobClass> qos() {
+        String named = job.getSpec().getQos();
+        if (named.isEmpty()) {
+            return check.access().defaultQos(classes.values());
+        }
+        return Optional.of(Stream.of(named, named + JobClasses.QOS_SUFFIX)
+                .map(classes::get)
+                .filter(one -> one != null && one.getQos())
+                .findFirst()
+                .orElseThrow(() -> unknown("qos", named, true)));
+    }
+
+    private Optional<JobClass> partition(Optional<JobClass> qos) {
+        if (job.getSpec().getJobClass().isEmpty() && all(false).findAny().isEmpty()) {
+            return Optional.empty();
+        }
+        List<JobClass> candidates = candidates();
+        return Optional.of(candidates.stream()
+                .filter(one -> refusal("class", one, qos).isEmpty())
+                .findFirst()
+                .orElseThrow(() ->
+                        withWayOut(refusal("class", candidates.get(0), qos).orElseThrow(), qos)));
+    }
+
+    private List<JobClass> candidates() {
+        String named = job.getSpec().getJobClass();
+        if (named.isEmpty()) {
+            return List.of(all(false)
+                    .filter(JobClass::getIsDefault)
+                    .findFirst()
+                    .orElseThrow(() -> new ClassRefusal(
+                            ErrorCode.ERROR_CODE_INVALID_ARGUMENT,
+                            "class: absent, and no partition is the default (expected: " + choices(false) + ")")));
+        }
+        return Stream.of(named.split(",", JobClassLimits.ALTERNATIVES_MAX))
+                .map(name -> Optional.ofNullable(classes.get(name))
+                        .filter(one -> !one.getQos())
+                        .orElseThrow(() -> unknown("class", name, false)))
+                .toList();
+    }
+
+    private Optional<ClassRefusal> refusal(String field, JobClass one, Optional<JobClass> qos) {
+        if (!check.access().isOpen(one)) {
+            return Optional.of(new ClassRefusal(
+                    ErrorCode.ERROR_CODE_PERMISSION_DENIED,
+                    field + ": " + one.getName() + " is not open to " + JobClasses.user(job) + " in tenant "
+                            + job.getTenant() + " (expected: " + choices(one.getQos()) + ")"));
+        }
+        String qosName = qos.map(JobClass::getName).orElse("");
+        Optional<String> problem =
+                one.getAllowQosCount() > 0 && !one.getAllowQosList().contains(qosName)
+                        ? Optional.of(Names.message(
+                                "qos",
+                                qosName,
+                                NameLists.of(one.getAllowQosList()) + ", the allowQos of class " + one.getName()))
+                        : check.problem(one);
+        return problem.map(text -> new ClassRefusal(ErrorCode.ERROR_CODE_INVALID_ARGUMENT, text));
+    }
+
+    private ClassRefusal withWayOut(ClassRefusal refused, Optional<JobClass> qos) {
+        List<String> others = all(false)
+                .filter(one -> refusal("class", one, qos).isEmpty())
+                .map(JobClass::getName)
+                .toList();
+        return others.isEmpty() || refused.code() != ErrorCode.ERROR_CODE_INVALID_ARGUMENT
+                ? refused
+                : new ClassRefusal(
+                        refused.code(), refused.getMessage() + "; partitions that allow it: " + NameLists.of(others));
+    }
+
+    private ClassRefusal unknown(String field, String name, boolean qos) {
+        return new ClassRefusal(ErrorCode.ERROR_CODE_INVALID_ARGUMENT, Names.message(field, name, choices(qos)));
+    }
+
+    private String choices(boolean qos) {
+        List<String> open = all(qos).filter(one -> check.access().isOpen(one) && !JobClasses.isClosed(one))
+                .map(JobClass::getName)
+                .toList();
+        String sort = qos ? "QOS" : "partition";
+        return open.isEmpty()
+                ? "none, since there is no " + sort + " that you may use"
+                : "a " + sort + " that you may use: " + NameLists.of(open);
+    }
+
+    /** Returns the default of the partition, the QOS or the tenant, in that order, but no more than any of them allows. */
+    private long defaultTimeLimit(List<JobClass> own) {
+        TenantLimits tenant = state.policy().limits(job.getTenant());
+        LongStream preferred = LongStream.concat(
+                        own.stream().mapToLong(JobClass::getDefaultTimeLimitMillis),
+                        LongStream.of(tenant.getDefaultTimeLimitMillis()))
+                .filter(millis -> millis > 0)
+                .limit(1);
+        LongStream longest = LongStream.concat(
+                own.stream().mapToLong(JobClass::getMaxTimeLimitMillis), LongStream.of(tenant.getMaxTimeLimitMillis()));
+        return LongStream.concat(preferred, longest)
+                .filter(millis -> millis > 0)
+                .min()
+                .orElse(0);
+    }
+
+    private static Job withClasses(Job job, String partition, String qos) {
+        Job.Builder classed = job.toBuilder();
+        for (TaskGroup.Builder group :
+                classed.getSpecBuilder().setJobClass(partition).setQos(qos).getGroupsBuilderList()) {
+            setVariables(group.setJobClass(partition), qos);
+        }
+        return classed.build();
+    }
+
+    /** Slurm's commands set the variable of the partition, but cannot know which classes their job gets. */
+    private static void setVariables(TaskGroup.Builder group, String qos) {
+        Map<String, String> env = new TreeMap<>();
+        group.getEnvList().forEach(variable -> env.put(variable.getName(), variable.getValue()));
+        if (!env.containsKey(PARTITION_VARIABLE)) {
+            return;
+        }
+        if (!group.getJobClass().isEmpty()) {
+            env.put(PARTITION_VARIABLE, group.getJobClass());
+        }
+        if (!qos.isEmpty()) {
+            env.put("SLURM_JOB_QOS", JobClasses.slurmName(qos));
+        }
+        group.clearEnv();
+        env.forEach((name, value) -> group.addEnvBuilder().setName(name).setValue(value));
+    }
+}

@@ -1,0 +1,55 @@
+package io.surestate.statemachine.job;
+
+import io.surestate.api.JobClasses;
+import io.surestate.api.Ranges;
+import io.surestate.api.v1.ClassLimits;
+import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobClass;
+import io.surestate.log.v1.Outcome;
+import io.surestate.statemachine.decision.Outcomes;
+import io.surestate.statemachine.resource.ResourceKinds;
+import io.surestate.statemachine.state.Backlog;
+import io.surestate.statemachine.state.ClusterState;
+import java.util.Optional;
+
+/** The rules of job classes that apply checks, since another command could change their outcome. The leader checks the others. */
+final class ClassBounds {
+    private ClassBounds() {}
+
+    /** Not RESOURCE_EXHAUSTED, which clients retry at once. */
+    static Optional<Outcome> submissionRefusal(ClusterState state, Job job) {
+        for (JobClass one : ResourceKinds.JOB_CLASS.of(state, job.getSpec())) {
+            for (JobClasses.Scope scope : JobClasses.Scope.values()) {
+                ClassLimits limits = scope.limits(one);
+                if (!limits.hasSubmittedJobs()) {
+                    continue;
+                }
+                String holder = scope.holder(one.getName(), job);
+                long after = state.classJobs(holder)
+                        + Backlog.ofSubmitted(job.getSpec()).jobs();
+                if (after > limits.getSubmittedJobs()) {
+                    return Optional.of(Outcomes.rejected(
+                            ErrorCode.ERROR_CODE_ILLEGAL_STATE,
+                            "jobs of " + holder + ": " + after + " with this submission (expected: at most "
+                                    + limits.getSubmittedJobs() + ", its " + scope.key()
+                                    + ".submittedJobs; submit again when some have ended)"));
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** @param millis a new time limit; 0 = none */
+    static Optional<Outcome> timeLimitRefusal(ClusterState state, Job job, long millis) {
+        return ResourceKinds.JOB_CLASS.of(state, job.getSpec()).stream()
+                .filter(one ->
+                        one.getMaxTimeLimitMillis() != 0 && (millis == 0 || millis > one.getMaxTimeLimitMillis()))
+                .findFirst()
+                .map(one -> Outcomes.rejected(
+                        ErrorCode.ERROR_CODE_INVALID_ARGUMENT,
+                        "timeLimit: " + (millis == 0 ? "none" : Ranges.describe(millis)) + " (expected: at most "
+                                + Ranges.describe(one.getMaxTimeLimitMillis()) + ", the maxTimeLimit of class "
+                                + one.getName() + ")"));
+    }
+}
