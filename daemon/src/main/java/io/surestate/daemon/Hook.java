@@ -40,6 +40,9 @@ public record Hook(Path program, Duration timeLimit) {
     /** Of {@link Result#failure()}. */
     public static final int FAILURE_CHARS_MAX = 400;
 
+    /** For a call that may overlap with any other. */
+    public static final Path NO_LOCK = Path.of("");
+
     /** What the supervisor may take beyond waiting for the lock and running the hook. */
     private static final Duration SUPERVISION = Duration.ofSeconds(30);
 

@@ -54,8 +54,10 @@ import io.surestate.server.subsystem.service.ServiceSubsystem;
 import io.surestate.server.subsystem.settings.SettingsSubsystem;
 import io.surestate.server.subsystem.staging.StagingSubsystem;
 import io.surestate.server.subsystem.stall.StallSubsystem;
+import io.surestate.server.subsystem.submithook.SubmitHook;
 import io.surestate.server.subsystem.usage.UsageSubsystem;
 import io.surestate.server.subsystem.watch.WatchSubsystem;
+import io.surestate.server.subsystem.webhook.Destinations;
 import io.surestate.server.subsystem.webhook.WebhookSubsystem;
 import io.surestate.server.thread.ServerThreads;
 import io.surestate.server.transport.rest.Route;
@@ -116,14 +118,17 @@ public final class ServerAssembly implements AutoCloseable {
         StallSubsystem stalls = new StallSubsystem(server, core.agents().telemetry());
         PowerSubsystem power = new PowerSubsystem(server, core.agents().telemetry(), config.coolingUnits());
         subsystems = List.of(
-                new JobSubsystem(server, core.scheduling(), nodes, submissions, remote),
+                new JobSubsystem(server, core.scheduling(), nodes, submissions, submitHook(server), remote),
                 prediction,
                 forecasts,
                 new PoolSubsystem(server, core.scheduling(), forecasts.demand(), config.poolProviders()),
                 nodes,
                 new AttestationSubsystem(server, core.agents()),
                 new StagingSubsystem(server, nodes.outputs(), config.dataDir().resolve("uploads")),
-                new WebhookSubsystem(server, config.webhooks(), core::addApplyListener),
+                new WebhookSubsystem(
+                        server,
+                        new Destinations(config.webhooks(), Optional.ofNullable(config.mail())),
+                        core::addApplyListener),
                 new LedgerSubsystem(server),
                 stalls,
                 new UsageSubsystem(server, core.agents().telemetry(), stalls::annotate),
@@ -164,6 +169,10 @@ public final class ServerAssembly implements AutoCloseable {
                 .forEach((name, nanos) -> meters.collect(
                         samples -> samples.add(Metric.CONTROLLER_TIME, nanos.getAsLong() / NANOS_PER_SECOND, name)));
         transport = new TransportAssembly(config, tls, server, replication, access, monitoring, subsystems);
+    }
+
+    private Optional<SubmitHook> submitHook(ServerContext server) {
+        return Optional.ofNullable(config.submitHook()).map(hook -> SubmitHook.of(server, hook));
     }
 
     private Subsystem settings(ServerContext server) {

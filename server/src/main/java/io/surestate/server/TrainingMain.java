@@ -132,6 +132,8 @@ public final class TrainingMain {
                 null,
                 null,
                 null,
+                null,
+                null,
                 null);
     }
 

@@ -13,6 +13,8 @@ import io.surestate.server.provider.ProviderConfig;
 import io.surestate.server.redfish.CoolingUnitConfig;
 import io.surestate.server.replication.log.Voter;
 import io.surestate.server.subsystem.backup.BackupConfig;
+import io.surestate.server.subsystem.submithook.SubmitHookConfig;
+import io.surestate.server.subsystem.webhook.MailConfig;
 import io.surestate.server.subsystem.webhook.WebhookConfig;
 import io.surestate.tls.TlsFiles;
 import java.nio.file.Path;
@@ -58,6 +60,8 @@ import org.jspecify.annotations.Nullable;
  * @param coolingUnits Cooling units that power budgets can name, the same on all servers. Default: none.
  * @param poolProviders Providers that node pools can name, the same on all servers. Default: none.
  * @param webhooks Where notifications of jobs may go.
+ * @param mail How the leader sends mail about jobs. Default: it sends none.
+ * @param submitHook A program that may refuse or amend jobs. Default: none.
  */
 public record ServerConfig(
         String clusterId,
@@ -85,7 +89,13 @@ public record ServerConfig(
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Path secretKeyFile,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<CoolingUnitConfig> coolingUnits,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<ProviderConfig> poolProviders,
-        WebhookConfig webhooks) {
+        WebhookConfig webhooks,
+
+        @JsonInclude(JsonInclude.Include.NON_NULL) @NotEmpty @Nullable
+        MailConfig mail,
+
+        @JsonInclude(JsonInclude.Include.NON_NULL) @NotEmpty @Nullable
+        SubmitHookConfig submitHook) {
     private static final String HTTP_DEFAULT = "127.0.0.1:7302";
     public static final Duration ELECTION_TIMEOUT_DEFAULT = Duration.ofSeconds(1);
 
@@ -139,7 +149,9 @@ public record ServerConfig(
             @Nullable Path secretKeyFile,
             @Nullable List<CoolingUnitConfig> coolingUnits,
             @Nullable List<ProviderConfig> poolProviders,
-            @Nullable WebhookConfig webhooks) {
+            @Nullable WebhookConfig webhooks,
+            @Nullable MailConfig mail,
+            @Nullable SubmitHookConfig submitHook) {
         this.clusterId = clusterId == null ? "" : clusterId;
         this.serverId = serverId == null ? "" : serverId;
         this.servers = servers == null ? List.of() : List.copyOf(servers);
@@ -161,6 +173,8 @@ public record ServerConfig(
         this.coolingUnits = coolingUnits == null ? List.of() : List.copyOf(coolingUnits);
         this.poolProviders = poolProviders == null ? List.of() : List.copyOf(poolProviders);
         this.webhooks = webhooks == null ? WebhookConfig.NONE : webhooks;
+        this.mail = mail;
+        this.submitHook = submitHook;
         check();
     }
 
@@ -293,7 +307,9 @@ public record ServerConfig(
                 keyFile,
                 coolingUnits,
                 poolProviders,
-                webhooks);
+                webhooks,
+                mail,
+                submitHook);
     }
 
     public long logSegmentBytes() {

@@ -32,7 +32,12 @@ public enum Metric {
     WEBHOOK_CALLS(
             Type.COUNTER,
             "webhook_calls_total",
-            "Webhooks of jobs that were delivered, failed for good, or were dropped",
+            "Webhooks and mails of jobs that were delivered, failed for good, or were dropped",
+            "result"),
+    SUBMIT_HOOK_CALLS(
+            Type.COUNTER,
+            "submit_hook_calls_total",
+            "Submissions that the submit hook allowed, amended or refused, for which it failed, or for which it was busy",
             "result"),
     REVISION(Type.GAUGE, "revision", "Newest applied log index"),
     APPLY_BACKLOG(Type.GAUGE, "apply_backlog", "Committed entries not applied yet"),

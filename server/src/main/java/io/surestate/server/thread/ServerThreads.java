@@ -45,7 +45,12 @@ public final class ServerThreads implements AutoCloseable {
 
     /** One thread, which rejects work while this many tasks wait. */
     public Executor worker(String name, int waitingMax) {
-        ExecutorService pool = bounded(name, 1, waitingMax);
+        return workers(name, 1, waitingMax);
+    }
+
+    /** As {@link #worker}, with several threads. */
+    public Executor workers(String name, int threads, int waitingMax) {
+        ExecutorService pool = bounded(name, threads, waitingMax);
         background.add(pool);
         return pool;
     }

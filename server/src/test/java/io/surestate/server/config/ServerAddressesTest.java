@@ -40,6 +40,8 @@ class ServerAddressesTest {
                 null,
                 null,
                 null,
+                null,
+                null,
                 null);
     }
 

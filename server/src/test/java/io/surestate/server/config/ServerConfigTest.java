@@ -60,6 +60,8 @@ public class ServerConfigTest {
                 null,
                 null,
                 null,
+                null,
+                null,
                 null);
     }
 
@@ -143,6 +145,8 @@ public class ServerConfigTest {
                 null,
                 null,
                 0,
+                null,
+                null,
                 null,
                 null,
                 null,

@@ -11,6 +11,8 @@ import io.surestate.server.access.auth.AuthConfig;
 import io.surestate.server.config.ServerConfig;
 import io.surestate.server.config.ServerConfig.ServerAddress;
 import io.surestate.server.subsystem.backup.BackupConfig;
+import io.surestate.server.subsystem.submithook.SubmitHookConfig;
+import io.surestate.server.subsystem.webhook.MailConfig;
 import io.surestate.server.subsystem.webhook.WebhookConfig;
 import io.surestate.tls.TlsFiles;
 import java.nio.file.Files;
@@ -179,12 +181,23 @@ public record ClusterLayout(
                 Files.exists(secretKeyFile()) ? secretKeyFile() : null,
                 null,
                 null,
-                Files.exists(webhooksFile()) ? ConfigFile.read(webhooksFile(), WebhookConfig.class) : null);
+                section("webhooks", WebhookConfig.class),
+                section("mail", MailConfig.class),
+                section("submitHook", SubmitHookConfig.class));
+    }
+
+    private <T extends Record> @Nullable T section(String name, Class<T> type) {
+        return Files.exists(sectionFile(name)) ? ConfigFile.read(sectionFile(name), type) : null;
+    }
+
+    /** The section {@code mail} or {@code submitHook} of servers that start after a test has written it. */
+    public Path sectionFile(String name) {
+        return directory.resolve(name + ".yaml");
     }
 
     /** The section {@code webhooks} of servers that start after a test has written it. */
     public Path webhooksFile() {
-        return directory.resolve("webhooks.yaml");
+        return sectionFile("webhooks");
     }
 
     /** Servers that start after a test has written it use it. */

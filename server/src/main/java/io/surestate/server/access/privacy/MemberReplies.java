@@ -14,6 +14,7 @@ import io.surestate.api.v1.QueueEntry;
 import io.surestate.api.v1.RemoteJob;
 import io.surestate.api.v1.Service;
 import io.surestate.api.v1.TenantStatus;
+import io.surestate.api.v1.UserShare;
 import io.surestate.server.api.Visibility;
 import java.util.HashSet;
 import java.util.List;
@@ -36,6 +37,7 @@ public record MemberReplies(Visibility visibility, UnaryOperator<String> owners)
             QueueEntry.getDescriptor(),
             Preallocation.getDescriptor(),
             TenantStatus.getDescriptor(),
+            UserShare.getDescriptor(),
             LiveJobUsage.getDescriptor(),
             JobUsage.getDescriptor(),
             RemoteJob.getDescriptor(),
@@ -88,6 +90,9 @@ public record MemberReplies(Visibility visibility, UnaryOperator<String> owners)
         }
         if (entry instanceof TenantStatus status) {
             return visibility.showsTenant(status.getTenant().getName());
+        }
+        if (entry instanceof UserShare user) {
+            return !visibility.hides(user.getName());
         }
         if (entry instanceof JobUsage usage) {
             return visibility.showsJob(usage.getTenant(), usage.getPrincipal());

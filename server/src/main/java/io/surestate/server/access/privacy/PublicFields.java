@@ -27,7 +27,9 @@ final class PublicFields {
             "held",
             "trusted",
             "pools",
-            "regions");
+            "regions",
+            "job_class",
+            "qos");
     private static final Set<String> OF_GROUP = Set.of(
             "name",
             "count",

@@ -58,6 +58,8 @@ public final class JobAdmission {
                 "priority", request.getPriority(), -JobLimits.PRIORITY_ABSOLUTE_MAX, JobLimits.PRIORITY_ABSOLUTE_MAX);
         TopologyAdmission.checkOfJob("topology", request.getTopology());
         ports(request.getPortsList());
+        Problems.length("class", request.getJobClass(), ApiLimits.REASON_CHARS_MAX);
+        Problems.length("qos", request.getQos(), ApiLimits.NAME_CHARS_MAX);
         String scheduler = request.getScheduler().isEmpty() ? Names.SCHEDULER_DEFAULT : request.getScheduler();
         Problems.require(Names.subdomainProblem("scheduler", scheduler));
         JobSpec.Builder spec = request.toBuilder()
@@ -219,6 +221,7 @@ public final class JobAdmission {
         size(at, request);
         initContainers(at + ".initContainers", request);
         return request.toBuilder()
+                .clearJobClass()
                 .setResources(ResourceAdmission.admit(at + ".resources", request.getResources()))
                 .clearEnv()
                 .addAllEnv(env(at + ".env", request.getEnvList()))

@@ -1,9 +1,14 @@
 package io.surestate.server.subsystem.job;
 
+import io.surestate.api.JobClasses;
+import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobLogin;
 import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.Role;
+import io.surestate.scheduler.jobclass.ClassAdmission;
+import io.surestate.scheduler.jobclass.ClassRefusal;
 import io.surestate.server.api.Authorizer;
 import io.surestate.server.error.Refused;
 import io.surestate.server.subsystem.scheduling.Feasibility;
@@ -21,12 +26,23 @@ import java.util.function.BiFunction;
 public record JobSubmissions(Feasibility feasibility, BiFunction<ClusterState, Job, Job> subsystems) {
     /** Checks what needs no state. */
     public static Job admit(Job request, String tenant, String principal) {
+        if (request.getSpec().getJobClass().equals(JobClasses.NONE)) {
+            throw Refused.of(
+                    ErrorCode.ERROR_CODE_PERMISSION_DENIED,
+                    "class: none (expected: only in a job that an admin submits)");
+        }
+        return validated(request, tenant, principal);
+    }
+
+    private static Job validated(Job request, String tenant, String principal) {
         return TypeAdmission.admit(request.getSpec(), JobAdmission.admit(request, tenant, principal));
     }
 
     /** As above, for a client's own job. */
     static Job admit(Job request, String tenant, Identity caller) {
-        Job job = admit(request, tenant, caller.getPrincipal());
+        Job job = caller.getRole() == Role.ROLE_ADMIN
+                ? validated(request, tenant, caller.getPrincipal())
+                : admit(request, tenant, caller.getPrincipal());
         return Authorizer.isLogin(caller)
                 ? job.toBuilder()
                         .setLogin(JobLogin.newBuilder().addAllTenants(caller.getTenantsList()))
@@ -39,7 +55,16 @@ public record JobSubmissions(Feasibility feasibility, BiFunction<ClusterState, J
         ClusterState state = view.state();
         Job resolved = NetworkAdmission.admit(
                 state, StagingAdmission.withInputUids(view, JobTarget.withDependencyUids(view, admitted)));
-        return subsystems.apply(state, SubmissionLimits.withDefaults(state, resolved));
+        return subsystems.apply(state, withDefaults(state, resolved));
+    }
+
+    /** Gives the job its classes and its default time limit. */
+    public static Job withDefaults(ClusterState state, Job job) {
+        try {
+            return SubmissionLimits.withDefaults(state, ClassAdmission.admit(state, job));
+        } catch (ClassRefusal refused) {
+            throw Refused.of(refused.code(), String.valueOf(refused.getMessage()));
+        }
     }
 
     /** Why the cluster does not take the completed job now. Each region says later whether it can run one that names regions. */

@@ -7,9 +7,11 @@ import io.surestate.server.subsystem.ServerContext;
 import io.surestate.server.subsystem.Subsystem;
 import io.surestate.server.subsystem.node.NodeSubsystem;
 import io.surestate.server.subsystem.scheduling.SchedulingLoop;
+import io.surestate.server.subsystem.submithook.SubmitHook;
 import io.surestate.server.transport.rest.Route;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -20,6 +22,7 @@ public record JobSubsystem(
         SchedulingLoop scheduling,
         NodeSubsystem nodes,
         JobSubmissions submissions,
+        Optional<SubmitHook> hook,
         RemoteJobs remote)
         implements Subsystem {
     @Override
@@ -32,6 +35,7 @@ public record JobSubsystem(
                 server.mutations(),
                 scheduling,
                 submissions,
+                hook,
                 nodes.outputs(),
                 nodes.execs(),
                 nodes.telemetry(),

@@ -43,7 +43,6 @@ import io.surestate.api.v1.WaitReason;
 import io.surestate.log.v1.CancelJob;
 import io.surestate.log.v1.Envelope;
 import io.surestate.log.v1.ResizeJob;
-import io.surestate.log.v1.SubmitJob;
 import io.surestate.log.v1.UpdateJob;
 import io.surestate.scheduler.cluster.GateReason;
 import io.surestate.scheduler.cluster.RestartReason;
@@ -64,6 +63,7 @@ import io.surestate.server.subsystem.node.relay.ExecRelay;
 import io.surestate.server.subsystem.node.relay.OutputRelay;
 import io.surestate.server.subsystem.node.telemetry.TelemetryCache;
 import io.surestate.server.subsystem.scheduling.SchedulingLoop;
+import io.surestate.server.subsystem.submithook.SubmitHook;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.Optional;
@@ -82,7 +82,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
     private final ExecRelay execs;
     private final JobLists lists;
     private final JobWaits waits;
-    private final JobSubmissions submissions;
+    private final JobSubmitter submitter;
     private final PullProgress pulls;
     private final StageWaits stages;
     private final RemoteJobs remote;
@@ -92,6 +92,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
             Mutations mutations,
             SchedulingLoop scheduling,
             JobSubmissions submissions,
+            Optional<SubmitHook> hook,
             OutputRelay outputs,
             ExecRelay execs,
             TelemetryCache telemetry,
@@ -102,7 +103,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
         this.remote = remote;
         this.pulls = new PullProgress(telemetry::pulls);
         this.stages = new StageWaits(telemetry::waits);
-        this.submissions = submissions;
+        this.submitter = new JobSubmitter(mutations, api.leader(), submissions, hook);
 
         this.mutations = mutations;
         this.scheduling = scheduling;
@@ -117,32 +118,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
 
     @Override
     public void submitJob(SubmitJobRequest request, StreamObserver<SubmitJobResponse> caller) {
-        Replies.mutation(request, caller, () -> {
-            String tenant = Authorizer.tenant(
-                    request.getHeader().getTenant().isEmpty()
-                            ? request.getJob().getTenant()
-                            : request.getHeader().getTenant());
-            Job admitted = JobSubmissions.admit(request.getJob(), tenant, Callers.current());
-            return mutations.submit(
-                    JobsGrpc.getSubmitJobMethod(),
-                    request,
-                    view -> JobTarget.dependenciesAreLive(view, admitted) && !StagingAdmission.hasInputs(admitted),
-                    view -> submission(request, submissions.completed(view, admitted)));
-        });
-    }
-
-    private Mutations.Mutation<SubmitJobRequest, SubmitJobResponse> submission(SubmitJobRequest request, Job admitted) {
-        return new Mutations.Mutation<>(
-                JobsGrpc.getSubmitJobMethod(),
-                request,
-                admitted.getTenant(),
-                Envelope.newBuilder().setSubmitJob(SubmitJob.newBuilder().setJob(admitted)),
-                view -> submissions.refusal(view, admitted, request.getAllowFuture()),
-                done -> SubmitJobResponse.newBuilder()
-                        // A job that is only validated has no uid.
-                        .setJob(done.revision() == 0 ? admitted : done.outcome().getJob())
-                        .setRevision(done.revision())
-                        .build());
+        Replies.mutation(request, caller, () -> submitter.submit(request));
     }
 
     /** Changes the job that an id names. The request id stays with the caller's tenant, where it will be asked for. */

@@ -8,6 +8,7 @@ import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.GetQueueResponse;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobClass;
 import io.surestate.api.v1.JobExplanation;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.QueueEntry;
@@ -28,6 +29,7 @@ import io.surestate.server.error.Refused;
 import io.surestate.server.federation.RemoteJobs;
 import io.surestate.server.subsystem.scheduling.SchedulingLoop;
 import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.List;
 import java.util.Optional;
@@ -239,7 +241,10 @@ public final class QueueQueries {
                 .setName(job.getName())
                 .setTenant(job.getTenant())
                 .setUid(job.getUid())
-                .setPriority(job.getSpec().getPriority())
+                .setPriority(job.getSpec().getPriority()
+                        + ResourceKinds.JOB_CLASS.of(snapshot.state(), job.getSpec()).stream()
+                                .mapToInt(JobClass::getPriority)
+                                .sum())
                 .setTimeLimitMillis(job.getSpec().getTimeLimitMillis())
                 .setPredictedRunMillis(snapshot.predict(job).orElse(0))
                 .setExpectedStartMillis(start.time())

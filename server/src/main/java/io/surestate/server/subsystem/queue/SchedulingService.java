@@ -46,11 +46,11 @@ import io.surestate.server.api.request.Mutations;
 import io.surestate.server.error.Refused;
 import io.surestate.server.replication.commit.CommandOutcome;
 import io.surestate.server.subsystem.job.JobAdmission;
+import io.surestate.server.subsystem.job.JobSubmissions;
 import io.surestate.server.subsystem.job.TypeAdmission;
 import io.surestate.server.subsystem.job.batch.JobScope;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.decision.FeatureLevels;
-import io.surestate.statemachine.job.SubmissionLimits;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.resource.TenantHandler;
 import io.surestate.statemachine.state.ClusterState;
@@ -225,7 +225,9 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
             Function<CommandOutcome, R> reply) {
         int level = command.hasPutTenant()
                 ? TenantHandler.levelFor(command.getPutTenant().getTenant())
-                : FeatureLevels.TENANTS;
+                : command.getSetQueueSettings().getSettings().hasUserFairShare()
+                        ? FeatureLevels.JOB_CLASSES
+                        : FeatureLevels.TENANTS;
         return mutations.submit(new Mutations.Mutation<>(
                 method,
                 request,
@@ -274,8 +276,7 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
 
     private Job draft(ClusterState state, Job request, String tenant) {
         Job valid = JobAdmission.admit(request, tenant, Callers.current().getPrincipal());
-        return classify.apply(
-                state, SubmissionLimits.withDefaults(state, TypeAdmission.admit(request.getSpec(), valid)));
+        return classify.apply(state, JobSubmissions.withDefaults(state, TypeAdmission.admit(request.getSpec(), valid)));
     }
 
     /** @param whole whether the caller may learn why the job has its type, which quotes its command */

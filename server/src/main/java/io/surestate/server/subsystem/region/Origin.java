@@ -11,6 +11,7 @@ import io.surestate.api.v1.RegionPair;
 import io.surestate.api.v1.RegionStatus;
 import io.surestate.api.v1.SyncJobsRequest;
 import io.surestate.api.v1.SyncJobsResponse;
+import io.surestate.api.v1.TaskGroup;
 import io.surestate.log.v1.Envelope;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
@@ -111,10 +112,13 @@ public final class Origin {
                 .setPrincipal(job.getPrincipal())
                 .setSpec(job.getSpec().toBuilder()
                         .clearRegions()
+                        .clearJobClass()
+                        .clearQos()
                         .clearData()
                         .clearDependencies()
                         .clearNotBeforeMillis()
                         .clearNotify());
+        copy.getSpecBuilder().getGroupsBuilderList().forEach(TaskGroup.Builder::clearJobClass);
         JobOrigin.Builder origin = copy.getOriginBuilder().setJobUid(job.getUid());
         if (job.hasElement()) {
             origin.setElement(job.getElement());

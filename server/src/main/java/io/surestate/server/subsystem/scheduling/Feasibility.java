@@ -6,6 +6,7 @@ import io.surestate.api.TaskSizes;
 import io.surestate.api.v1.Countable;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobClass;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.scheduler.PendingGang;
@@ -17,6 +18,7 @@ import io.surestate.scheduler.filter.NodeFilters;
 import io.surestate.scheduler.view.PlacementViews;
 import io.surestate.server.error.Refused;
 import io.surestate.statemachine.pool.ExpectedNodes;
+import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.NodeEntry;
 import io.surestate.statemachine.state.PoolMembers;
@@ -30,7 +32,7 @@ import java.util.stream.Stream;
 
 /**
  * Checks whether a job could run if all registered hardware were free and healthy. Thread-safe. Feasible requests are
- * cached until the cluster-wide resources change; hardware removed since then only makes such jobs wait.
+ * cached until the cluster-wide resources or the job classes change; hardware removed since then only makes such jobs wait.
  */
 public final class Feasibility {
     private static final int KNOWN_MAX = 1_024;
@@ -39,8 +41,10 @@ public final class Feasibility {
     /** Guarded by lock, as everything below. */
     private final Scheduler scheduler;
 
-    /** The cluster-wide resources that the cache is valid for. */
+    /** The cluster-wide resources, and below the job classes, that the cache is valid for. */
     private List<Countable> counted = List.of();
+
+    private Map<String, JobClass> classes = Map.of();
 
     private final Map<JobSpec, Boolean> feasible = new LinkedHashMap<>(16, 0.75f, true) {
         @Override
@@ -76,8 +80,10 @@ public final class Feasibility {
         }
         synchronized (lock) {
             List<Countable> now = state.meta().getCountablesList();
-            if (!counted.equals(now)) {
+            Map<String, JobClass> classesNow = ResourceKinds.JOB_CLASS.in(state);
+            if (!counted.equals(now) || !classes.equals(classesNow)) {
                 feasible.clear();
+                classes = classesNow;
                 counted = now;
             }
             if (feasible.containsKey(requested)) {

@@ -13,6 +13,7 @@ import java.util.OptionalLong;
  */
 record Answer(int status, String retryAfter) {
     static final Answer NONE = new Answer(0, "");
+    static final Answer DELIVERED = new Answer(200, "");
 
     boolean isDelivered() {
         return status / 100 == 2;

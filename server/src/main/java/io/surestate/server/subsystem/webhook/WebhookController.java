@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Calls the webhooks of the deliveries in the {@link Outbox}, at least once each. Below the feature level that stores
+ * Calls the webhooks and sends the mails of the deliveries in the {@link Outbox}, at least once each. Below the feature level that stores
  * them, every server notes the recent events of jobs instead, and a new leader repeats those. Thread-safe.
  */
 final class WebhookController implements Controller, ApplyListeners {
@@ -62,7 +62,7 @@ final class WebhookController implements Controller, ApplyListeners {
             this.notedMillis = notedMillis;
             this.delivery = delivery;
             this.url = url;
-            this.origin = WebhookConfig.origin(url);
+            this.origin = Destinations.origin(url);
         }
 
         boolean isStored() {
@@ -76,7 +76,7 @@ final class WebhookController implements Controller, ApplyListeners {
     }
 
     private final String cluster;
-    private final WebhookConfig config;
+    private final Destinations destinations;
     private final LongSupplier wallMillis;
     private final Outbox outbox;
     private final Sender sender;
@@ -95,7 +95,7 @@ final class WebhookController implements Controller, ApplyListeners {
     /** @param results gets "delivered", "failed" or "dropped" once for each call */
     WebhookController(
             String cluster,
-            WebhookConfig config,
+            Destinations destinations,
             LongSupplier wallMillis,
             Outbox outbox,
             Sender sender,
@@ -103,7 +103,7 @@ final class WebhookController implements Controller, ApplyListeners {
             RandomGenerator random) {
         this.random = random;
         this.cluster = cluster;
-        this.config = config;
+        this.destinations = destinations;
         this.wallMillis = wallMillis;
         this.outbox = outbox;
         this.sender = sender;
@@ -142,7 +142,7 @@ final class WebhookController implements Controller, ApplyListeners {
 
     /** Returns false if the delivery is dropped. */
     private boolean add(WebhookDelivery delivery) {
-        Optional<URI> url = config.allowed(delivery.getUrl()).filter(any -> noted.size() < NOTED_MAX);
+        Optional<URI> url = destinations.allowed(delivery.getUrl()).filter(any -> noted.size() < NOTED_MAX);
         url.ifPresentOrElse(
                 allowed -> noted.put(delivery.getName(), new Progress(delivery, allowed, wallMillis.getAsLong())),
                 () -> results.accept("dropped"));
@@ -215,7 +215,7 @@ final class WebhookController implements Controller, ApplyListeners {
     private void send(Progress call) {
         call.sending = true;
         inFlight.merge(call.origin, 1, Integer::sum);
-        sender.post(call.url, Payload.of(cluster, call.delivery))
+        sender.post(call.url, destinations.body(cluster, call.url, call.delivery))
                 .whenComplete((answer, failure) -> answered(
                         call,
                         answer == null ? Answer.NONE : answer,

@@ -1,14 +1,9 @@
 package io.surestate.server.subsystem.webhook;
 
 import com.google.common.base.Suppliers;
-import io.surestate.api.Names;
-import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.Job;
-import io.surestate.api.v1.Notification;
-import io.surestate.api.v1.NotifyOn;
 import io.surestate.log.v1.DeleteResources;
 import io.surestate.log.v1.Envelope;
-import io.surestate.server.api.Problems;
 import io.surestate.server.controller.Controller;
 import io.surestate.server.controller.ControllerContext;
 import io.surestate.server.controller.Proposals;
@@ -24,9 +19,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
@@ -34,11 +27,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** The webhooks of jobs. Without allowed URLs it refuses jobs that name one, and drops the calls of earlier jobs. */
+/** The webhooks and mails of jobs. It refuses jobs that name a destination which is not allowed, and drops the calls of earlier jobs. */
 public final class WebhookSubsystem implements Subsystem {
     private static final Duration TIME_LIMIT = Duration.ofSeconds(10);
+    private static final int MAIL_THREADS = 4;
 
-    private final WebhookConfig config;
+    private final Destinations destinations;
     private final List<Controller> controllers;
 
     /** It follows no redirects, which could lead to an address that is not allowed. */
@@ -47,18 +41,22 @@ public final class WebhookSubsystem implements Subsystem {
             .connectTimeout(TIME_LIMIT)
             .build());
 
-    public WebhookSubsystem(ServerContext server, WebhookConfig config, Consumer<ApplyListeners> listen) {
-        this.config = config;
+    public WebhookSubsystem(ServerContext server, Destinations destinations, Consumer<ApplyListeners> listen) {
+        this.destinations = destinations;
         ControllerContext context = server.controllers();
         Executor starter = server.threads().timers("surestate-webhooks", 1);
+        Executor mailer = server.threads().timers("surestate-mail", MAIL_THREADS);
         WebhookController controller = new WebhookController(
                 server.clusterId(),
-                config,
+                destinations,
                 context.clock()::wallMillis,
                 new Outbox(
                         () -> ResourceKinds.DELIVERY.in(context.views().newest().state()),
                         names -> delete(context.proposals(), names)),
-                (url, body) -> CompletableFuture.completedFuture(url).thenComposeAsync(to -> post(to, body), starter),
+                (url, body) -> Destinations.isMail(url.toString())
+                        ? CompletableFuture.supplyAsync(
+                                () -> Mail.send(destinations.mail().orElseThrow(), url, body), mailer)
+                        : CompletableFuture.completedFuture(url).thenComposeAsync(to -> post(to, body), starter),
                 result -> server.meters().counter(Metric.WEBHOOK_CALLS, result).run(),
                 new SplittableRandom());
         listen.accept(controller);
@@ -98,25 +96,6 @@ public final class WebhookSubsystem implements Subsystem {
 
     @Override
     public Job admit(ClusterState state, Job job) {
-        if (job.getSpec().getNotifyCount() == 0) {
-            return job;
-        }
-        Problems.range("notify entries", job.getSpec().getNotifyCount(), 0, JobLimits.NOTIFICATIONS_MAX);
-        Job.Builder admitted = job.toBuilder();
-        for (Notification.Builder notification : admitted.getSpecBuilder().getNotifyBuilderList()) {
-            if (config.allowed(notification.getUrl()).isEmpty()) {
-                throw Problems.invalid(Names.message(
-                        "notify.url",
-                        notification.getUrl(),
-                        "a URL that the servers' webhooks.allow covers"
-                                + (config.allow().isEmpty() ? "; it is empty" : "")));
-            }
-            Set<NotifyOn> events = new TreeSet<>(notification.getEventsList());
-            if (events.contains(NotifyOn.UNRECOGNIZED) || events.contains(NotifyOn.NOTIFY_ON_UNSPECIFIED)) {
-                throw Problems.invalid("notify.events: unknown (expected: START, END, FAIL or STALL)");
-            }
-            notification.clearEvents().addAllEvents(events.isEmpty() ? Set.of(NotifyOn.NOTIFY_ON_END) : events);
-        }
-        return admitted.build();
+        return new NotifyAdmission(destinations).admit(job);
     }
 }

@@ -101,6 +101,8 @@ function describe(job) {
     'Finished': time(job.status.finished),
     'Request': `${plural(taskCount(job), 'task')}, ${plural(devices, 'device')}, ${plural(cores, 'core')}`,
     'Tasks': tally(job.tasks ?? [], (task) => task.state),
+    'Class': job.class,
+    'QOS': job.qos,
     'Time limit': job.timeLimit,
     'Priority': job.priority,
     'Attempt': job.status.attempt,

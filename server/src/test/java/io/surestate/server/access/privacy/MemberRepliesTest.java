@@ -62,7 +62,9 @@ class MemberRepliesTest {
         assertThat(texts(forBob.of(marked(GetJobResponse.newBuilder()))))
                 .filteredOn(name -> name.matches("(JobSpec|TaskGroup|JobStatus|Task|StallStatus|RestartStatus)\\..*"))
                 .containsExactly(
+                        "JobSpec.job_class",
                         "JobSpec.pools",
+                        "JobSpec.qos",
                         "JobSpec.regions",
                         "JobSpec.scheduler",
                         "JobStatus.cancelled_by",

@@ -9,6 +9,7 @@ import io.surestate.api.v1.WebhookDelivery;
 import io.surestate.statemachine.job.WebhookDeliveries;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.SortedMap;
@@ -36,7 +37,7 @@ class WebhookTest {
     private Supplier<Answer> receiver = () -> new Answer(status, "");
     private final WebhookController controller = new WebhookController(
             "lab",
-            config,
+            new Destinations(config, Optional.empty()),
             () -> now,
             new Outbox(() -> stored, this::delete),
             (url, body) -> {

@@ -1,0 +1,76 @@
+package io.surestate.server.subsystem.job;
+
+import io.surestate.api.JobClasses;
+import io.surestate.api.Names;
+import io.surestate.api.v1.Identity;
+import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobsGrpc;
+import io.surestate.api.v1.SubmitJobRequest;
+import io.surestate.api.v1.SubmitJobResponse;
+import io.surestate.log.v1.Envelope;
+import io.surestate.log.v1.SubmitJob;
+import io.surestate.server.api.Authorizer;
+import io.surestate.server.api.Callers;
+import io.surestate.server.api.LeaderCalls;
+import io.surestate.server.api.Problems;
+import io.surestate.server.api.request.Mutations;
+import io.surestate.server.error.Refused;
+import io.surestate.server.subsystem.submithook.Review;
+import io.surestate.server.subsystem.submithook.SubmitHook;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Takes a client's submission through validation, the submit hook, defaults and the commit. Thread-safe. */
+record JobSubmitter(Mutations mutations, LeaderCalls leader, JobSubmissions submissions, Optional<SubmitHook> hook) {
+    CompletableFuture<SubmitJobResponse> submit(SubmitJobRequest request) {
+        Identity caller = Callers.current();
+        String tenant = Authorizer.tenant(
+                request.getHeader().getTenant().isEmpty()
+                        ? request.getJob().getTenant()
+                        : request.getHeader().getTenant());
+        Job admitted = JobSubmissions.admit(request.getJob(), tenant, caller);
+        if (hook.isEmpty() || admitted.getSpec().getJobClass().equals(JobClasses.NONE)) {
+            return commit(request, Review.allowed(admitted));
+        }
+        if (!leader.leading()) {
+            return leader.unary(JobsGrpc.getSubmitJobMethod(), request);
+        }
+        Problems.require(
+                Names.requestIdProblem("header.requestId", request.getHeader().getRequestId()));
+        return hook.get()
+                .review(admitted, caller, request.getHeader())
+                .thenCompose(Callers.bound(review -> commit(
+                        request,
+                        review.job().equals(admitted)
+                                ? review
+                                : Review.allowed(JobSubmissions.admit(review.job(), tenant, caller)))));
+    }
+
+    /** The hook's refusal counts only for a request that was not decided before, so that a retry gets the first outcome. */
+    private CompletableFuture<SubmitJobResponse> commit(SubmitJobRequest request, Review review) {
+        Job job = review.job();
+        return mutations.submit(
+                JobsGrpc.getSubmitJobMethod(),
+                request,
+                view -> JobTarget.dependenciesAreLive(view, job) && !StagingAdmission.hasInputs(job),
+                view -> submission(
+                        request,
+                        review.refusal().isPresent() ? job : submissions.completed(view, job),
+                        review.refusal()));
+    }
+
+    private Mutations.Mutation<SubmitJobRequest, SubmitJobResponse> submission(
+            SubmitJobRequest request, Job job, Optional<Refused> refusal) {
+        return new Mutations.Mutation<>(
+                JobsGrpc.getSubmitJobMethod(),
+                request,
+                job.getTenant(),
+                Envelope.newBuilder().setSubmitJob(SubmitJob.newBuilder().setJob(job)),
+                view -> refusal.or(() -> submissions.refusal(view, job, request.getAllowFuture())),
+                done -> SubmitJobResponse.newBuilder()
+                        // A job that is only validated has no uid.
+                        .setJob(done.revision() == 0 ? job : done.outcome().getJob())
+                        .setRevision(done.revision())
+                        .build());
+    }
+}

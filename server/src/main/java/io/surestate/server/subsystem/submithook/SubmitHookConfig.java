@@ -1,0 +1,31 @@
+package io.surestate.server.subsystem.submithook;
+
+import io.surestate.api.Names;
+import io.surestate.api.Ranges;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The section {@code submitHook} of a server's configuration.
+ *
+ * @param program The absolute path of a program that may refuse or amend each submitted job; the same on all servers. Required.
+ * @param timeLimit Of one run; 100ms to 10s. Default: {@code 2s}.
+ * @param acceptOnFailure Accept the job unchanged if the program fails, hangs or gives no valid answer. Default:
+ *     {@code false}, so the job is refused.
+ */
+public record SubmitHookConfig(Path program, Duration timeLimit, boolean acceptOnFailure) {
+    public SubmitHookConfig(@Nullable Path program, @Nullable Duration timeLimit, boolean acceptOnFailure) {
+        if (program == null || !program.isAbsolute()) {
+            throw new IllegalArgumentException(
+                    Names.message("submitHook.program", program == null ? "" : program.toString(), "an absolute path"));
+        }
+        this.program = program;
+        this.timeLimit = timeLimit == null ? Duration.ofSeconds(2) : timeLimit;
+        this.acceptOnFailure = acceptOnFailure;
+        Ranges.durationProblem("submitHook.timeLimit", this.timeLimit.toMillis(), 100, 10_000)
+                .ifPresent(problem -> {
+                    throw new IllegalArgumentException(problem);
+                });
+    }
+}
