@@ -51,6 +51,7 @@ import io.surestate.cli.ledger.HoldRelease;
 import io.surestate.cli.ledger.LedgerHistory;
 import io.surestate.cli.ledger.PlanCommit;
 import io.surestate.cli.ledger.PlanHold;
+import io.surestate.cli.migrate.SlurmImport;
 import io.surestate.cli.node.NodeCordon;
 import io.surestate.cli.node.NodeDrain;
 import io.surestate.cli.node.NodeFence;
@@ -194,6 +195,10 @@ record CommandTree(CliContext context, Connection connection, Supplier<CommandLi
                 "slurm",
                 () -> new CommandGroup(
                         "Run Slurm's commands, such as sbatch and squeue.", SlurmCommand.all(context, connection)));
+        commands.put(
+                "import",
+                () -> new CommandGroup(
+                        "Convert the rules of another scheduler.", Map.of("slurm", () -> new SlurmImport(context))));
         commands.put("dev", () -> new Dev(context, connection));
         commands.put("quickstart", () -> new Quickstart(context, connection));
         commands.put("simulate", () -> new Simulate(context, connection));

@@ -19,7 +19,7 @@ final class RootHelp {
     private static final List<Section> SECTIONS = List.of(
             new Section("Try it", "quickstart dev"),
             new Section("Run jobs", "job service queue secret slurm"),
-            new Section("Show and configure", "get apply diff delete watch"),
+            new Section("Show and configure", "get apply diff delete watch import"),
             new Section("Operate", "status doctor node cluster server backup upgrade"),
             new Section("Plan capacity", "usage forecast topology simulate"),
             new Section("Control access", "login logout whoami token user audit"));

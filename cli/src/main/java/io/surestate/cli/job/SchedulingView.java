@@ -21,7 +21,9 @@ final class SchedulingView {
         Job job = reply.getJob();
         JobSpec spec = job.getSpec();
         String expires = ages.until(job.getStatus().getExpiresMillis());
-        table.pair("Priority:", spec.getPriority() == 0 ? "" : Integer.toString(spec.getPriority()))
+        table.pair("Class:", spec.getJobClass())
+                .pair("QOS:", spec.getQos())
+                .pair("Priority:", spec.getPriority() == 0 ? "" : Integer.toString(spec.getPriority()))
                 .pair(
                         "Time limit:",
                         spec.getTimeLimitMillis() == 0

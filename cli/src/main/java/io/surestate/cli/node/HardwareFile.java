@@ -33,8 +33,8 @@ public record HardwareFile(String file, HardwareFormat format, String model, Str
 
     /** Returns nodes with unique, non-empty names. */
     public Hardware read(InputStream in) {
-        String source = file.equals(STANDARD_INPUT) ? "standard input" : file;
-        Hardware read = format.read(new HardwareSource(source, text(source, in), model, path -> included(file, path)));
+        HardwareSource source = source(in);
+        Hardware read = format.read(source);
         if (!name.isEmpty()) {
             if (read.nodes().size() != 1) {
                 throw CliException.usage("--name: " + name + " (expected: not given, the file describes "
@@ -48,9 +48,15 @@ public record HardwareFile(String file, HardwareFormat format, String model, Str
                 .toList();
         nodes.forEach(node -> check("name", node.getName()));
         if (nodes.stream().map(Node::getName).distinct().count() != nodes.size()) {
-            throw new HardwareException(source + ": duplicate node name (expected: unique names)");
+            throw new HardwareException(source.name() + ": duplicate node name (expected: unique names)");
         }
         return new Hardware(nodes, read.notes());
+    }
+
+    /** Returns the text, unparsed. */
+    public HardwareSource source(InputStream in) {
+        String source = file.equals(STANDARD_INPUT) ? "standard input" : file;
+        return new HardwareSource(source, text(source, in), model, path -> included(file, path));
     }
 
     /** Regular files only: opening a pipe could block forever. */

@@ -1,15 +1,20 @@
 package io.surestate.cli.nodetest;
 
+import io.surestate.api.JobClasses;
+import io.surestate.api.v1.AccessGrpc;
 import io.surestate.api.v1.CancelJobRequest;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobsGrpc;
+import io.surestate.api.v1.Role;
 import io.surestate.api.v1.SubmitJobRequest;
+import io.surestate.api.v1.WhoAmIRequest;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.CliException;
 import io.surestate.cli.connect.Session;
 import io.surestate.cli.job.follow.OnSignal;
 import io.surestate.client.SurestateException;
+import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
@@ -33,11 +38,25 @@ final class SubmittedJobs implements AutoCloseable {
                         JobsGrpc.getSubmitJobMethod(),
                         SubmitJobRequest.newBuilder()
                                 .setHeader(session.header(""))
-                                .setJob(request)
+                                .setJob(outsideOfClasses(request))
                                 .build())
                 .getJob();
         live.add(job);
         return job;
+    }
+
+    /** An admin tests any node, whatever partitions it is in. Others get the default partition. */
+    private Job outsideOfClasses(Job job) {
+        boolean exempt = session.status().getMeta().getFeatureLevel() >= FeatureLevels.JOB_CLASSES
+                && session.call(AccessGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance())
+                                .getIdentity()
+                                .getRole()
+                        == Role.ROLE_ADMIN;
+        return exempt
+                ? job.toBuilder()
+                        .setSpec(job.getSpec().toBuilder().setJobClass(JobClasses.NONE))
+                        .build()
+                : job;
     }
 
     /** The main thread goes on for a moment after a signal, and must start nothing then. */

@@ -17,6 +17,7 @@ import io.surestate.cli.output.Ages;
 import io.surestate.cli.output.OutputOption;
 import io.surestate.cli.output.Resource;
 import io.surestate.cli.output.Table;
+import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -24,7 +25,7 @@ import picocli.CommandLine.Option;
 
 /** Shows or changes the queue settings ({@code ssctl cluster queue}). */
 @Command(
-        description = "Show or set the starvation limit of the queue and the half-life of fair share.",
+        description = "Show or set the starvation limit of the queue and the settings of fair share.",
         footer = {"", "Example:", "  ssctl cluster queue --starvation-limit 12h --half-life 7d"})
 public final class QueueSettingsCommand extends ClusterCommand {
     @Option(
@@ -40,6 +41,13 @@ public final class QueueSettingsCommand extends ClusterCommand {
             description = "Past usage counts half after this time; 1s to 365d. A new cluster has 24h.")
     private Optional<String> halfLife = Optional.empty();
 
+    @Option(
+            names = "--user-fair-share",
+            arity = "1",
+            paramLabel = "true|false",
+            description = "Whether the users of a tenant take turns by their usage. A new cluster has false.")
+    private Optional<Boolean> userFairShare = Optional.empty();
+
     @Mixin
     private final RequestIdOption mutation = new RequestIdOption();
 
@@ -52,9 +60,14 @@ public final class QueueSettingsCommand extends ClusterCommand {
 
     @Override
     protected int execute(Session session) {
-        if (starvationLimit.isPresent() || halfLife.isPresent()) {
+        if (userFairShare.isPresent() && session.status().getMeta().getFeatureLevel() < FeatureLevels.JOB_CLASSES) {
+            throw CliException.refused("ILLEGAL_STATE: --user-fair-share: given (expected: a cluster at feature level "
+                    + FeatureLevels.JOB_CLASSES + ")");
+        }
+        if (starvationLimit.isPresent() || halfLife.isPresent() || userFairShare.isPresent()) {
             QueueSettings.Builder changed = QueueSettings.newBuilder();
             starvationLimit.ifPresent(text -> changed.setStarvationLimitMillis(millis("--starvation-limit", text)));
+            userFairShare.ifPresent(changed::setUserFairShare);
             halfLife.ifPresent(text -> changed.setHalfLifeMillis(millis("--half-life", text)));
             session.call(
                     SchedulingGrpc.getSetQueueSettingsMethod(),
@@ -71,6 +84,7 @@ public final class QueueSettingsCommand extends ClusterCommand {
                         () -> new Table()
                                 .row("Starvation limit:", Ages.length(settings.getStarvationLimitMillis()))
                                 .row("Half-life:", Ages.length(settings.getHalfLifeMillis()))
+                                .pair("Fair share of users:", settings.getUserFairShare() ? "on" : "")
                                 .toString());
         return ExitCode.DONE;
     }

@@ -27,6 +27,9 @@ final class QueueView {
         if (queue.getTenantsList().stream().anyMatch(status -> status.getResourcesCount() > 0)) {
             parts.add(usage(queue.getTenantsList()));
         }
+        if (queue.getTenantsList().stream().anyMatch(status -> status.getUsersCount() > 0)) {
+            parts.add(users(queue.getTenantsList()));
+        }
         int more = queue.getPendingJobs() - queue.getJobsCount();
         if (queue.getJobsCount() > 0) {
             parts.add(jobs(queue.getJobsList(), ages) + andMore(more));
@@ -73,6 +76,20 @@ final class QueueView {
                     percent(status.getSharePpm()),
                     percent(status.getFairSharePpm()),
                     status.getPendingJobs());
+        }
+        return table.toString();
+    }
+
+    private static String users(List<TenantStatus> tenants) {
+        Table table = new Table("TENANT", "USER", "SHARE", "TARGET SHARE", "QUEUED JOBS");
+        for (TenantStatus status : tenants) {
+            status.getUsersList()
+                    .forEach(user -> table.row(
+                            status.getTenant().getName(),
+                            user.getName(),
+                            percent(user.getSharePpm()),
+                            percent(user.getFairSharePpm()),
+                            user.getPendingJobs()));
         }
         return table.toString();
     }

@@ -32,7 +32,8 @@ public final class KindName {
                             + " --help"));
         }
         return ConfigResources.kinds().stream()
-                .filter(kind -> lower.equals(kind.replaceFirst("y$", "ie") + "s") || kind.equals(lower + "s"))
+                .filter(kind -> lower.equals(kind.replaceFirst("y$", "ie").replaceFirst("ss$", "sse") + "s")
+                        || kind.equals(lower + "s"))
                 .findFirst()
                 .orElse(lower);
     }

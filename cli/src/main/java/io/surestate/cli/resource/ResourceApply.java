@@ -61,7 +61,9 @@ public final class ResourceApply extends ClusterCommand {
         context.out().flush();
         Warnings.print(context, response.getWarningsList());
         Stream.concat(
-                        MemberWarnings.of(session, request.getResourcesList()).stream(),
+                        Stream.concat(
+                                MemberWarnings.of(session, request.getResourcesList()).stream(),
+                                PartitionWarnings.of(session, request.getResourcesList()).stream()),
                         ReservationWarnings.of(
                                 request.getResourcesList(),
                                 response,
@@ -73,10 +75,13 @@ public final class ResourceApply extends ClusterCommand {
 
     /** An older server would drop the fields that it does not know, and report success. */
     private static void requireLevel(Session session, List<ConfigResource> resources) {
-        if (resources.stream().anyMatch(resource -> resource.getTenant().hasMembers())
+        if (resources.stream()
+                        .anyMatch(resource -> resource.getTenant().hasMembers()
+                                || resource.getTenant().getPastUsageCount() > 0
+                                || resource.getQueuesettings().getUserFairShare())
                 && session.status().getMeta().getFeatureLevel() < FeatureLevels.MEMBERS) {
             throw CliException.refused(
-                    "ILLEGAL_STATE: tenant: members, which older servers ignore (expected: a cluster at feature level "
+                    "ILLEGAL_STATE: members, pastUsage or userFairShare, which older servers ignore (expected: a cluster at feature level "
                             + FeatureLevels.MEMBERS + ")");
         }
         if (resources.stream().map(ConfigResource::getPool).anyMatch(NodePools::hasExtendedTemplate)

@@ -22,14 +22,14 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** Reads the objects of the files and directories that {@code -f} names. */
-final class ResourceFiles {
+public final class ResourceFiles {
     static final String OPTION =
             "A YAML or JSON file, a directory of them (without its subdirectories), or - for standard input. May be repeated.";
 
     private ResourceFiles() {}
 
     /** A service that names no tenant gets {@code tenant}, which may be empty. */
-    static List<ConfigResource> read(List<String> names, InputStream in, String tenant) {
+    public static List<ConfigResource> read(List<String> names, InputStream in, String tenant) {
         Map<String, String> sources = new HashMap<>();
         List<ConfigResource> all = new ArrayList<>();
         for (String file : names.stream().flatMap(ResourceFiles::files).toList()) {

@@ -21,7 +21,7 @@ final class ClusterOptions {
             paramLabel = "FORM:FILE",
             description =
                     "Nodes to simulate. openb: openb:NODES.csv. philly, gavel: nodes:FILE, in the format of 'ssctl node register -f', instead of "
-                            + "--procs: gangs are placed on them.")
+                            + "--procs: gangs are placed on them. sacct: slurm:FILE, a slurm.conf.")
     private String cluster = "";
 
     @Option(
@@ -48,6 +48,14 @@ final class ClusterOptions {
             throw CliException.usage("--cluster: missing (expected: openb:NODES.csv)");
         }
         return TraceFile.of("--cluster", cluster, List.of(TraceFile.OPENB));
+    }
+
+    /** The nodes of a Slurm site. */
+    TraceFile slurmConf() {
+        if (cluster.isEmpty()) {
+            throw CliException.usage("--cluster: missing (expected: slurm:FILE, the site's slurm.conf)");
+        }
+        return TraceFile.of("--cluster", cluster, List.of("slurm"));
     }
 
     /** Where gangs are placed; empty = nodes do not matter. */
@@ -89,7 +97,10 @@ final class ClusterOptions {
 
     /** Records the given options for validation. */
     void note(OptionValidator uses) {
-        uses.note("--cluster", !cluster.isEmpty(), List.of(TraceFile.OPENB, TraceFile.PHILLY, TraceFile.GAVEL))
+        uses.note(
+                        "--cluster",
+                        !cluster.isEmpty(),
+                        List.of(TraceFile.OPENB, TraceFile.PHILLY, TraceFile.GAVEL, TraceFile.SACCT))
                 .note("--pack", !pack.isEmpty(), TraceFile.GANG_FORMATS)
                 .note("--required", required, TraceFile.GANG_FORMATS);
     }

@@ -33,6 +33,7 @@ import picocli.CommandLine.Option;
             "  gavel:FILE   GPU jobs in steps, tab-separated",
             "  openb:FILE   pods that arrive one by one and stay, on nodes of --cluster",
             "  nextflow:FILE  the trace file of a workflow, to size its tasks' memory",
+            "  sacct:FILE   a Slurm site's jobs, from sacct -P, on --cluster under --rules",
             "",
             "Policies of swf, philly and gavel:",
             "  fcfs, sjf (shortest request first), f1 (a published formula), area (least",
@@ -57,6 +58,8 @@ import picocli.CommandLine.Option;
             "  ssctl simulate --cluster openb:nodes.csv --workload openb:pods.csv \\",
             "      --policy random,bestfit,fgd,surestate",
             "  ssctl simulate --workload nextflow:trace.txt",
+            "  ssctl simulate --workload sacct:jobs.txt --cluster slurm:slurm.conf \\",
+            "      --rules site",
             "  ssctl simulate --faults faults.json --cluster-nodes 400 --job-nodes 368",
             "  ssctl simulate --live --job train.yaml --server s1:7300,s2:7300",
             "  ssctl simulate --live --without node-7,node-8 -o json",
@@ -82,6 +85,13 @@ public final class Simulate implements Callable<Integer> {
             paramLabel = "FILE",
             description = "Write plots to a self-contained file: .html (zoomable) or .svg.")
     private String plot = "";
+
+    @Option(
+            names = "--rules",
+            paramLabel = "PATH",
+            description =
+                    "sacct: job classes, tenants and queue settings, as ssctl import slurm writes them; may be repeated.")
+    private List<String> rules = List.of();
 
     @Mixin
     private final QueueOptions queue = new QueueOptions();
@@ -148,6 +158,8 @@ public final class Simulate implements Callable<Integer> {
         uses().check(trace.form());
         if (placing) {
             place(trace, page);
+        } else if (trace.form().equals(TraceFile.SACCT)) {
+            SiteSimulation.run(context, new Printer(context.out(), output.format()), trace, cluster.slurmConf(), rules);
         } else if (trace.form().equals(TraceFile.NEXTFLOW)) {
             SizingSimulation.run(new Printer(context.out(), output.format()), trace, policies, placement.seeds());
         } else {
@@ -160,7 +172,8 @@ public final class Simulate implements Callable<Integer> {
         queue.note(uses);
         cluster.note(uses);
         placement.note(uses);
-        return uses.note("--policy", !policies.isEmpty(), TraceFile.ALL_FORMATS)
+        return uses.note("--policy", !policies.isEmpty(), TraceFile.POLICY_FORMATS)
+                .note("--rules", !rules.isEmpty(), List.of(TraceFile.SACCT))
                 .note("--plot", !plot.isEmpty(), TraceFile.PLOTTED_FORMATS);
     }
 

@@ -17,7 +17,10 @@ record TraceFile(String form, Path file) {
     static final String OPENB = "openb";
 
     static final String NEXTFLOW = "nextflow";
-    static final List<String> ALL_FORMATS = List.of(SWF, PHILLY, GAVEL, OPENB, NEXTFLOW);
+    static final String SACCT = "sacct";
+    static final List<String> ALL_FORMATS = List.of(SWF, PHILLY, GAVEL, OPENB, NEXTFLOW, SACCT);
+    /** Formats that compare policies. */
+    static final List<String> POLICY_FORMATS = List.of(SWF, PHILLY, GAVEL, OPENB, NEXTFLOW);
 
     /** Formats whose replay has curves. */
     static final List<String> PLOTTED_FORMATS = List.of(SWF, PHILLY, GAVEL, OPENB);

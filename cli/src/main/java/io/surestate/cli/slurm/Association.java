@@ -1,40 +1,46 @@
 package io.surestate.cli.slurm;
 
-import io.surestate.api.Quotas;
+import io.surestate.api.ClassAccess;
 import io.surestate.api.Roles;
 import io.surestate.api.v1.AccessGrpc;
 import io.surestate.api.v1.GetQueueRequest;
 import io.surestate.api.v1.Identity;
-import io.surestate.api.v1.Quota;
+import io.surestate.api.v1.JobClass;
 import io.surestate.api.v1.SchedulingGrpc;
 import io.surestate.api.v1.Tenant;
 import io.surestate.api.v1.TenantStatus;
+import io.surestate.api.v1.UserShare;
 import io.surestate.api.v1.WhoAmIRequest;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.connect.Session;
 import io.surestate.cli.slurm.batch.ClusterQueries;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Collectors;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * A line of sacctmgr or sshare: a tenant as Slurm's account, or the caller within it. The cluster keeps no list of other users.
+ * A line of sacctmgr or sshare: a tenant as Slurm's account, or a user within it.
  *
  * @param user empty on the account's own line
  * @param home the account that the caller's jobs get by default
+ * @param lineage the account, then those of its ancestors that the caller knows of
  */
-record Association(TenantStatus status, String user, String home) {
+record Association(TenantStatus status, String user, String home, List<String> lineage) {
     private static final String DEFAULT_TENANT = "default";
     private static final double MILLION = 1e6;
 
     /**
-     * Each tenant that the caller sees, followed by the caller's line in it.
+     * Each tenant that the caller sees, followed by the caller's line in it, and those of other users that have a share.
      *
-     * @param users names that select the caller's lines; empty = all
+     * @param users names that select the users' lines; empty = the caller's
+     * @param allUsers selects all of them
      */
-    static List<Association> list(Session session, CliContext context, List<String> users) {
+    static List<Association> list(Session session, CliContext context, List<String> users, boolean allUsers) {
         Identity caller = session.call(AccessGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance())
                 .getIdentity();
         String local = ClusterQueries.localUser(context.environment(), context.caller());
@@ -60,11 +66,47 @@ record Association(TenantStatus status, String user, String home) {
             }
         }
         boolean selected = users.isEmpty() || users.contains(user) || users.contains(local);
-        return tenants.stream()
-                .flatMap(status -> Stream.of(new Association(status, "", home), new Association(status, user, home)))
-                .filter(row ->
-                        !row.isUser() || (selected && (caller.getTenantsCount() == 0 || own.contains(row.account()))))
-                .toList();
+        Map<String, String> parents = new HashMap<>();
+        tenants.forEach(status ->
+                parents.put(status.getTenant().getName(), status.getTenant().getParent()));
+        List<Association> rows = new ArrayList<>();
+        for (TenantStatus status : tenants) {
+            String account = status.getTenant().getName();
+            List<String> lineage = Stream.iterate(
+                            account, name -> !name.isEmpty(), name -> parents.getOrDefault(name, ""))
+                    .toList();
+            Set<String> shown = new LinkedHashSet<>(List.of(""));
+            if (selected && (caller.getTenantsCount() == 0 || own.contains(account))) {
+                shown.add(user);
+            }
+            status.getUsersList().stream()
+                    .map(UserShare::getName)
+                    .filter(name -> allUsers || users.contains(name))
+                    .forEach(shown::add);
+            shown.forEach(name -> rows.add(new Association(status, name, home, lineage)));
+        }
+        return rows;
+    }
+
+    /** The user's own with fair share among users, and otherwise the account's. */
+    private UserShare share() {
+        UserShare ofAccount = UserShare.newBuilder()
+                .setSharePpm(status.getSharePpm())
+                .setFairSharePpm(status.getFairSharePpm())
+                .build();
+        return status.getUsersList().stream()
+                .filter(one -> one.getName().equals(user))
+                .findFirst()
+                .orElse(isUser() && status.getUsersCount() > 0 ? UserShare.getDefaultInstance() : ofAccount);
+    }
+
+    private ClassAccess access() {
+        return new ClassAccess(user, lineage);
+    }
+
+    /** Slurm's names of those that the line may use. */
+    List<String> qos(List<JobClass> all) {
+        return all.stream().filter(access()::isOpen).map(QosColumns::name).toList();
     }
 
     boolean isUser() {
@@ -75,7 +117,8 @@ record Association(TenantStatus status, String user, String home) {
         return status.getTenant().getName();
     }
 
-    static Columns<Association> columns() {
+    /** @param qos of the cluster */
+    static Columns<Association> columns(List<JobClass> qos) {
         Columns<Association> columns = new Columns<>();
         columns.add("Cluster", "", row -> SlurmConfig.CLUSTER_NAME);
         columns.add("Account Acct Org Organization", "", Association::account);
@@ -89,16 +132,21 @@ record Association(TenantStatus status, String user, String home) {
                 "Share Shares RawShares",
                 "",
                 row -> Math.max(1, row.status.getTenant().getWeight()));
-        columns.add("NormShares", "", 11, row -> fraction(row.status.getFairSharePpm() / MILLION));
-        columns.add("EffectvUsage NormUsage", "", 13, row -> fraction(row.status.getSharePpm() / MILLION));
+        columns.add("NormShares", "", 11, row -> fraction(row.share().getFairSharePpm() / MILLION));
+        columns.add(
+                "EffectvUsage NormUsage", "", 13, row -> fraction(row.share().getSharePpm() / MILLION));
         columns.add("FairShare", "", row -> fraction(row.fairShareFactor()));
         columns.add(
                 "GrpTRES",
                 "",
                 20,
-                row -> row.isUser() ? "" : tres(row.status.getTenant().getMax()));
+                row -> row.isUser() ? "" : SlurmText.tres(row.status.getTenant().getMax(), 0));
         columns.add("MaxWall MaxWallDurationPerJob", "", 11, Association::maxWall);
-        columns.add("QOS DefaultQOS", "", row -> "normal");
+        columns.add("QOS", "", row -> String.join(",", row.qos(qos)));
+        columns.add(
+                "DefaultQOS DefQOS",
+                "",
+                row -> row.access().defaultQos(qos).map(QosColumns::name).orElse(""));
         columns.add(
                 "Partition Descr Description RawUsage MaxJobs MaxSubmit MaxSubmitJobs MaxTRES GrpJobs GrpTRESMins Flags",
                 "",
@@ -108,10 +156,11 @@ record Association(TenantStatus status, String user, String home) {
 
     /** Slurm's classic factor: 1 without use, and 0.5 at exactly the fair share. */
     private double fairShareFactor() {
-        if (status.getFairSharePpm() == 0) {
-            return status.getSharePpm() == 0 ? 1 : 0;
+        UserShare share = share();
+        if (share.getFairSharePpm() == 0) {
+            return share.getSharePpm() == 0 ? 1 : 0;
         }
-        return Math.pow(2, -(double) status.getSharePpm() / status.getFairSharePpm());
+        return Math.pow(2, -(double) share.getSharePpm() / share.getFairSharePpm());
     }
 
     private String maxWall() {
@@ -121,15 +170,5 @@ record Association(TenantStatus status, String user, String home) {
 
     private static String fraction(double value) {
         return String.format(Locale.ROOT, "%.6f", value);
-    }
-
-    private static String tres(Quota quota) {
-        return Quotas.amounts(quota).entrySet().stream()
-                .map(amount -> switch (amount.getKey()) {
-                    case Quotas.CPU -> "cpu=" + SlurmText.cpus(amount.getValue());
-                    case Quotas.MEMORY -> "mem=" + SlurmText.size(amount.getValue());
-                    default -> "gres/" + amount.getKey() + "=" + Quotas.format(amount.getKey(), amount.getValue());
-                })
-                .collect(Collectors.joining(","));
     }
 }

@@ -77,7 +77,7 @@ final class Columns<T> {
                 .orElse(rows);
     }
 
-    private static String sortable(String text) {
+    static String sortable(String text) {
         return NUMBER.matcher(text)
                 .replaceAll(number ->
                         "0".repeat(Math.max(0, SORTED_DIGITS - number.group().length())) + number.group());

@@ -1,6 +1,7 @@
 package io.surestate.cli.slurm;
 
 import io.surestate.api.HostRanges;
+import io.surestate.api.JobClasses;
 import io.surestate.api.JobNumbers;
 import io.surestate.api.v1.Dependencies;
 import io.surestate.api.v1.EnvVar;
@@ -37,13 +38,15 @@ final class JobColumns {
             String unknown,
             ToLongFunction<String> expectedStart) {
         this.zone = zone;
-        this.size = options.has("noconvert") ? bytes -> bytes / Values.MEBIBYTE + "M" : SlurmText::size;
+        this.size = options.get("units", SlurmText::sizeIn)
+                .orElse(options.has("noconvert") ? bytes -> bytes / Values.MEBIBYTE + "M" : SlurmText::size);
         this.expectedStart = expectedStart;
         this.nowMillis = nowMillis;
         identity();
         status();
         resources();
         times(duration, unknown);
+        PortalColumns.addTo(columns);
     }
 
     /** @param expectedStart of a pending job, by uid; 0 = unknown */
@@ -76,7 +79,7 @@ final class JobColumns {
                         .filter(usage -> usage.getMeasuredMillis() > 0)
                         .map(TaskUsage::getMemoryPeakBytes)
                         .max(Long::compare)
-                        .map(bytes -> (bytes >> 10) + "K")
+                        .map(options.get("units", SlurmText::sizeIn).orElse(bytes -> (bytes >> 10) + "K")::apply)
                         .orElse(""));
         columns.add(
                 "TotalCPU",
@@ -89,8 +92,11 @@ final class JobColumns {
         return columns;
     }
 
-    /** The job's pools, or else the partition that its script named, which has no effect on placement. */
+    /** The job's class, or its pools, or else the partition that its script named, which has no effect on placement. */
     static String partition(JobRecord row) {
+        if (!row.job().getSpec().getJobClass().isEmpty()) {
+            return row.job().getSpec().getJobClass();
+        }
         if (row.group().getPoolsCount() > 0) {
             return String.join(",", row.group().getPoolsList());
         }
@@ -99,6 +105,11 @@ final class JobColumns {
                 .map(EnvVar::getValue)
                 .findFirst()
                 .orElse("all");
+    }
+
+    static String qos(JobRecord row) {
+        String name = row.job().getSpec().getQos();
+        return name.isEmpty() ? QosColumns.NORMAL : JobClasses.slurmName(name);
     }
 
     private void identity() {
@@ -114,7 +125,7 @@ final class JobColumns {
         columns.add("u User UserName UserId", "USER", 9, JobRecord::user);
         columns.add("a Account", "ACCOUNT", row -> row.job().getTenant());
         columns.add("P Partition", "PARTITION", JobColumns::partition);
-        columns.add("q QOS", "QOS", row -> "normal");
+        columns.add("q QOS", "QOS", JobColumns::qos);
         columns.add("Cluster", "CLUSTER", row -> SlurmConfig.CLUSTER_NAME);
         columns.add(
                 "k Comment",
@@ -222,6 +233,12 @@ final class JobColumns {
                                 expectedStart.applyAsLong(row.job().getUid())),
                         zone,
                         unknown));
+        columns.add(
+                "Eligible EligibleTime",
+                "ELIGIBLE_TIME",
+                19,
+                row -> SlurmText.time(
+                        Math.max(row.run().submitMillis(), row.job().getSpec().getNotBeforeMillis()), zone, unknown));
         columns.add("End", "", 19, row -> SlurmText.time(row.run().endMillis(), zone, unknown));
         columns.add(
                 "e EndTime",

@@ -2,6 +2,7 @@ package io.surestate.cli.slurm;
 
 import io.surestate.api.IndexSet;
 import io.surestate.api.JobNumbers;
+import io.surestate.api.Names;
 import io.surestate.api.v1.ArrayStatus;
 import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.Job;
@@ -184,7 +185,10 @@ final class JobSelection {
         return (!options.has("me") || cluster.isMine(row.job()))
                 && allows("user", user -> cluster.belongsTo(row.job(), user))
                 && allows("name", ClusterQueries.nameOf(row.job())::equals)
-                && allows("account", row.job().getTenant()::equals)
+                && allows(
+                        "account",
+                        name -> Names.ofAccount(name).equals(row.job().getTenant()))
+                && allows("qos", JobColumns.qos(row)::equals)
                 && allows("partition", Values.list(JobColumns.partition(row))::contains);
     }
 

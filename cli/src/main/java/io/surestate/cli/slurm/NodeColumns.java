@@ -2,6 +2,7 @@ package io.surestate.cli.slurm;
 
 import io.surestate.api.DeviceCondition;
 import io.surestate.api.HostRanges;
+import io.surestate.api.JobClasses;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeCondition;
@@ -32,25 +33,20 @@ final class NodeColumns {
 
     private final ZoneId zone;
 
-    private NodeColumns(ZoneId zone) {
+    private NodeColumns(ZoneId zone, Partitions partitions) {
         this.zone = zone;
-        partition();
+        partition(partitions);
         hardware();
         status();
         totals();
     }
 
-    static Columns<List<NodeLists.Entry>> create(ZoneId zone) {
-        return new NodeColumns(zone).columns;
+    static Columns<List<NodeLists.Entry>> create(ZoneId zone, Partitions partitions) {
+        return new NodeColumns(zone, partitions).columns;
     }
 
     static boolean isTotal(Columns.Column<?> column) {
         return column.heading().matches("NODELIST|NODES.*|CPUS\\(.*");
-    }
-
-    /** A node is shown in its pool, although the partition {@code all} has it too. */
-    static Optional<String> pool(NodeLists.Entry entry) {
-        return Optional.of(entry.node().getSpec().getPool()).filter(name -> !name.isEmpty());
     }
 
     /** Slurm's flag for a node that its pool has not switched on; empty for others. */
@@ -70,6 +66,9 @@ final class NodeColumns {
     static String state(NodeLists.Entry entry) {
         NodeStatus status = entry.node().getStatus();
         boolean used = entry.usage().getAllocations() > 0;
+        if (Partitions.isPlaceholder(entry)) {
+            return "n/a";
+        }
         if (!power(entry).isEmpty()) {
             return status.hasCordon() && !status.getCordon().getPool() ? "drained" : "idle";
         }
@@ -98,11 +97,24 @@ final class NodeColumns {
         columns.add(keys, heading, nodes -> value.apply(nodes.get(0)));
     }
 
-    private void partition() {
-        add("P Partition", "PARTITION", entry -> pool(entry).orElse("all*"));
-        add("R PartitionName Partitions", "PARTITION", entry -> pool(entry).orElse("all"));
-        add("a Available", "AVAIL", entry -> "up");
-        add("l Time", "TIMELIMIT", entry -> "infinite");
+    private void partition(Partitions partitions) {
+        add(
+                "P Partition",
+                "PARTITION",
+                entry -> partitions.rules(entry).getName()
+                        + (partitions.rules(entry).getIsDefault() ? "*" : ""));
+        add("R PartitionName Partitions", "PARTITION", entry -> String.join(",", partitions.namesOf(entry)));
+        add("a Available", "AVAIL", entry -> JobClasses.isClosed(partitions.rules(entry)) ? "drain" : "up");
+        add("l Time", "TIMELIMIT", entry -> limit(partitions.rules(entry).getMaxTimeLimitMillis(), "infinite"));
+        add(
+                "L DefaultTime",
+                "DEFAULTTIME",
+                entry -> limit(partitions.rules(entry).getDefaultTimeLimitMillis(), "n/a"));
+        add("p PriorityTier", "PRIO_TIER", entry -> partitions.rules(entry).getPriority());
+    }
+
+    private static String limit(long millis, String absent) {
+        return millis == 0 ? absent : SlurmText.shortDuration(millis);
     }
 
     private void hardware() {
@@ -158,13 +170,20 @@ final class NodeColumns {
                 "NODELIST",
                 nodes -> HostRanges.of(
                         nodes.stream().map(entry -> entry.node().getName()).toList()));
-        columns.add("D Nodes", "NODES", List::size);
-        columns.add("F NodeAIOT", "NODES(A/I/O/T)", nodes -> byState(nodes, used, entry -> 1));
+        columns.add(
+                "D Nodes",
+                "NODES",
+                nodes -> nodes.stream().mapToLong(NodeColumns::count).sum());
+        columns.add("F NodeAIOT", "NODES(A/I/O/T)", nodes -> byState(nodes, used, NodeColumns::count));
         columns.add(
                 "A NodeAI",
                 "NODES(A/I)",
-                nodes -> byState(nodes, used, entry -> 1).replaceFirst("(/[0-9]+){2}$", ""));
+                nodes -> byState(nodes, used, NodeColumns::count).replaceFirst("(/[0-9]+){2}$", ""));
         columns.add("C CPUsState", "CPUS(A/I/O/T)", nodes -> byState(nodes, NodeColumns::usedCpus, NodeColumns::cpus));
+    }
+
+    private static long count(NodeLists.Entry entry) {
+        return Partitions.isPlaceholder(entry) ? 0 : 1;
     }
 
     /** Allocated, idle, other and total. */

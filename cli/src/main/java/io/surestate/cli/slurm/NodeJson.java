@@ -14,15 +14,17 @@ final class NodeJson {
 
     private final List<NodeLists.Entry> nodes;
     private final Columns<List<NodeLists.Entry>> columns;
+    private final Partitions partitions;
     private final SlurmJson json = new SlurmJson();
 
-    private NodeJson(List<NodeLists.Entry> nodes, Columns<List<NodeLists.Entry>> columns) {
+    private NodeJson(List<NodeLists.Entry> nodes, Columns<List<NodeLists.Entry>> columns, Partitions partitions) {
         this.nodes = nodes;
         this.columns = columns;
+        this.partitions = partitions;
     }
 
-    static SlurmJson of(List<NodeLists.Entry> nodes, Columns<List<NodeLists.Entry>> columns) {
-        return new NodeJson(nodes, columns).record();
+    static SlurmJson of(List<NodeLists.Entry> nodes, Columns<List<NodeLists.Entry>> columns, Partitions partitions) {
+        return new NodeJson(nodes, columns, partitions).record();
     }
 
     private SlurmJson record() {
@@ -48,7 +50,7 @@ final class NodeJson {
                 .put("reason/time", first.node().getStatus().getCordon().getSinceMillis() / 1_000)
                 .put("partition/name", text("PartitionName"))
                 .put("partition/partition/state", List.of("UP"))
-                .limit("partition/maximums/time", 0);
+                .limit("partition/maximums/time", partitions.rules(first).getMaxTimeLimitMillis());
     }
 
     /** A base state, and then flags. */

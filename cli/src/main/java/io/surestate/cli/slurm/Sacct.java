@@ -17,7 +17,7 @@ import picocli.CommandLine.Command;
         preprocessor = SlurmCommand.RawArguments.class,
         description = {
             "List your jobs since midnight, including finished ones.",
-            "Options: -j, -u, -a, --name, -s, -A, -r, -N, -S, -E, -D, -X, -n, -b, -l, -p, -P, --delimiter, --array, -o, --json."
+            "Options: -j, -u, -a, --name, -s, -A, -r, -q, -N, -S, -E, -D, -X, -n, -b, -l, -p, -P, --delimiter, --array, --units, -o, --json."
         },
         footer = {
             "",
@@ -28,7 +28,7 @@ import picocli.CommandLine.Command;
 final class Sacct extends SlurmCommand {
 
     private static final OptionSyntax SYNTAX = new OptionSyntax(
-            "jobs|j+ user|uid|u+ allusers|a name+ state|s+ account|accounts|A+ partition|r+ nodelist|N+ starttime|S= endtime|E= allocations|X noheader|n brief|b long|l parsable|p parsable2|P delimiter= array format|fields|o+ duplicates|D allclusters|L clusters|M= local noconvert json");
+            "jobs|j+ user|uid|u+ allusers|a name+ state|s+ account|accounts|A+ partition|r+ nodelist|N+ starttime|S= endtime|E= allocations|X noheader|n brief|b long|l parsable|p parsable2|P delimiter= array format|fields|o+ duplicates|D allclusters|L clusters|M= local noconvert json qos|q+ units=");
     private static final String DEFAULT = "JobID,JobName,Partition,Account,AllocCPUS,State,ExitCode";
 
     Sacct(CliContext context, Connection connection) {

@@ -1,22 +1,26 @@
 package io.surestate.cli.slurm;
 
+import io.surestate.api.Names;
+import io.surestate.api.v1.JobClass;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.ExitCode;
 import io.surestate.cli.connect.Connection;
 import io.surestate.cli.connect.Session;
 import io.surestate.cli.input.Values;
+import io.surestate.cli.slurm.batch.JobClassList;
 import io.surestate.cli.slurm.batch.OptionSyntax;
 import io.surestate.cli.slurm.batch.SlurmOptions;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
-/** Lists tenants as accounts. Changes nothing. */
+/** Lists tenants as accounts, and job classes as QOS. Changes nothing. */
 @Command(
         preprocessor = SlurmCommand.RawArguments.class,
         description = {
-            "List tenants as accounts: show account, association, user, qos or cluster.",
+            "List tenants as accounts, and job classes as QOS: show account, association, user, qos or cluster.",
             "Options: -n, -p, -P, -s; format=, accounts=, users=, withassoc."
         },
         footer = {"", "Examples:", "  ssctl slurm sacctmgr show association format=Account,User,MaxWall"})
@@ -67,25 +71,39 @@ final class Sacctmgr extends SlurmCommand {
         }
         Entity entity = Entity.parse(operands.get(1));
         operands.stream().skip(2).forEach(word -> addCondition(options, entity, word));
-        Columns<Association> columns = Association.columns();
-        columns.add(
-                "Name",
-                "",
-                row -> entity == Entity.QOS ? "normal" : columns.get(entity.key).text(row));
-        AccountingTable<Association> table =
-                new AccountingTable<>(columns, options.get("format").orElse(entity.format), options);
         try (Session session = connection.open()) {
-            List<Association> rows = Association.list(session, context, options.list("user")).stream()
-                    .filter(row -> shows(entity, row, options))
-                    .filter(row ->
-                            !options.has("account") || options.list("account").contains(row.account()))
-                    .filter(row -> !options.has("qos") || options.list("qos").contains("normal"))
-                    .filter(row ->
-                            !options.has("cluster") || options.list("cluster").contains(SlurmConfig.CLUSTER_NAME))
-                    .toList();
-            table.print(rows, context.out());
+            Collection<JobClass> classes = JobClassList.of(session).values();
+            boolean ofThisCluster = !options.has("cluster")
+                    || options.list("cluster").contains(SlurmConfig.CLUSTER_NAME)
+                    || options.list("cluster")
+                            .contains(session.status().getMeta().getClusterId());
+            if (entity == Entity.QOS && classes.stream().anyMatch(JobClass::getQos)) {
+                List<JobClass> rows = QosColumns.rows(classes).stream()
+                        .filter(qos ->
+                                !options.has("qos") || options.list("qos").contains(QosColumns.name(qos)))
+                        .toList();
+                new AccountingTable<>(
+                                QosColumns.of(classes), options.get("format").orElse(QosColumns.FORMAT), options)
+                        .print(rows, context.out());
+            } else {
+                Columns<Association> columns = Association.columns(QosColumns.rows(classes));
+                columns.add("Name", "", columns.get(entity.key).value());
+                new AccountingTable<>(columns, options.get("format").orElse(entity.format), options)
+                        .print(ofThisCluster ? associations(session, entity, options) : List.of(), context.out());
+            }
         }
         return ExitCode.DONE;
+    }
+
+    private List<Association> associations(Session session, Entity entity, SlurmOptions options) {
+        return Association.list(session, context, options.list("user"), false).stream()
+                .filter(row -> shows(entity, row, options))
+                .filter(row -> !options.has("qos") || options.list("qos").contains(QosColumns.NORMAL))
+                .filter(row -> !options.has("account")
+                        || options.list("account").stream()
+                                .map(Names::ofAccount)
+                                .anyMatch(row.account()::equals))
+                .toList();
     }
 
     private static void addCondition(SlurmOptions options, Entity entity, String word) {

@@ -1,7 +1,11 @@
 package io.surestate.cli.slurm;
 
 import io.surestate.api.HostRanges;
+import io.surestate.api.Names;
+import io.surestate.api.v1.AdvanceReservation;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.ListReservationsRequest;
+import io.surestate.api.v1.SchedulingGrpc;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.CliException;
 import io.surestate.cli.ExitCode;
@@ -12,22 +16,19 @@ import io.surestate.cli.node.NodeLists;
 import io.surestate.cli.slurm.batch.ClusterQueries;
 import io.surestate.cli.slurm.batch.OptionSyntax;
 import io.surestate.cli.slurm.batch.SlurmOptions;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
-/** Shows jobs, nodes and host lists, and changes jobs. */
+/** Shows jobs, nodes and host lists, and changes jobs and nodes. */
 @Command(
         preprocessor = SlurmCommand.RawArguments.class,
         description = {
-            "Show a job, node, partition, config, hostnames or hostlist; update, requeue, hold or release jobs.",
+            "Show a job, node, partition, reservation, topology, config, hostnames or hostlist; update, requeue, hold or release jobs; drain or resume nodes; ping.",
             "Options: -o for one line per record."
         },
         footer = {
@@ -36,11 +37,13 @@ import picocli.CommandLine.Command;
             "  ssctl slurm scontrol show job 17",
             "  ssctl slurm scontrol show hostnames 'n[1-4]'",
             "  ssctl slurm scontrol update JobId=17 TimeLimit=2:00:00",
+            "  ssctl slurm scontrol update NodeName=n1 State=DRAIN Reason=fan",
             "  ssctl slurm scontrol release 17"
         })
 final class Scontrol extends SlurmCommand {
 
-    private static final OptionSyntax SYNTAX = new OptionSyntax("oneliner|o details|d all|a quiet|Q");
+    private static final OptionSyntax SYNTAX =
+            new OptionSyntax("oneliner|o details|d all|a quiet|Q clusters|cluster|M=");
     private static final List<String> JOB = List.of(
             "UserId SurestateName",
             "Priority Account QOS",
@@ -95,17 +98,30 @@ final class Scontrol extends SlurmCommand {
             case "show job", "show jobs", "show jobid" -> connected(session -> showJobs(session, subject, options));
             case "show node", "show nodes" -> connected(session -> showNodes(session, subject, options));
             case "show partition", "show partitions", "show part" ->
-                connected(session -> showPartition(session, subject, options));
+                connected(session -> showPartitions(session, subject, options));
+            case "show reservation", "show reservations", "show res" ->
+                connected(session -> showReservations(session, subject, options));
+            case "show topology", "show topo" ->
+                connected(session ->
+                        ClusterRecords.topology(NodeLists.all(session), subject).forEach(context.out()::println));
+            case "ping" -> connected(this::ping);
             case "show config", "show conf" -> connected(this::showConfig);
             case "hold", "uhold", "release" -> control.hold(subject, !command.equals("release"));
             case "requeue", "requeuehold" -> control.requeue(subject, command.equals("requeuehold"));
-            case "update" ->
-                control.update(options.operands().subList(1, options.operands().size()));
+            case "update" -> {
+                List<String> settings =
+                        options.operands().subList(1, options.operands().size());
+                if (NodeControl.isMeant(settings)) {
+                    new NodeControl(connection).update(settings);
+                } else {
+                    control.update(settings);
+                }
+            }
             default ->
                 throw Values.bad(
                         "command",
                         command,
-                        "show job|node|partition|config|hostnames|hostlist, update, requeue, requeuehold, hold or release");
+                        "show job|node|partition|reservation|topology|config|hostnames|hostlist, ping, update, requeue, requeuehold, hold or release");
         }
         return ExitCode.DONE;
     }
@@ -154,41 +170,37 @@ final class Scontrol extends SlurmCommand {
             throw CliException.refused("NOT_FOUND: Node " + list + " not found");
         }
         Columns<List<NodeLists.Entry>> columns =
-                NodeColumns.create(context.caller().zone());
+                NodeColumns.create(context.caller().zone(), Partitions.of(session));
         nodes.forEach(node -> print(NODE.stream().map(keys -> line(keys, columns, List.of(node))), options));
     }
 
-    private void showPartition(Session session, String named, SlurmOptions options) {
-        List<NodeLists.Entry> nodes = NodeLists.all(session);
-        Map<String, List<NodeLists.Entry>> pools = new TreeMap<>();
-        nodes.forEach(entry -> NodeColumns.pool(entry)
-                .ifPresent(pool ->
-                        pools.computeIfAbsent(pool, absent -> new ArrayList<>()).add(entry)));
-
-        if (!pools.containsKey(named)) {
-            showPartition("all", nodes, options);
-        }
-        pools.forEach((pool, members) -> {
-            if (named.isEmpty() || named.equals(pool)) {
-                showPartition(pool, members, options);
-            }
-        });
+    private void showPartitions(Session session, String named, SlurmOptions options) {
+        ClusterRecords.partitions(Partitions.of(session), NodeLists.all(session), named)
+                .forEach(lines -> print(lines.stream(), options));
     }
 
-    private void showPartition(String name, List<NodeLists.Entry> nodes, SlurmOptions options) {
-        long cpus = SlurmText.cpus(nodes.stream()
-                .mapToLong(entry -> entry.usage().getCpuMillicoresTotal())
-                .sum());
-        print(
-                Stream.of(
-                        "PartitionName=" + name,
-                        "Default=" + (name.equals("all") ? "YES" : "NO") + " MaxTime=UNLIMITED",
-                        "Nodes="
-                                + NodeColumns.create(context.caller().zone())
-                                        .get("N")
-                                        .text(nodes),
-                        "State=UP TotalCPUs=" + cpus + " TotalNodes=" + nodes.size()),
-                options);
+    private void showReservations(Session session, String named, SlurmOptions options) {
+        List<AdvanceReservation> found = session
+                .call(SchedulingGrpc.getListReservationsMethod(), ListReservationsRequest.getDefaultInstance())
+                .getReservationsList()
+                .stream()
+                .filter(one -> named.isEmpty() || one.getName().equals(named))
+                .toList();
+        if (found.isEmpty()) {
+            if (!named.isEmpty()) {
+                throw CliException.refused("NOT_FOUND: Reservation " + Names.shown(named) + " not found");
+            }
+            context.out().println("No reservations in the system");
+        }
+        found.forEach(one -> print(
+                ClusterRecords.reservation(
+                        one, context.caller().zone(), context.time().millis())
+                        .stream(),
+                options));
+    }
+
+    private void ping(Session session) {
+        context.out().println("Slurmctld(primary) at " + session.status().getLeaderId() + " is UP");
     }
 
     private void showConfig(Session session) {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
@@ -21,14 +22,14 @@ import picocli.CommandLine.Command;
 @Command(
         preprocessor = SlurmCommand.RawArguments.class,
         description = {
-            "List nodes by state. Each node pool is a partition, and the other nodes are in all.",
+            "List nodes by partition and state. Without job classes, each node pool is a partition, and the other nodes are in all.",
             "Options: -N, -l, -s, -R, -n, -p, -t, -h, -o, -O, -S, --json."
         },
         footer = {"", "Examples:", "  ssctl slurm sinfo -Nl", "  ssctl slurm sinfo -o '%%n %%G %%C'"})
 final class Sinfo extends SlurmCommand {
 
     private static final OptionSyntax SYNTAX = new OptionSyntax(
-            "Node|N long|l summarize|s list-reasons|R nodes|n= states|t= partition|p= noheader|h format|o= Format|O= sort|S= all|a exact|e local noconvert json");
+            "Node|N long|l summarize|s list-reasons|R nodes|n= states|t= partition|p= noheader|h format|o= Format|O= sort|S= all|a exact|e local noconvert json clusters|cluster|M=");
 
     /** Slurm's node states. No node has some of them, but scripts filter by them. */
     private static final List<String> STATES = Values.list("""
@@ -46,60 +47,79 @@ final class Sinfo extends SlurmCommand {
         SlurmOptions options = SYNTAX.parse(words);
         options.requireNoOperands();
         options.addDefaults(context.environment(), Map.of("SINFO_SORT", "sort"));
+        Predicate<NodeLists.Entry> wanted = filter(options);
+        RowFormat<List<NodeLists.Entry>> format = new RowFormat<>(
+                NodeColumns.create(context.caller().zone(), Partitions.NONE),
+                options,
+                defaultFormat(options, List.of()));
+        boolean showsEmptyPartitions = Stream.of("Node", "nodes", "states", "list-reasons", "json")
+                        .noneMatch(options::has)
+                && format.columns().stream().anyMatch(column -> column.heading().equals("PARTITION"));
+        try (Session session = connection.open()) {
+            List<NodeLists.Entry> all = new ArrayList<>(NodeLists.all(session));
+            Partitions partitions = Partitions.of(session);
+            if (showsEmptyPartitions) {
+                all.addAll(partitions.placeholders(all).toList());
+            }
+            print(inPartitions(all, partitions, options).filter(wanted).toList(), partitions, options);
+        }
+        return ExitCode.DONE;
+    }
+
+    private void print(List<NodeLists.Entry> nodes, Partitions partitions, SlurmOptions options) {
         Columns<List<NodeLists.Entry>> columns =
-                NodeColumns.create(context.caller().zone());
-        List<NodeLists.Entry> nodes = select(options);
+                NodeColumns.create(context.caller().zone(), partitions);
         RowFormat<List<NodeLists.Entry>> format = new RowFormat<>(columns, options, defaultFormat(options, nodes));
         List<Columns.Column<List<NodeLists.Entry>>> common = options.has("json")
                 ? NodeJson.COMMON.stream().map(columns::get).toList()
                 : format.columns().stream()
                         .filter(column -> !NodeColumns.isTotal(column))
                         .toList();
-        Map<List<String>, List<NodeLists.Entry>> rows = new LinkedHashMap<>();
+        // By name, so that a line without a partition counts a node of several partitions once.
+        Map<List<String>, Map<String, NodeLists.Entry>> rows = new LinkedHashMap<>();
+        boolean byPartition = partitions.areClasses() && !options.has("Node");
         for (List<NodeLists.Entry> node :
-                columns.sort(nodes.stream().map(List::of).toList(), List.of("n"))) {
-            List<String> key = options.has("Node")
-                    ? List.of(node.get(0).node().getName())
-                    : common.stream().map(column -> column.text(node)).toList();
-            rows.computeIfAbsent(key, absent -> new ArrayList<>()).addAll(node);
+                columns.sort(nodes.stream().map(List::of).toList(), byPartition ? List.of("R", "n") : List.of("n"))) {
+            String name = node.get(0).node().getName();
+            List<String> key = Stream.concat(
+                            Stream.of(options.has("Node") ? name : ""),
+                            common.stream().map(column -> column.text(node)))
+                    .toList();
+            rows.computeIfAbsent(key, absent -> new LinkedHashMap<>()).putIfAbsent(name, node.get(0));
         }
-        List<List<NodeLists.Entry>> sorted = columns.sort(List.copyOf(rows.values()), options.list("sort"));
+        List<List<NodeLists.Entry>> sorted = columns.sort(
+                rows.values().stream().map(row -> List.copyOf(row.values())).toList(), options.list("sort"));
         if (options.has("json")) {
             SlurmJson.print(
                     "sinfo",
                     "sinfo",
-                    sorted.stream().map(row -> NodeJson.of(row, columns)).toList(),
+                    sorted.stream()
+                            .map(row -> NodeJson.of(row, columns, partitions))
+                            .toList(),
                     context.out());
         } else {
             format.print(sorted, !options.has("noheader"), context.out());
         }
-        return ExitCode.DONE;
     }
 
-    private List<NodeLists.Entry> select(SlurmOptions options) {
+    private Predicate<NodeLists.Entry> filter(SlurmOptions options) {
         Set<String> names = Set.copyOf(options.readingFilesOf(context.caller()).hosts("nodes"));
         List<String> states = options.get("states", Sinfo::states).orElse(List.of("all"));
-        try (Session session = connection.open()) {
-            List<NodeLists.Entry> nodes = NodeLists.all(session);
-            // As in sbatch, a partition that is no pool has no effect.
-            List<String> pools = options.list("partition").contains("all")
-                    ? List.of()
-                    : nodes.stream()
-                            .flatMap(entry -> NodeColumns.pool(entry).stream())
-                            .distinct()
-                            .filter(options.list("partition")::contains)
-                            .toList();
-            return nodes.stream()
-                    .filter(entry -> pools.isEmpty()
-                            || pools.contains(entry.node().getSpec().getPool()))
-                    .filter(entry ->
-                            names.isEmpty() || names.contains(entry.node().getName()))
-                    .filter(entry -> !options.has("list-reasons")
-                            || NodeColumns.reason(entry).isPresent())
-                    .filter(entry -> states.stream()
-                            .anyMatch(all -> Stream.of(all.split("&", -1)).allMatch(state -> isIn(entry, state))))
-                    .toList();
-        }
+        return entry -> (names.isEmpty() || names.contains(entry.node().getName()))
+                && (!options.has("list-reasons") || NodeColumns.reason(entry).isPresent())
+                && states.stream().anyMatch(all -> Stream.of(all.split("&", -1)).allMatch(state -> isIn(entry, state)));
+    }
+
+    /** As in sbatch, a name that is no pool has no effect in a cluster without classes. */
+    private static Stream<NodeLists.Entry> inPartitions(
+            List<NodeLists.Entry> nodes, Partitions partitions, SlurmOptions options) {
+        List<String> named = options.list("partition");
+        Predicate<NodeLists.Entry> isNamed =
+                entry -> partitions.namesOf(entry).stream().anyMatch(named::contains);
+        boolean all = named.isEmpty()
+                || (named.contains(Partitions.ALL) && !partitions.classes().containsKey(Partitions.ALL))
+                || (!partitions.areClasses() && nodes.stream().noneMatch(isNamed));
+        return nodes.stream().flatMap(partitions::split).filter(entry -> all || isNamed.test(entry));
     }
 
     /** Alternatives, each of which is states joined by {@code &}. A state may be shortened. */

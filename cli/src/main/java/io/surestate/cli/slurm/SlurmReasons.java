@@ -4,6 +4,7 @@ import io.surestate.api.Quotas;
 import io.surestate.api.Terminations;
 import io.surestate.api.v1.Termination;
 import io.surestate.api.v1.WaitReason;
+import java.util.List;
 
 /** Translates the codes of waits and ends into Slurm's reasons. */
 final class SlurmReasons {
@@ -24,6 +25,17 @@ final class SlurmReasons {
             case WAIT_CODE_RESOURCES, WAIT_CODE_NOMINATED, WAIT_CODE_REPLACEMENT -> "Resources";
             case WAIT_CODE_PRIORITY -> "Priority";
             case WAIT_CODE_QUOTA -> quota(wait.getSubject());
+            case WAIT_CODE_CLASS_USER_LIMIT ->
+                classLimit(
+                        wait.getSubject(),
+                        "QOSMaxCpuPerUserLimit QOSMaxMemoryPerUser QOSMaxNodePerUserLimit QOSMaxJobsPerUserLimit QOSMaxGRESPerUser");
+            case WAIT_CODE_CLASS_TENANT_LIMIT ->
+                classLimit(
+                        wait.getSubject(),
+                        "MaxCpuPerAccount MaxMemoryPerAccount MaxNodePerAccount MaxJobsPerAccount MaxGRESPerAccount");
+            case WAIT_CODE_CLASS_LIMIT ->
+                classLimit(
+                        wait.getSubject(), "QOSGrpCpuLimit QOSGrpMemLimit QOSGrpNodeLimit QOSGrpJobsLimit QOSGrpGRES");
             case WAIT_CODE_RESERVATION -> NODES + "Reserved for " + wait.getSubject();
             case WAIT_CODE_PREALLOCATION -> NODES + "May be reserved for other job";
             case WAIT_CODE_FAILED_NODES -> NODES + "Avoiding failed nodes";
@@ -62,6 +74,12 @@ final class SlurmReasons {
             case END_CODE_DEPENDENCY -> "DependencyNeverSatisfied";
             default -> Terminations.isStartFailure(end) ? "JobLaunchFailure" : NONE;
         };
+    }
+
+    /** @param reasons for CPUs, memory, nodes, jobs and devices */
+    private static String classLimit(String resource, String reasons) {
+        List<String> resources = List.of(Quotas.CPU, Quotas.MEMORY, "nodes", "jobs");
+        return reasons.split(" ", -1)[resources.contains(resource) ? resources.indexOf(resource) : resources.size()];
     }
 
     private static String quota(String resource) {

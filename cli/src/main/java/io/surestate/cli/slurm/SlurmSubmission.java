@@ -1,5 +1,6 @@
 package io.surestate.cli.slurm;
 
+import io.surestate.api.SlurmMail;
 import io.surestate.api.v1.CancelJobRequest;
 import io.surestate.api.v1.ErrorCategory;
 import io.surestate.api.v1.GetJobResponse;
@@ -77,6 +78,11 @@ final class SlurmSubmission {
                                 .setJob(job)
                                 .build())
                 .getJob();
+        if (admitted.getSpec().getNotifyCount()
+                < SlurmMail.requested(job.getSpec()).size()) {
+            context.err()
+                    .println("warning: the cluster sends no mail, or none to this recipient, ignored: --mail-type");
+        }
         if (testOnly) {
             context.err().println(ClusterQueries.nameOf(admitted) + " is valid; nothing was changed");
         }

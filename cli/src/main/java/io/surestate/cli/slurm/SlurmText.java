@@ -1,5 +1,7 @@
 package io.surestate.cli.slurm;
 
+import io.surestate.api.Quotas;
+import io.surestate.api.v1.Quota;
 import io.surestate.cli.input.Values;
 import io.surestate.manifest.Quantity;
 import java.time.Duration;
@@ -7,6 +9,9 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
+import java.util.function.LongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Formats times and sizes as Slurm does. */
 final class SlurmText {
@@ -38,6 +43,30 @@ final class SlurmText {
 
     static String size(long bytes) {
         return Quantity.formatBytes(bytes / Values.MEBIBYTE * Values.MEBIBYTE).replace("i", "");
+    }
+
+    /** For the value of {@code --units}: sizes such as {@code 2G} and {@code 0.50G}. */
+    static LongFunction<String> sizeIn(String option, String unit) {
+        if (!unit.matches("(?i)[KMGTP]")) {
+            throw Values.bad(option, unit, "K, M, G, T or P");
+        }
+        String suffix = unit.toUpperCase(Locale.ROOT);
+        long one = 1L << (10 * ("KMGTP".indexOf(suffix) + 1));
+        return bytes -> (bytes % one == 0
+                        ? Long.toString(bytes / one)
+                        : String.format(Locale.ROOT, "%.2f", (double) bytes / one))
+                + suffix;
+    }
+
+    /** A limit in Slurm's form, such as {@code cpu=8,gres/gpu=2}; 0 nodes = not limited. */
+    static String tres(Quota quota, int nodes) {
+        Stream<String> amounts = Quotas.amounts(quota).entrySet().stream().map(amount -> switch (amount.getKey()) {
+            case Quotas.CPU -> "cpu=" + cpus(amount.getValue());
+            case Quotas.MEMORY -> "mem=" + size(amount.getValue());
+            default -> "gres/" + amount.getKey() + "=" + Quotas.format(amount.getKey(), amount.getValue());
+        });
+        return Stream.concat(amounts, nodes == 0 ? Stream.empty() : Stream.of("node=" + nodes))
+                .collect(Collectors.joining(","));
     }
 
     static long cpus(long millicores) {

@@ -24,13 +24,13 @@ import picocli.CommandLine.Command;
         preprocessor = SlurmCommand.RawArguments.class,
         description = {
             "List pending and running jobs.",
-            "Options: -j, -u, --me, -n, -t, -A, -p, -w, -r, -h, -l, -o, -O, -S, --start, --json."
+            "Options: -j, -u, --me, -n, -t, -A, -p, -q, -w, -r, -h, -l, -o, -O, -S, --start, --json."
         },
         footer = {"", "Examples:", "  ssctl slurm squeue --me", "  ssctl slurm squeue -h -j 17 -o '%%i %%T'"})
 final class Squeue extends SlurmCommand {
 
     private static final OptionSyntax SYNTAX = new OptionSyntax(
-            "jobs|j? user|users|u= me name|n= state|states|t= account|A= partition|p= nodelist|w= array|r noheader|h long|l format|o= Format|O= sort|S= start all|a local noconvert json");
+            "jobs|j? user|users|u= me name|n= state|states|t= account|A= partition|p= nodelist|w= array|r noheader|h long|l format|o= Format|O= sort|S= start all|a local noconvert json qos|q= clusters|cluster|M=");
     private static final Map<String, String> VARIABLES = Map.of(
             "SQUEUE_ACCOUNT",
             "account",

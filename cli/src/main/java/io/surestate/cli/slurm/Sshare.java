@@ -1,5 +1,6 @@
 package io.surestate.cli.slurm;
 
+import io.surestate.api.Names;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.ExitCode;
 import io.surestate.cli.connect.Connection;
@@ -12,7 +13,10 @@ import picocli.CommandLine.Command;
 /** Lists the fair shares of tenants. */
 @Command(
         preprocessor = SlurmCommand.RawArguments.class,
-        description = {"List the shares and the usage of tenants.", "Options: -A, -u, -U, -a, -n, -p, -P, -o."},
+        description = {
+            "List the shares and the usage of tenants and their users.",
+            "Options: -A, -u, -U, -a, -n, -p, -P, -o."
+        },
         footer = {"", "Examples:", "  ssctl slurm sshare -U -o Account,FairShare"})
 final class Sshare extends SlurmCommand {
     private static final OptionSyntax SYNTAX = new OptionSyntax(
@@ -28,13 +32,18 @@ final class Sshare extends SlurmCommand {
         SlurmOptions options = SYNTAX.parse(words);
         options.requireNoOperands();
         AccountingTable<Association> table = new AccountingTable<>(
-                Association.columns(), options.get("format").orElse(DEFAULT), options);
+                Association.columns(QosColumns.rows(List.of())),
+                options.get("format").orElse(DEFAULT),
+                options);
         try (Session session = connection.open()) {
-            List<Association> rows = Association.list(session, context, options.list("users")).stream()
-                    .filter(row -> row.isUser() || !options.has("Users"))
-                    .filter(row ->
-                            !options.has("accounts") || options.list("accounts").contains(row.account()))
-                    .toList();
+            List<Association> rows =
+                    Association.list(session, context, options.list("users"), options.has("all")).stream()
+                            .filter(row -> row.isUser() || !options.has("Users"))
+                            .filter(row -> !options.has("accounts")
+                                    || options.list("accounts").stream()
+                                            .map(Names::ofAccount)
+                                            .anyMatch(row.account()::equals))
+                            .toList();
             table.print(rows, context.out());
         }
         return ExitCode.DONE;

@@ -137,7 +137,7 @@ class SlurmCommandsTest {
         "squeue -t asleep,PENDING",
         "scontrol reboot,hold or release",
         "scontrol update JobId=31,TimeLimit",
-        "scontrol update NodeName=a State=DRAIN,of a job",
+        "scontrol update NodeName=a State=DRAIN,a reason with State=DRAIN",
         "scontrol update JobId=31 Priority+=1,whole number",
         "sacctmgr add account a,ssctl tenant",
         "sacctmgr show wckey,association",

@@ -12,7 +12,7 @@ import java.util.Locale;
  * <p>Paths are relative to the including file, and {@code %c} is the cluster name in lower case. Source: {@code _add_full_path} and
  * {@code _parse_for_format} in Slurm's src/common/parse_config.c.
  */
-final class SlurmIncludes {
+public final class SlurmIncludes {
     private final List<SlurmLine> lines = new ArrayList<>();
     private String clusterName = "";
     private int files;
@@ -20,7 +20,7 @@ final class SlurmIncludes {
 
     private SlurmIncludes() {}
 
-    static List<SlurmLine> expand(HardwareSource source) {
+    public static List<SlurmLine> expand(HardwareSource source) {
         SlurmIncludes includes = new SlurmIncludes();
         includes.add(source, 0);
         return includes.lines;

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * @param values by key in lower case, as written
  * @param bare the keys whose values have no quotes, and whether a space follows their equals sign
  */
-record SlurmLine(HardwareSource source, int number, Map<String, String> values, Map<String, Boolean> bare) {
+public record SlurmLine(HardwareSource source, int number, Map<String, String> values, Map<String, Boolean> bare) {
     /** Kind and only key of an {@code Include FILE} line. No {@code Key=value} pair can have this key. */
     static final String INCLUDE = "<include>";
 
@@ -89,7 +89,7 @@ record SlurmLine(HardwareSource source, int number, Map<String, String> values, 
      *
      * @param nestingIsUsual as in {@code SchedulerParameters=bf_window=60}; then only a space before the value is suspect
      */
-    Stream<String> warnings(boolean nestingIsUsual) {
+    public Stream<String> warnings(boolean nestingIsUsual) {
         return bare.keySet().stream()
                 .filter(key -> LOOKS_LIKE_PAIR.matcher(value(key)).matches()
                         && (!nestingIsUsual || bare.getOrDefault(key, false)))
@@ -105,7 +105,7 @@ record SlurmLine(HardwareSource source, int number, Map<String, String> values, 
     }
 
     /** What kind of line it is, in lower case. */
-    String kind() {
+    public String kind() {
         return values.keySet().iterator().next();
     }
 

@@ -13,7 +13,8 @@ final class NotifyOptions {
     @Option(
             names = "--notify",
             paramLabel = "URL",
-            description = "Call this webhook, which the operator must allow; may be repeated.")
+            description =
+                    "Call this webhook, which the operator must allow, or send mail to mailto:ADDRESS; may be repeated.")
     private List<String> urls = List.of();
 
     @Option(

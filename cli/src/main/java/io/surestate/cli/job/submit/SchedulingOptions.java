@@ -118,6 +118,18 @@ public final class SchedulingOptions {
             description = "With --regions: the job reads so much data that lies there; may be repeated.")
     private Map<String, String> data = new TreeMap<>();
 
+    @Option(
+            names = "--class",
+            paramLabel = "NAME",
+            description = "The job class that is its partition. Default: the cluster's default.")
+    private Optional<String> jobClass = Optional.empty();
+
+    @Option(
+            names = "--qos",
+            paramLabel = "NAME",
+            description = "The job class that is its QOS. Default: your default QOS, if any.")
+    private Optional<String> qos = Optional.empty();
+
     @Option(names = "--priority", paramLabel = "N", description = "Higher is placed first; -1000 to 1000. Default: 0.")
     private Optional<Integer> priority = Optional.empty();
 
@@ -150,6 +162,8 @@ public final class SchedulingOptions {
         hold.ifPresent(spec::setHeld);
         trusted.ifPresent(spec::setTrusted);
         priority.ifPresent(spec::setPriority);
+        jobClass.ifPresent(spec::setJobClass);
+        qos.ifPresent(spec::setQos);
         if (!regions.isEmpty()) {
             spec.clearRegions().addAllRegions(regions);
         }

@@ -1,6 +1,7 @@
 package io.surestate.cli.job.submit;
 
 import io.surestate.api.Capabilities;
+import io.surestate.api.JobClasses;
 import io.surestate.api.StagedFiles;
 import io.surestate.api.TaskSizes;
 import io.surestate.api.v1.ErrorCode;
@@ -27,6 +28,7 @@ import io.surestate.cli.output.Resource;
 import io.surestate.cli.queue.ExplanationView;
 import io.surestate.client.SurestateException;
 import io.surestate.manifest.Quantity;
+import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -54,6 +56,11 @@ record Submission(Job job, boolean defaultMemory) {
             }
         });
         OutputPaths.check(job.getSpec(), submitter);
+        if (!JobClasses.of(job.getSpec()).isEmpty()
+                && session.status().getMeta().getFeatureLevel() < FeatureLevels.JOB_CLASSES) {
+            throw CliException.refused(
+                    "class, qos: set (expected: a cluster at feature level " + FeatureLevels.JOB_CLASSES + ")");
+        }
         SubmitJobRequest.Builder request =
                 SubmitJobRequest.newBuilder().setHeader(header).setJob(job).setAllowFuture(allowFuture);
         for (int choice = 0; ; choice++) {

@@ -15,6 +15,7 @@ import io.surestate.api.v1.GetJobRequest;
 import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobClass;
 import io.surestate.api.v1.JobEvent;
 import io.surestate.api.v1.JobFilter;
 import io.surestate.api.v1.JobsGrpc;
@@ -52,6 +53,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
 
 /** Looks up jobs and nodes by Slurm's ids, names and users. Not thread-safe. */
 public final class ClusterQueries implements SbatchJob.ClusterFacts {
@@ -73,6 +75,7 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
     /** By job uid, from the jobs that were read so far. */
     private final Map<String, WaitReason> waitReasons = new HashMap<>();
 
+    private @Nullable Map<String, JobClass> classes;
     private boolean listsWaitReasons;
 
     public ClusterQueries(Session session, CliContext context) {
@@ -302,6 +305,14 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
                 .stream()
                 .map(ConfigResources::name)
                 .collect(Collectors.toSet());
+    }
+
+    @Override
+    public Map<String, JobClass> classes() {
+        if (classes == null) {
+            classes = JobClassList.of(session);
+        }
+        return classes;
     }
 
     @Override

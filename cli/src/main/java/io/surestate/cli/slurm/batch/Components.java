@@ -1,6 +1,7 @@
 package io.surestate.cli.slurm.batch;
 
 import io.surestate.api.BatchSupervisor;
+import io.surestate.api.JobClasses;
 import io.surestate.api.v1.EnvVar;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Label;
@@ -51,7 +52,7 @@ public final class Components {
     private static final List<String> FILES = List.of("output", "error");
     /** Options that a component takes from the first unless it has its own. */
     private static final List<String> INHERITED =
-            List.of("job-name", "output", "error", "partition", "export", "chdir", "propagate");
+            List.of("job-name", "output", "error", "partition", "qos", "export", "chdir", "propagate");
 
     private Components() {}
 
@@ -175,6 +176,12 @@ public final class Components {
                         "--partition",
                         String.join(",", components.get(at).getPoolsList()),
                         "the same pools in all components; choose among their nodes with --constraint");
+            }
+            if (!JobClasses.of(components.get(at)).equals(JobClasses.of(components.get(0)))) {
+                throw Values.bad(
+                        "--partition, --qos",
+                        String.join(", ", JobClasses.of(components.get(at))),
+                        "the same in all components, since a job has one of each");
             }
             TaskGroup alone = components.get(at).getGroups(0);
             List<String> command = new ArrayList<>(alone.getCommandList());

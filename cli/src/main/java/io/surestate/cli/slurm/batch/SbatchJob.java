@@ -1,13 +1,17 @@
 package io.surestate.cli.slurm.batch;
 
+import com.google.common.math.LongMath;
 import io.surestate.api.BatchSupervisor;
+import io.surestate.api.JobClasses;
 import io.surestate.api.Names;
 import io.surestate.api.NodePools;
+import io.surestate.api.SlurmMail;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.AuthMethod;
 import io.surestate.api.v1.AutoSize;
 import io.surestate.api.v1.Identity;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobClass;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Label;
 import io.surestate.api.v1.LeaseEnd;
@@ -21,12 +25,12 @@ import io.surestate.cli.input.Values;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Translates an sbatch script to a job with one task per node. Each task runs the agent's {@code surestate-batch},
@@ -37,7 +41,7 @@ public final class SbatchJob {
     public static final String TASKS = "slurm/ntasks";
     public static final String COMMENT = "slurm/comment";
     public static final String COMMAND = "slurm/command";
-    public static final String USER = "slurm/user";
+    public static final String USER = JobClasses.USER_ANNOTATION;
     /** An option that only srun sets: it sends the script's standard input. */
     public static final String STREAMED_INPUT = "streamed-input";
 
@@ -52,6 +56,7 @@ public final class SbatchJob {
     private final SlurmOptions options;
     private final Submitter submitter;
     private final ClusterFacts cluster;
+    private @Nullable PartitionChoice choice;
 
     /** What a translation needs to know of the cluster. */
     public interface ClusterFacts {
@@ -66,6 +71,11 @@ public final class SbatchJob {
         /** The names of the node pools. */
         default Set<String> pools() {
             return Set.of();
+        }
+
+        /** The job classes by name. */
+        default Map<String, JobClass> classes() {
+            return Map.of();
         }
 
         /** The submitter, as the servers know it. */
@@ -98,7 +108,7 @@ public final class SbatchJob {
 
     /** The tenant that {@code --account} chooses; empty = the default. Only a Unix login has a choice. */
     public String tenant() {
-        Optional<String> account = options.get("account").map(name -> name.toLowerCase(Locale.ROOT));
+        Optional<String> account = options.get("account").map(Names::ofAccount);
         if (account.isEmpty()) {
             return "";
         }
@@ -149,19 +159,19 @@ public final class SbatchJob {
     /** The job of an srun with {@code --container-image}, whose tasks run the command instead of the script. */
     public JobSpec containerTasks(List<String> command) {
         JobSpec.Builder spec = onNodes(List.of(), Map.of());
-        int tasks = NodeShare.of(
-                        options, List.copyOf(nodesOf(spec.getPoolsList()).values()))
-                .tasks();
+        int tasks = NodeShare.of(options, List.copyOf(nodes().values())).tasks();
         new ContainerJob(options, submitter).applyToTasks(spec.getGroupsBuilder(0), tasks, command);
         return spec.build();
     }
 
     private JobSpec.Builder onNodes(List<String> arguments, Map<String, String> variables) {
-        List<String> pools = pools();
-        Map<String, NodeUsage> nodes = nodesOf(pools);
+        Map<String, NodeUsage> nodes = nodes();
         NodeShare share = NodeShare.of(options, List.copyOf(nodes.values()));
-        JobSpec.Builder spec =
-                scheduling().addAllPools(pools).addAllPorts(PortOptions.names(options, share, cluster, submitter));
+        JobSpec.Builder spec = scheduling()
+                .setJobClass(choice().jobClass())
+                .setQos(choice().qos())
+                .addAllPools(choice().pools())
+                .addAllPorts(PortOptions.names(options, share, cluster, submitter));
         annotations(share)
                 .forEach(
                         (key, value) -> spec.addAnnotationsBuilder().setKey(key).setValue(value));
@@ -194,25 +204,19 @@ public final class SbatchJob {
         return spec.addGroups(group);
     }
 
-    /** The pools that {@code --partition} names. A partition that is no pool has no effect. */
-    private List<String> pools() {
-        List<String> named = options.list("partition");
-        if (named.isEmpty() || named.contains("all")) {
-            return List.of();
+    private PartitionChoice choice() {
+        if (choice == null) {
+            choice = PartitionChoice.of(options, cluster, submitter);
         }
-        Set<String> known = cluster.pools();
-        named.stream()
-                .filter(name -> !known.contains(name))
-                .forEach(name -> submitter.warn("no such pool, ignored: --partition " + Names.shown(name)));
-        return named.stream().filter(known::contains).toList();
+        return choice;
     }
 
-    /** The nodes that the job may get; no pools = all. */
-    private Map<String, NodeUsage> nodesOf(List<String> pools) {
+    /** The nodes that the job may get. */
+    private Map<String, NodeUsage> nodes() {
         Map<String, NodeUsage> nodes = new TreeMap<>(cluster.nodes());
-        if (!pools.isEmpty()) {
+        if (choice().limitsNodes()) {
             cluster.hardware().forEach((name, node) -> {
-                if (!pools.contains(node.getPool()) || !NodePools.hasHardware(node)) {
+                if (!choice().has(node) || !NodePools.hasHardware(node)) {
                     nodes.remove(name);
                 }
             });
@@ -285,6 +289,7 @@ public final class SbatchJob {
                         ? submitter.absolute(script.source())
                         : "(null)"));
         options.get("comment").ifPresent(comment -> notes.put(COMMENT, comment));
+        MailOptions.request(options, submitter).ifPresent(mail -> notes.put(SlurmMail.ANNOTATION, mail));
         notes.put(USER, ClusterQueries.localUser(submitter.environment(), submitter.caller()));
         return notes;
     }
@@ -326,8 +331,11 @@ public final class SbatchJob {
         group.getResourcesBuilder().clearAuto().addAuto(AutoSize.AUTO_SIZE_NONE);
     }
 
-    /** No more per CPU than the nodes have, so that the default never keeps a job from a node. */
-    private static long defaultMemory(NodeShare share, Collection<NodeUsage> nodes) {
+    /** That of the partition, or else no more per CPU than the nodes have, so that the default never keeps a job from a node. */
+    private long defaultMemory(NodeShare share, Collection<NodeUsage> nodes) {
+        if (choice().memoryPerCpu() > 0) {
+            return LongMath.saturatedMultiply(share.cpus(), choice().memoryPerCpu());
+        }
         long bytes = nodes.stream()
                 .filter(share::fits)
                 .mapToLong(node -> node.getMemoryBytesTotal()

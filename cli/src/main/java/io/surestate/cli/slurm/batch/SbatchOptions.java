@@ -21,7 +21,7 @@ public final class SbatchOptions {
     constraint|cons|C= nodelist|w= exclude|x= time|t= begin|b= deadline= dependency|d= hold|H nice? priority=
     job-name|J= comment= chdir|workdir|D= output|o= error|e= open-mode= export= signal= test-only quiet|Q verbose|v
     input|i= propagate? nodefile|F= tres-per-task= stop-grace= stall-timeout= type= image-pull-secret= segment=
-    ports= resv-ports?
+    ports= resv-ports? mail-type= mail-user=
     """ + ContainerOptions.DECLARATIONS;
     public static final OptionSyntax SBATCH = new OptionSyntax(
             SHARED + UnsupportedOptions.IGNORED_BY_SBATCH

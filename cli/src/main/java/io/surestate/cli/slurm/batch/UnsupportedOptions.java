@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 final class UnsupportedOptions {
     private static final String IGNORED = """
     account|A= partition|p= qos|q= reservation= clusters|cluster|M= cluster-constraint= wckey= mcs-label=
-    mail-type= mail-user= hint= distribution|m= mem-bind= cpu-freq= gpu-freq= gres-flags=
+    hint= distribution|m= mem-bind= cpu-freq= gpu-freq= gres-flags=
     sockets-per-node= cores-per-socket= threads-per-core= extra-node-info|B= ntasks-per-core= ntasks-per-socket=
     core-spec|S= thread-spec= oversubscribe|share|s contiguous spread-job|spread switches=
     consolidate-segments spread-segments network= prefer= use-min-nodes time-min= tmp= no-kill|k? reboot delay-boot= power= profile=
@@ -63,8 +63,8 @@ final class UnsupportedOptions {
         }
         OptionSyntax harmless = new OptionSyntax(ignored);
         List<String> names = options.names().stream()
-                // Whether a partition is a pool, or an account a tenant, shows only with the cluster.
-                .filter(name -> !name.equals("partition") && !name.equals("account"))
+                // What these mean shows only with the cluster.
+                .filter(name -> !name.matches("partition|qos|account"))
                 .filter(name -> harmless.declares(name) || (nearest && name.equals("gpu-bind")))
                 .filter(name -> !name.equals("cpu-freq")
                         || options.get(name).flatMap(CpuFrequencies::ofSlurm).isEmpty())

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.surestate.api.JobNumbers;
+import io.surestate.api.SlurmMail;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.DeviceRequest;
@@ -13,6 +14,7 @@ import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.LeaseEnd;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NodeUsage;
+import io.surestate.api.v1.Notification;
 import io.surestate.api.v1.Resources;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.cli.CliException;
@@ -195,10 +197,8 @@ class SbatchJobTest implements SbatchJob.ClusterFacts {
                 .containsExactly("255", "100000000002_3");
         assertThat(spec.getDependencies().getAfterAnyList()).containsExactly("uid-of-große Läufe #2");
         assertThat(spec.getPoolsList()).isEmpty();
-        assertThat(warnings)
-                .satisfiesExactly(
-                        first -> assertThat(first).endsWith("ignored: --mail-type"),
-                        second -> assertThat(second).contains("no such pool, ignored: --partition"));
+        assertThat(SlurmMail.requested(spec)).extracting(Notification::getUrl).containsExactly("mailto:");
+        assertThat(warnings).singleElement().asString().contains("no such pool, ignored: --partition");
     }
 
     @ParameterizedTest

@@ -1,0 +1,85 @@
+package io.surestate.cli.slurm;
+
+import io.surestate.api.v1.JobClass;
+import io.surestate.api.v1.Node;
+import io.surestate.api.v1.NodeSpec;
+import io.surestate.api.v1.NodeUsage;
+import io.surestate.cli.connect.Session;
+import io.surestate.cli.node.NodeLists;
+import io.surestate.cli.slurm.batch.JobClassList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The partitions that Slurm's commands show: the job classes with nodes or, in a cluster that has none, each pool and {@code all}.
+ *
+ * @param classes by name, with the QOS
+ */
+record Partitions(SortedMap<String, JobClass> classes) {
+    static final String ALL = "all";
+    static final Partitions NONE = new Partitions(Collections.emptySortedMap());
+
+    static Partitions of(Session session) {
+        return new Partitions(JobClassList.of(session));
+    }
+
+    /** Whether it only stands for a partition without nodes. */
+    static boolean isPlaceholder(NodeLists.Entry entry) {
+        return entry.node().getName().isEmpty();
+    }
+
+    /** One for each partition that has none of these nodes. */
+    Stream<NodeLists.Entry> placeholders(List<NodeLists.Entry> nodes) {
+        Set<String> used =
+                nodes.stream().flatMap(entry -> namesOf(entry).stream()).collect(Collectors.toSet());
+        return classes.values().stream()
+                .filter(one -> !one.getQos() && !used.contains(one.getName()))
+                .map(one -> new NodeLists.Entry(
+                        Node.newBuilder()
+                                .setSpec(NodeSpec.newBuilder().addJobClasses(one.getName()))
+                                .build(),
+                        NodeUsage.getDefaultInstance()));
+    }
+
+    boolean areClasses() {
+        return classes.values().stream().anyMatch(one -> !one.getQos());
+    }
+
+    /** A node of a pool is shown in that alone, although {@code all} has it too. */
+    List<String> namesOf(NodeLists.Entry entry) {
+        NodeSpec node = entry.node().getSpec();
+        return areClasses() ? node.getJobClassesList() : List.of(node.getPool().isEmpty() ? ALL : node.getPool());
+    }
+
+    /** The node once for each of its partitions, as if it were in no other. */
+    Stream<NodeLists.Entry> split(NodeLists.Entry entry) {
+        if (!areClasses()) {
+            return Stream.of(entry);
+        }
+        return namesOf(entry).stream().map(name -> {
+            Node.Builder node = entry.node().toBuilder();
+            node.getSpecBuilder().clearJobClasses().addJobClasses(name);
+            return new NodeLists.Entry(node.build(), entry.usage());
+        });
+    }
+
+    /** The rules of the node's first partition. */
+    JobClass rules(NodeLists.Entry entry) {
+        return rules(namesOf(entry).stream().findFirst().orElse(""));
+    }
+
+    /** A pool has none. */
+    JobClass rules(String name) {
+        return areClasses() && classes.containsKey(name)
+                ? Objects.requireNonNull(classes.get(name))
+                : JobClass.newBuilder()
+                        .setName(name)
+                        .setIsDefault(!areClasses() && name.equals(ALL))
+                        .build();
+    }
+}

@@ -1,0 +1,91 @@
+package io.surestate.cli.slurm;
+
+import io.surestate.api.JobClasses;
+import io.surestate.api.v1.ClassLimits;
+import io.surestate.api.v1.JobClass;
+import io.surestate.api.v1.JobSize;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** The lines and fields of {@code sacctmgr show qos}. */
+final class QosColumns {
+    /** The QOS of a job that has none. */
+    static final String NORMAL = "normal";
+
+    static final String FORMAT = "Name,Priority,Preempt,GrpTRES,GrpJobs,GrpSubmit,MaxTRES,MaxWall,MaxTRESPU,MaxJobsPU,"
+            + "MaxSubmitPU,MaxTRESPA,MaxJobsPA,MaxSubmitPA,MinTRES";
+
+    private static final int TRES_WIDTH = 13;
+
+    private QosColumns() {}
+
+    /** In a cluster without any, the one that all jobs are shown with. */
+    static List<JobClass> rows(Collection<JobClass> classes) {
+        List<JobClass> all = classes.stream().filter(JobClass::getQos).toList();
+        return all.isEmpty()
+                ? List.of(
+                        JobClass.newBuilder().setName(NORMAL).setIsDefault(true).build())
+                : all;
+    }
+
+    static String name(JobClass qos) {
+        return JobClasses.slurmName(qos.getName());
+    }
+
+    static Columns<JobClass> of(Collection<JobClass> classes) {
+        Columns<JobClass> columns = new Columns<>();
+        columns.add("Name QOS", "", QosColumns::name);
+        columns.add("Priority", "", JobClass::getPriority);
+        columns.add(
+                "Preempt",
+                "",
+                qos -> classes.stream()
+                        .filter(other -> other.getPreemptedByList().contains(qos.getName()))
+                        .map(QosColumns::name)
+                        .collect(Collectors.joining(",")));
+        columns.add("PreemptMode", "", 11, qos -> qos.getPreemptedByCount() > 0 ? "requeue" : "cluster");
+        columns.add("Flags", "", 11, qos -> "DenyOnLimit");
+        columns.add("UsageFactor", "", 11, qos -> "1.000000");
+        columns.add(
+                "MaxWall MaxWallDurationPerJob",
+                "",
+                11,
+                qos -> qos.getMaxTimeLimitMillis() == 0 ? "" : SlurmText.duration(qos.getMaxTimeLimitMillis()));
+        size(columns, "MaxTRES MaxTRESPerJob", JobClass::getMaxJob);
+        size(columns, "MinTRES MinTRESPerJob", JobClass::getMinJob);
+        limits(columns, "Grp%s", JobClass::getTotal);
+        limits(columns, "Max%1$sPU Max%1$sPerUser", JobClass::getPerUser);
+        limits(columns, "Max%1$sPA Max%1$sPerAccount", JobClass::getPerTenant);
+        columns.add(
+                "Descr Description GraceTime GrpTRESMins GrpWall MaxTRESMins MaxTRESPerNode UsageThres", "", qos -> "");
+        return columns;
+    }
+
+    private static void size(Columns<JobClass> columns, String keys, Function<JobClass, JobSize> bound) {
+        columns.add(
+                keys,
+                "",
+                TRES_WIDTH,
+                qos -> SlurmText.tres(
+                        bound.apply(qos).getAmounts(), bound.apply(qos).getNodes()));
+    }
+
+    private static void limits(Columns<JobClass> columns, String keys, Function<JobClass, ClassLimits> scope) {
+        columns.add(
+                keys.formatted("TRES"),
+                "",
+                TRES_WIDTH,
+                scope.andThen(limits -> SlurmText.tres(limits.getAmounts(), limits.getNodes())));
+        columns.add(
+                keys.formatted("Jobs"),
+                "",
+                scope.andThen(limits -> limits.hasRunningJobs() ? limits.getRunningJobs() : ""));
+        columns.add(
+                keys.formatted("Submit") + " " + keys.formatted("SubmitJobs"),
+                "",
+                11,
+                scope.andThen(limits -> limits.hasSubmittedJobs() ? limits.getSubmittedJobs() : ""));
+    }
+}
