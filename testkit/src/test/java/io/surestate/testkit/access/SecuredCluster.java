@@ -54,8 +54,15 @@ public final class SecuredCluster implements AutoCloseable {
     public record Result(int exitCode, String out, String err) {}
 
     public SecuredCluster(Path directory) {
-        layout = ClusterLayout.of(directory, 3)
-                .secured(new AuthConfig(Tokens.sha256Hex(bootstrapToken), null, null, STREAMS, null, false));
+        this(ClusterLayout.of(directory, 3));
+    }
+
+    public SecuredCluster(Path directory, ClusterLayout.Timing timing) {
+        this(ClusterLayout.of(directory, 3).with(timing));
+    }
+
+    private SecuredCluster(ClusterLayout plain) {
+        layout = plain.secured(new AuthConfig(Tokens.sha256Hex(bootstrapToken), null, null, STREAMS, null, false));
         // As from ssctl cluster init, the certificates also cover localhost.
         layout.servers().forEach(server -> layout.pki().server(String.valueOf(server.id()), "localhost"));
         servers = JvmCluster.start(layout);

@@ -91,6 +91,10 @@ class ReferencePagesTest {
                 // The other backup keys are refused without dir.
                 String yaml = key.getKey().replace(".", ":\n  ").replace("backup:", "backup:\n  dir: ''");
                 String section = yaml.startsWith("auth:") ? "auth: {}" : "";
+                if (yaml.startsWith("submitHook:")) {
+                    section = "submitHook:\n  program: /p";
+                    yaml = yaml.replace("submitHook:", section);
+                }
                 if (yaml.startsWith("hooks:")) {
                     // A hook is refused without its program, and attach and detach without each other.
                     String[] path = key.getKey().split("\\.", -1);

@@ -25,8 +25,22 @@ class PythonLintTest {
     }
 
     @Test
+    void theExampleHookIsTyped() throws Exception {
+        String hook = Repository.file("conf/examples/submit-hook.py").toString();
+        run("mypy", "--strict", "--cache-dir=/dev/null", hook);
+        run("ruff", "check", "--no-cache", "--isolated", hook);
+    }
+
+    @Test
     void theTestProgramsAreLinted() throws Exception {
-        run("ruff", "check", "--no-cache", "--isolated", "--select=E4,E7,E9,F", "src/test/python");
+        run(
+                "ruff",
+                "check",
+                "--no-cache",
+                "--isolated",
+                "--select=E4,E7,E9,F",
+                "src/test/python",
+                "src/test/workflows/with_batchspawner.py");
     }
 
     private static void run(String tool, String... arguments) throws Exception {

@@ -1,0 +1,106 @@
+package io.surestate.testkit.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A site's submit hook and mail program on three servers, called through a follower. */
+@Tag("slurm")
+class SubmitHookAndMailTest {
+    private static final String HOOK = """
+            #!/bin/sh
+            cd "${0%/*}"
+            request=$(cat)
+            case $request in *'"name":"stuck"'*) touch entered; until [ -e released ]; do sleep 0.1; done ;; esac
+            if [ -e closed ]; then echo '{"allow": false, "message": "closed today"}'
+            else echo '{"allow": true, "amend": {"timeLimitSeconds": 420}}'; fi
+            """;
+    private static final String MAILER = """
+            #!/bin/sh
+            cd "${0%/*}"
+            [ ! -e down ] || { touch tried; exit 75; }
+            cat >>mailbox
+            """;
+
+    @TempDir
+    private Path directory;
+
+    private SecuredCluster start() throws IOException {
+        for (Map.Entry<String, String> program :
+                Map.of("hook", HOOK, "mailer", MAILER).entrySet()) {
+            Files.setPosixFilePermissions(
+                    Files.writeString(directory.resolve(program.getKey()), program.getValue()),
+                    PosixFilePermissions.fromString("rwx------"));
+        }
+        Files.writeString(
+                directory.resolve("submitHook.yaml"), "{timeLimit: 10s, program: " + directory.resolve("hook") + "}");
+        Files.writeString(
+                directory.resolve("mail.yaml"),
+                "{from: hpc@example.org, domain: example.org, program: " + directory.resolve("mailer") + "}");
+        return new SecuredCluster(directory);
+    }
+
+    private static String run(SecuredCluster cluster, String token, String line) {
+        SecuredCluster.Result result = cluster.ssctl(token, line);
+        assertThat(result.exitCode()).as("%s: %s", line, result).isZero();
+        return result.out().strip();
+    }
+
+    @Test
+    void theHookAmendsAndRefusesButARetryKeepsItsOutcome() throws Exception {
+        try (SecuredCluster cluster = start()) {
+            String alice = cluster.token("alice --tenant vision");
+            String submit = "job run --hold --name first --request-id one -- true";
+            run(cluster, alice, submit);
+            assertThat(run(cluster, alice, "slurm squeue -h -o %l")).isEqualTo("7:00");
+
+            Future<SecuredCluster.Result> stuck =
+                    CompletableFuture.supplyAsync(() -> cluster.ssctl(alice, "job run --hold --name stuck -- true"));
+            await().atMost(SecuredCluster.PATIENCE).until(() -> Files.exists(directory.resolve("entered")));
+            run(cluster, alice, "job run --hold --name beside -- true");
+            Files.createFile(directory.resolve("released"));
+            stuck.get();
+
+            Files.createFile(directory.resolve("closed"));
+            assertThat(cluster.ssctl(alice, "slurm sbatch --wrap true").err()).contains("closed today");
+            assertThat(cluster.ssctl(alice, "job run --dry-run -- true").err()).contains("closed today");
+            assertThat(run(cluster, alice, submit)).contains("first");
+            run(cluster, cluster.bootstrapToken, "job run --hold --class none -- true");
+        }
+    }
+
+    @Test
+    void anArraySendsOneMailWhichOutlivesItsLeader() throws Exception {
+        try (SecuredCluster cluster = start()) {
+            String alice = cluster.token("alice --tenant vision");
+            Path down = Files.createFile(directory.resolve("down"));
+            String number = run(cluster, alice, "slurm sbatch --parsable --hold -a 1-5 --mail-type END --wrap true");
+            run(cluster, alice, "slurm scancel " + number);
+            await().atMost(SecuredCluster.PATIENCE).until(() -> Files.exists(directory.resolve("tried")));
+
+            cluster.servers.restart(cluster.leader());
+            Files.delete(down);
+
+            await().atMost(SecuredCluster.PATIENCE)
+                    .until(() -> !run(cluster, cluster.bootstrapToken, "get deliveries")
+                            .contains("delivery"));
+            assertThat(directory.resolve("mailbox"))
+                    .content()
+                    .containsOnlyOnce("Subject: Job " + number + " cancelled")
+                    .contains("To: alice@example.org", "5 cancelled");
+            assertThat(cluster.ssctl(alice, "slurm sbatch --hold --mail-type END --mail-user <me> --wrap true")
+                            .err())
+                    .contains("ignored: --mail-type");
+        }
+    }
+}

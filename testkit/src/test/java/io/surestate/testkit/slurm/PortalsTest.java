@@ -1,0 +1,115 @@
+package io.surestate.testkit.slurm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.surestate.testkit.example.Repository;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The unmodified code of Open OnDemand and JupyterHub, the call of XDMoD, and what an operator's scripts use. */
+@Tag("workflows")
+class PortalsTest extends TwoNodeSlurm {
+    @Override
+    boolean needsHosts() {
+        return false;
+    }
+
+    @BeforeEach
+    void twoPartitionsOnTheSameNodes() throws Exception {
+        run("""
+                admin ssctl apply -f - <<END
+                jobclass: {name: batch, default: true}
+                ---
+                jobclass: {name: debug, maxTimeLimit: 30m}
+                END
+                """);
+    }
+
+    private static Path checkout(String name, String needed) {
+        Path directory = Path.of(System.getenv().getOrDefault("SURESTATE_PORTALS", ""), name);
+        assumeTrue(
+                Files.isDirectory(directory) && Files.exists(Path.of(needed)),
+                "needs " + needed + ", and a checkout of " + name + " in the directory that SURESTATE_PORTALS names");
+        return directory;
+    }
+
+    @Test
+    void openOnDemandSubmitsListsAndCancels() throws Exception {
+        Path source = checkout("ood_core", "/usr/bin/ruby");
+
+        assertThat(run("timeout 300 ruby '%s' '%s'"
+                        .formatted(Repository.file("testkit/src/test/workflows/with_ood_core.rb"), source)))
+                .containsExactly(
+                        "queued",
+                        "my desktop|alice|research|debug|600|1",
+                        "1|300",
+                        "batch:4|debug:4",
+                        "research:normal",
+                        "1|2|n1|n2",
+                        "completed|0.29G",
+                        "completed");
+    }
+
+    @Test
+    void batchspawnerStartsAndStopsAServer() throws Exception {
+        Path source = checkout("batchspawner", "/usr/lib/python3/dist-packages/jupyterhub");
+
+        assertThat(run("PYTHONPATH='%s' timeout 300 /usr/bin/python3 -B '%s'"
+                        .formatted(source, Repository.file("testkit/src/test/workflows/with_batchspawner.py"))))
+                .containsExactly("has a host", "None", "stopped");
+    }
+
+    @Test
+    void xdmodGetsItsFields() throws Exception {
+        List<String> lines = run("""
+                sbatch -QW -J counted -t 5 --mem 300M --wrap true
+                admin env TZ=UTC sacct --clusters surestate --allusers --parsable2 --noheader --allocations --duplicates \\
+                  --format jobid,jobidraw,cluster,partition,qos,account,group,gid,user,uid,submit,eligible,start,end,\\
+                elapsed,exitcode,state,nnodes,ncpus,reqcpus,reqmem,reqtres,alloctres,timelimit,nodelist,jobname \\
+                  --state CANCELLED,COMPLETED,FAILED,NODE_FAIL,PREEMPTED,TIMEOUT,OUT_OF_MEMORY,REQUEUED \\
+                  --starttime now-1hour --endtime now+1minute | grep counted
+                """);
+
+        assertThat(lines)
+                .singleElement()
+                .asString()
+                .matches(
+                        "(\\d+\\|){2}surestate\\|batch\\|normal\\|research\\|(\\d+\\|){2}alice\\|\\d+\\|([-0-9T:]{19}\\|){4}"
+                                + "[0-9:]{8}\\|0:0\\|COMPLETED\\|1\\|1\\|1\\|300M\\|(cpu=1,mem=300M,node=1\\|){2}00:05:00\\|n\\d\\|counted");
+    }
+
+    @Test
+    void scontrolDrainsResumesAndShowsTheCluster() throws Exception {
+        assertThat(run("""
+                scontrol update NodeName=n1 State=DRAIN Reason=mine 2>&1 | grep -o PERMISSION_DENIED
+                admin scontrol update NodeName=n[1,3] State=DRAIN Reason=x 2>&1 | grep -o NOT_FOUND
+                admin scontrol update nodename=n2 state=drain reason='bad fan'
+                sinfo -h -o '%P %l %t %N'
+                sinfo -hR -o %E
+                admin scontrol update NodeName=n[1-2] State=RESUME
+                sinfo -h -o '%t %D'
+                scontrol ping
+                scontrol show reservation
+                echo 'reservation: {name: work, nodes: [n1], start: "2099-01-04T08:00:00Z", duration: 2h}' | admin ssctl apply -f - >&2
+                TZ=UTC scontrol -o show reservation work
+                """))
+                .containsExactly(
+                        "PERMISSION_DENIED",
+                        "NOT_FOUND",
+                        "batch* infinite idle n1",
+                        "batch* infinite drain n2",
+                        "debug 30:00 idle n1",
+                        "debug 30:00 drain n2",
+                        "bad fan",
+                        "idle 2",
+                        "Slurmctld(primary) at s1 is UP",
+                        "No reservations in the system",
+                        "ReservationName=work StartTime=2099-01-04T08:00:00 EndTime=2099-01-04T10:00:00 Duration=02:00:00 Nodes=n1 "
+                                + "NodeCnt=1 PartitionName=(null) Flags=MAINT,SPEC_NODES Users=(null) Accounts=(null) State=INACTIVE");
+    }
+}
