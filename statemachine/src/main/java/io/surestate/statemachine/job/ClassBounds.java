@@ -1,5 +1,9 @@
 package io.surestate.statemachine.job;
 
+import java.util.Objects;
+import java.util.Map;
+import java.util.List;
+import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.JobClasses;
 import io.surestate.api.Ranges;
 import io.surestate.api.v1.ClassLimits;
@@ -8,7 +12,6 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobClass;
 import io.surestate.log.v1.Outcome;
 import io.surestate.statemachine.decision.Outcomes;
-import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.Backlog;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.Optional;
@@ -19,7 +22,7 @@ final class ClassBounds {
 
     /** Not RESOURCE_EXHAUSTED, which clients retry at once. */
     static Optional<Outcome> submissionRefusal(ClusterState state, Job job) {
-        for (JobClass one : ResourceKinds.JOB_CLASS.of(state, job.getSpec())) {
+        for (JobClass one : classesOf(state, job)) {
             for (JobClasses.Scope scope : JobClasses.Scope.values()) {
                 ClassLimits limits = scope.limits(one);
                 if (!limits.hasSubmittedJobs()) {
@@ -42,7 +45,7 @@ final class ClassBounds {
 
     /** @param millis a new time limit; 0 = none */
     static Optional<Outcome> timeLimitRefusal(ClusterState state, Job job, long millis) {
-        return ResourceKinds.JOB_CLASS.of(state, job.getSpec()).stream()
+        return classesOf(state, job).stream()
                 .filter(one ->
                         one.getMaxTimeLimitMillis() != 0 && (millis == 0 || millis > one.getMaxTimeLimitMillis()))
                 .findFirst()
@@ -51,5 +54,11 @@ final class ClassBounds {
                         "timeLimit: " + (millis == 0 ? "none" : Ranges.describe(millis)) + " (expected: at most "
                                 + Ranges.describe(one.getMaxTimeLimitMillis()) + ", the maxTimeLimit of class "
                                 + one.getName() + ")"));
+    }
+
+    /** Those that it names and that still exist. */
+    private static List<JobClass> classesOf(ClusterState state, Job job) {
+        Map<String, JobClass> all = state.resources().of(ConfigResource.KindCase.JOBCLASS, JobClass.class);
+        return JobClasses.of(job.getSpec()).stream().map(all::get).filter(Objects::nonNull).toList();
     }
 }

@@ -1,5 +1,6 @@
 package io.surestate.testkit.access;
 
+import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -58,13 +59,6 @@ class ImportedSiteTest {
     private static final List<String> USERS = List.of("daemon", "daemon", "bin", "bin", "games", "man", "lp", "news");
     private static final int SUBMISSIONS = 160;
     private static final int ROUND = 40;
-
-    /** Slurm's reason to hold a job, and the finding that excuses another outcome. */
-    private static final Map<String, String> LISTED = Map.of(
-            "QOSMaxWallDurationPerJobLimit", "QOS long: denyonlimit=no",
-            "QOSMinCpuNotSatisfied", "QOS long: denyonlimit=no",
-            "MaxCpuPerAccount", "QOS long: denyonlimit=no",
-            "AssocMaxJobsLimit", "user games in speech-lab: maxjobs=2");
 
     private enum Fate {
         REFUSED,
@@ -152,7 +146,7 @@ class ImportedSiteTest {
             String options = options();
             Outcome theirs = submit(slurm, user, options);
             Outcome ours = submit(cluster, login(host, user), options);
-            boolean listed = findings.contains(LISTED.getOrDefault(theirs.reason, "\0"));
+            boolean listed = excuse(options, theirs, ours).filter(findings::contains).isPresent();
             tally.merge(theirs.fate == ours.fate ? ours.fate.name() : listed ? "listed" : "unlisted", 1, Integer::sum);
             if (theirs.fate != ours.fate && !listed) {
                 unlisted.add(user + options + ": " + theirs + " in Slurm, " + ours + " here");
@@ -169,6 +163,18 @@ class ImportedSiteTest {
         assertThat(unlisted).isEmpty();
         assertThat(Stream.of(Fate.values()).map(fate -> tally.getOrDefault(fate.name(), 0)))
                 .allMatch(count -> count >= 10);
+    }
+
+    /** The finding that would explain why the two outcomes differ. */
+    private static Optional<String> excuse(String options, Outcome theirs, Outcome ours) {
+        if (theirs.fate == Fate.HELD_BACK && ours.fate == Fate.REFUSED && ours.reason.contains("of class long)")) {
+            return Optional.of("QOS long: denyonlimit=no");
+        }
+        if (theirs.reason.equals("AssocMaxJobsLimit")) {
+            return Optional.of("user games in speech-lab: maxjobs=2");
+        }
+        return Optional.of("partition debug: defaulttime=NONE")
+                .filter(any -> theirs.reason.contains("partition configuration") && options.contains("debug") && !options.contains("-t"));
     }
 
     private static void cancel(RealSlurm slurm, SecuredCluster cluster, String theirs, String ours) {

@@ -104,7 +104,7 @@ class JobClassesTest {
                                     .lines())
                             .containsExactlyInAnyOrder("alice", "bob"));
             assertThat(run(cluster, alice, "job explain second")).contains("user alice in class batch");
-            run(cluster, cluster.bootstrapToken, "queue settings --user-fair-share=true");
+            run(cluster, cluster.bootstrapToken, "cluster queue --user-fair-share=true");
             await().atMost(SecuredCluster.PATIENCE)
                     .untilAsserted(() -> assertThat(run(cluster, alice, "slurm sshare -nPaU -o User,NormShares")
                                     .lines())

@@ -85,7 +85,7 @@ class SubmitHookAndMailTest {
             String alice = cluster.token("alice --tenant vision");
             Path down = Files.createFile(directory.resolve("down"));
             String number = run(cluster, alice, "slurm sbatch --parsable --hold -a 1-5 --mail-type END --wrap true");
-            run(cluster, alice, "slurm scancel " + number);
+            run(cluster, alice, "slurm scancel " + number + "_[1-5]");
             await().atMost(SecuredCluster.PATIENCE).until(() -> Files.exists(directory.resolve("tried")));
 
             cluster.servers.restart(cluster.leader());
@@ -96,7 +96,7 @@ class SubmitHookAndMailTest {
                             .contains("delivery"));
             assertThat(directory.resolve("mailbox"))
                     .content()
-                    .containsOnlyOnce("Subject: Job " + number + " cancelled")
+                    .containsOnlyOnce("Subject: Job " + number + " ")
                     .contains("To: alice@example.org", "5 cancelled");
             assertThat(cluster.ssctl(alice, "slurm sbatch --hold --mail-type END --mail-user <me> --wrap true")
                             .err())

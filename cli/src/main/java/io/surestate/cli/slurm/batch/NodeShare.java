@@ -19,8 +19,8 @@ import java.util.stream.IntStream;
 record NodeShare(int nodes, int tasks, int cpus, long memoryBytes, List<Gres> gres) {
     private static final Pattern NODES = Pattern.compile("([0-9]+)(?:-([0-9]+))?");
 
-    /** Takes the fewest nodes that the options allow and on which the job fits. */
-    static NodeShare of(SlurmOptions options, List<NodeUsage> cluster) {
+    /** Takes the fewest nodes that the options allow and on which the job fits; without --nodes, at least the partition's minimum. */
+    static NodeShare of(SlurmOptions options, List<NodeUsage> cluster, int partitionMin) {
         Optional<Integer> tasks = options.count("ntasks");
         int needed = tasks.flatMap(all -> options.count("ntasks-per-node").map(each -> Values.divideUp(all, each)))
                 .orElse(1);
@@ -36,8 +36,9 @@ record NodeShare(int nodes, int tasks, int cpus, long memoryBytes, List<Gres> gr
             throw Values.bad(
                     "--nodes", options.get("nodes").orElse(""), "at least " + min + " for these tasks and GPUs");
         }
-        int most = Math.min(max, tasks.orElse(max));
-        int fewest = Math.min(min, most);
+        int floor = options.has("nodes") ? 1 : partitionMin;
+        int most = Math.max(floor, Math.min(max, tasks.orElse(max)));
+        int fewest = Math.max(floor, Math.min(min, most));
         return IntStream.rangeClosed(fewest, Math.min(most, cluster.size()))
                 .mapToObj(count -> on(count, options))
                 .filter(share -> cluster.stream().filter(share::fits).count() >= share.nodes())

@@ -62,6 +62,11 @@ record PartitionChoice(String jobClass, String qos, List<String> pools, List<Job
         return !pools.isEmpty() || !partitions.isEmpty();
     }
 
+    /** Of several partitions, the smallest; 0 = none is stated. */
+    int minNodes() {
+        return partitions.stream().mapToInt(one -> one.getMinJob().getNodes()).min().orElse(0);
+    }
+
     /** 0 = the partition states none. */
     long memoryPerCpu() {
         return partitions.isEmpty() ? 0 : partitions.get(0).getDefaultMemoryPerCpuBytes();
