@@ -165,6 +165,7 @@ class SlurmImportTest {
             User - 'bob' > User - 'admin' > user admin in other: name=admin
             Nodes=fat > Nodes=gone > partition staff: nodes=gone
             N[1-2] > N_[1-2] > has no underscore
+            Fairshare=1000 > Fairshare=4000000000 > priorityweightfairshare=4000000000
             'a: b' > 'bob's lab' > account my_lab: grptres
             ClusterName=lab > Foo=https://me:CLASSIFIED@host/ > cluster: foo=https://
             """)

@@ -60,11 +60,16 @@ final class Entry {
 
     /** Empty also for no limit. */
     Optional<Integer> takeCount(String... keys) {
-        return take(keys)
-                .filter(text -> !Times.isUnlimited(text))
-                .map(text -> text.matches("(?i)[0-9]{1,6}k")
-                        ? 1_024 * Integer.parseInt(text.substring(0, text.length() - 1))
-                        : Values.count(field(keys[0]), text, 0));
+        return take(keys).filter(text -> !Times.isUnlimited(text)).map(text -> count(field(keys[0]), text));
+    }
+
+    /** Slurm's numbers go up to 2^32, and may end in K. Larger ones than Java's become its largest. */
+    static int count(String field, String text) {
+        if (!text.matches("[0-9]{1,10}[kK]?")) {
+            throw Values.bad(field, text, "a whole number");
+        }
+        String digits = text.replaceFirst("[kK]", "");
+        return (int) Math.min(Integer.MAX_VALUE, Long.parseLong(digits) * (digits.equals(text) ? 1 : 1_024));
     }
 
     /** As {@link #takeCount}, for a value that cannot be 0 here. */

@@ -179,7 +179,7 @@ final class SlurmConfFile {
     int weight(String factor) {
         String key = "priorityweight" + factor;
         boolean multifactor = !peek("prioritytype").contains("basic");
-        return multifactor && !peek(key).isEmpty() ? Values.count(setting(key).field(key), peek(key), 0) : 0;
+        return multifactor && !peek(key).isEmpty() ? Entry.count(setting(key).field(key), peek(key)) : 0;
     }
 
     Collection<Entry> settings() {
