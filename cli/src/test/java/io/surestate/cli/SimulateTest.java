@@ -246,7 +246,7 @@ class SimulateTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "--workload nope:x | --workload: \"nope:x\" (expected: swf:FILE, philly:FILE, gavel:FILE, openb:FILE, nextflow:FILE)",
+                "--workload nope:x | --workload: \"nope:x\" (expected: swf:FILE, philly:FILE, gavel:FILE, openb:FILE, nextflow:FILE, sacct:FILE)",
                 "--workload LOG --policy slow | --policy: \"slow\" (expected: fcfs, sjf, f1, area, area-learned)",
                 "--workload LOG --backfill some | --backfill: \"some\" (expected: none, strict, easy, easy-sjbf, easy++)",
                 "--workload LOG --procs many | --procs: \"many\" (expected: a number from 1 to 2147483647)",
@@ -263,7 +263,7 @@ class SimulateTest {
                 "--workload philly:x --sequences 10x1024 | --sequences: not for workloads of form philly (expected: swf)",
                 "--workload gavel:/nonexistent/a --procs 4 | --throughputs: \"/nonexistent/simulation_throughputs.json\" "
                         + "(expected: a file of the steps per second that were measured for each kind of job)",
-                "--workload LOG --cluster nodes:x | --cluster: not for workloads of form swf (expected: openb, philly, gavel)",
+                "--workload LOG --cluster nodes:x | --cluster: not for workloads of form swf (expected: openb, philly, gavel, sacct)",
                 "--workload philly:x --pack rack | --pack, --required: given without nodes (expected: --cluster nodes:FILE)",
                 "--workload philly:x --cluster openb:y | --cluster: \"openb:y\" (expected: nodes:FILE)",
                 "--workload swf:/nonexistent.swf | /nonexistent.swf: no such file",
