@@ -111,7 +111,10 @@ final class PartitionImport {
         long usual = entry.takeMillis("defaulttime");
         rules.setDefaultTimeLimitMillis(usual == 0 ? 0 : lower(usual, rules.getMaxTimeLimitMillis()));
         if (usual == 0 && longest > 0 && qos.values().stream().anyMatch(one -> one.getMaxTimeLimitMillis() > longest)) {
-            entry.report("defaulttime", "NONE", "A job without a time limit gets at most MaxTime. Slurm may give it the longer MaxWall of its QOS, and not run it.");
+            entry.report(
+                    "defaulttime",
+                    "NONE",
+                    "A job without a time limit gets at most MaxTime. Slurm may give it the longer MaxWall of its QOS, and not run it.");
         }
         if (fewestNodes > Math.max(1, rules.getMinJob().getNodes())) {
             rules.getMinJobBuilder().setNodes(fewestNodes);

@@ -1,12 +1,9 @@
 package io.surestate.statemachine.job;
 
-import java.util.Objects;
-import java.util.Map;
-import java.util.List;
-import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.JobClasses;
 import io.surestate.api.Ranges;
 import io.surestate.api.v1.ClassLimits;
+import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobClass;
@@ -14,6 +11,9 @@ import io.surestate.log.v1.Outcome;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.state.Backlog;
 import io.surestate.statemachine.state.ClusterState;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /** The rules of job classes that apply checks, since another command could change their outcome. The leader checks the others. */
@@ -59,6 +59,9 @@ final class ClassBounds {
     /** Those that it names and that still exist. */
     private static List<JobClass> classesOf(ClusterState state, Job job) {
         Map<String, JobClass> all = state.resources().of(ConfigResource.KindCase.JOBCLASS, JobClass.class);
-        return JobClasses.of(job.getSpec()).stream().map(all::get).filter(Objects::nonNull).toList();
+        return JobClasses.of(job.getSpec()).stream()
+                .map(all::get)
+                .filter(Objects::nonNull)
+                .toList();
     }
 }

@@ -1,6 +1,5 @@
 package io.surestate.testkit.access;
 
-import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -18,6 +17,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -146,7 +146,8 @@ class ImportedSiteTest {
             String options = options();
             Outcome theirs = submit(slurm, user, options);
             Outcome ours = submit(cluster, login(host, user), options);
-            boolean listed = excuse(options, theirs, ours).filter(findings::contains).isPresent();
+            boolean listed =
+                    excuse(options, theirs, ours).filter(findings::contains).isPresent();
             tally.merge(theirs.fate == ours.fate ? ours.fate.name() : listed ? "listed" : "unlisted", 1, Integer::sum);
             if (theirs.fate != ours.fate && !listed) {
                 unlisted.add(user + options + ": " + theirs + " in Slurm, " + ours + " here");
@@ -174,7 +175,9 @@ class ImportedSiteTest {
             return Optional.of("user games in speech-lab: maxjobs=2");
         }
         return Optional.of("partition debug: defaulttime=NONE")
-                .filter(any -> theirs.reason.contains("partition configuration") && options.contains("debug") && !options.contains("-t"));
+                .filter(any -> theirs.reason.contains("partition configuration")
+                        && options.contains("debug")
+                        && !options.contains("-t"));
     }
 
     private static void cancel(RealSlurm slurm, SecuredCluster cluster, String theirs, String ours) {

@@ -24,7 +24,7 @@ final class JsonOffer {
     private static final String MACHINES = "sn,cpu_milli,memory_mib,gpu,model\nn1,8000,8192,2,T4\n";
     private static final String TRACE = "num_gpu,submit_time,duration\n2,0,10000\n2,1000,10000\n";
 
-    /** Commands with what they must be given; a name in capitals is a file of {@link #FILES}. */
+    /** Commands with what they must be given; a name in capitals is a file of {@link #FILES}, and RULES a new directory. */
     private static final Map<String, List<String>> CALLS = Map.ofEntries(
             entry("alloc list", List.of("")),
             entry("apply", List.of("-f OBJECTS")),
@@ -43,6 +43,7 @@ final class JsonOffer {
             entry("get", List.of("", "tenant x")),
             entry("hold confirm", List.of("x")),
             entry("hold list", List.of("--all")),
+            entry("import slurm", List.of("--conf SLURM --into RULES")),
             entry("job events", List.of("x")),
             entry("job explain", List.of("x")),
             entry("job get", List.of("x")),
@@ -103,7 +104,9 @@ final class JsonOffer {
             "OBJECTS",
             "tenant: {name: x}\n",
             "BACKUP",
-            "");
+            "",
+            "SLURM",
+            "PartitionName=p Nodes=n1\n");
 
     private JsonOffer() {}
 
@@ -117,7 +120,7 @@ final class JsonOffer {
         FILES.forEach((name, text) -> write(directory.resolve(name), text));
         try (SampleServer server = new SampleServer(SampleServer.servicesBeside(Job.class))) {
             CALLS.forEach((command, ways) -> ways.forEach(way -> {
-                String arguments = FILES.keySet().stream()
+                String arguments = Stream.concat(FILES.keySet().stream(), Stream.of("RULES"))
                         .reduce(
                                 way,
                                 (given, file) -> given.replace(

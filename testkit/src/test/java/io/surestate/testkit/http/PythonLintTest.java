@@ -26,7 +26,7 @@ class PythonLintTest {
 
     @Test
     void theExampleHookIsTyped() throws Exception {
-        String hook = Repository.file("conf/examples/submit-hook.py").toString();
+        String hook = Repository.file("conf/examples/hooks/submit-hook.py").toString();
         run("mypy", "--strict", "--cache-dir=/dev/null", hook);
         run("ruff", "check", "--no-cache", "--isolated", hook);
     }

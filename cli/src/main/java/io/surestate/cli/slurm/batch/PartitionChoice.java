@@ -64,7 +64,10 @@ record PartitionChoice(String jobClass, String qos, List<String> pools, List<Job
 
     /** Of several partitions, the smallest; 0 = none is stated. */
     int minNodes() {
-        return partitions.stream().mapToInt(one -> one.getMinJob().getNodes()).min().orElse(0);
+        return partitions.stream()
+                .mapToInt(one -> one.getMinJob().getNodes())
+                .min()
+                .orElse(0);
     }
 
     /** 0 = the partition states none. */

@@ -159,7 +159,8 @@ public final class SbatchJob {
     /** The job of an srun with {@code --container-image}, whose tasks run the command instead of the script. */
     public JobSpec containerTasks(List<String> command) {
         JobSpec.Builder spec = onNodes(List.of(), Map.of());
-        int tasks = NodeShare.of(options, List.copyOf(nodes().values()), choice().minNodes()).tasks();
+        int tasks = NodeShare.of(options, List.copyOf(nodes().values()), choice().minNodes())
+                .tasks();
         new ContainerJob(options, submitter).applyToTasks(spec.getGroupsBuilder(0), tasks, command);
         return spec.build();
     }

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class SubmitHookTest {
     private static final Path EXAMPLE =
-            Path.of("../conf/examples/submit-hook.py").toAbsolutePath();
+            Path.of("../conf/examples/hooks/submit-hook.py").toAbsolutePath();
     private static final Duration PATIENT = Duration.ofSeconds(10);
 
     private final List<String> results = new ArrayList<>();

@@ -3,9 +3,9 @@
 
 import json
 import sys
-from typing import Any, Dict, List
+from typing import Any
 
-Json = Dict[str, Any]
+Json = dict[str, Any]
 
 GPU_PARTITION = "gpu"
 CPUS_PER_GPU_MAX = 16
@@ -25,7 +25,7 @@ def gpus(group: Json) -> int:
 
 
 def check(job: Json) -> None:
-    groups: List[Json] = job["groups"]
+    groups: list[Json] = job["groups"]
     if GPU_PARTITION in job["class"].split(",") and not any(map(gpus, groups)):
         raise Refusal(f"the partition {GPU_PARTITION} is for jobs with GPUs; add --gpus")
     for group in groups:
