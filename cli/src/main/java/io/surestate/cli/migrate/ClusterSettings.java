@@ -53,6 +53,7 @@ final class ClusterSettings {
         return ClusterQueueSettings.newBuilder()
                 .setHalfLifeMillis(halfLife)
                 .setUserFairShare(conf.weight("fairshare") > 0)
+                .setStrictSlurm(true)
                 .build();
     }
 

@@ -25,7 +25,8 @@ import picocli.CommandLine.Option;
 
 /** Shows or changes the queue settings ({@code ssctl cluster queue}). */
 @Command(
-        description = "Show or set the starvation limit of the queue and the settings of fair share.",
+        description =
+                "Show or set the starvation limit of the queue, the settings of fair share and strict Slurm mode.",
         footer = {"", "Example:", "  ssctl cluster queue --starvation-limit 12h --half-life 7d"})
 public final class QueueSettingsCommand extends ClusterCommand {
     @Option(
@@ -48,6 +49,14 @@ public final class QueueSettingsCommand extends ClusterCommand {
             description = "Whether the users of a tenant take turns by their usage. A new cluster has false.")
     private Optional<Boolean> userFairShare = Optional.empty();
 
+    @Option(
+            names = "--strict-slurm",
+            arity = "1",
+            paramLabel = "true|false",
+            description =
+                    "Whether Slurm's commands follow Slurm also where the default differs. A new cluster has false.")
+    private Optional<Boolean> strictSlurm = Optional.empty();
+
     @Mixin
     private final RequestIdOption mutation = new RequestIdOption();
 
@@ -60,14 +69,17 @@ public final class QueueSettingsCommand extends ClusterCommand {
 
     @Override
     protected int execute(Session session) {
-        if (userFairShare.isPresent() && session.status().getMeta().getFeatureLevel() < FeatureLevels.JOB_CLASSES) {
-            throw CliException.refused("ILLEGAL_STATE: --user-fair-share: given (expected: a cluster at feature level "
-                    + FeatureLevels.JOB_CLASSES + ")");
+        boolean needsLevel = userFairShare.isPresent() || strictSlurm.isPresent();
+        if (needsLevel && session.status().getMeta().getFeatureLevel() < FeatureLevels.JOB_CLASSES) {
+            throw CliException.refused(
+                    "ILLEGAL_STATE: " + (strictSlurm.isPresent() ? "--strict-slurm" : "--user-fair-share")
+                            + ": given (expected: a cluster at feature level " + FeatureLevels.JOB_CLASSES + ")");
         }
-        if (starvationLimit.isPresent() || halfLife.isPresent() || userFairShare.isPresent()) {
+        if (starvationLimit.isPresent() || halfLife.isPresent() || needsLevel) {
             QueueSettings.Builder changed = QueueSettings.newBuilder();
             starvationLimit.ifPresent(text -> changed.setStarvationLimitMillis(millis("--starvation-limit", text)));
             userFairShare.ifPresent(changed::setUserFairShare);
+            strictSlurm.ifPresent(changed::setStrictSlurm);
             halfLife.ifPresent(text -> changed.setHalfLifeMillis(millis("--half-life", text)));
             session.call(
                     SchedulingGrpc.getSetQueueSettingsMethod(),
@@ -85,6 +97,7 @@ public final class QueueSettingsCommand extends ClusterCommand {
                                 .row("Starvation limit:", Ages.length(settings.getStarvationLimitMillis()))
                                 .row("Half-life:", Ages.length(settings.getHalfLifeMillis()))
                                 .pair("Fair share of users:", settings.getUserFairShare() ? "on" : "")
+                                .pair("Strict Slurm mode:", settings.getStrictSlurm() ? "on" : "")
                                 .toString());
         return ExitCode.DONE;
     }

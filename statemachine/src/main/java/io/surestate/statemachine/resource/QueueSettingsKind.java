@@ -10,7 +10,7 @@ import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.Collection;
 import java.util.stream.Stream;
 
-/** The starvation limit and the settings of fair share. Deleting the object restores their defaults. */
+/** The starvation limit, the settings of fair share and strict Slurm mode. Deleting the object restores their defaults. */
 public final class QueueSettingsKind extends MetadataKind<ClusterQueueSettings> {
     private static final QueueSettings DEFAULTS = QueueSettings.newBuilder()
             .setStarvationLimitMillis(SchedulingLimits.STARVATION_LIMIT_MILLIS_DEFAULT)
@@ -40,7 +40,7 @@ public final class QueueSettingsKind extends MetadataKind<ClusterQueueSettings> 
 
     @Override
     public int levelOf(ClusterQueueSettings settings) {
-        return settings.getUserFairShare() ? FeatureLevels.JOB_CLASSES : level();
+        return settings.getUserFairShare() || settings.getStrictSlurm() ? FeatureLevels.JOB_CLASSES : level();
     }
 
     private static void requireRange(String field, long millis) {
@@ -61,6 +61,9 @@ public final class QueueSettingsKind extends MetadataKind<ClusterQueueSettings> 
 
     private static QueueSettings row(ClusterQueueSettings object) {
         QueueSettings.Builder row = QueueSettings.newBuilder();
+        if (object.getStrictSlurm()) {
+            row.setStrictSlurm(true);
+        }
         return (object.getUserFairShare() ? row.setUserFairShare(true) : row)
                 .setStarvationLimitMillis(object.getStarvationLimitMillis())
                 .setHalfLifeMillis(object.getHalfLifeMillis())
@@ -70,6 +73,9 @@ public final class QueueSettingsKind extends MetadataKind<ClusterQueueSettings> 
     private static ClusterQueueSettings object(QueueSettings row) {
         QueueSettings effective = DEFAULTS.toBuilder().mergeFrom(row).build();
         ClusterQueueSettings.Builder object = ClusterQueueSettings.newBuilder();
+        if (row.getStrictSlurm()) {
+            object.setStrictSlurm(true);
+        }
         return (row.getUserFairShare() ? object.setUserFairShare(true) : object)
                 .setName(SINGLETON)
                 .setStarvationLimitMillis(effective.getStarvationLimitMillis())

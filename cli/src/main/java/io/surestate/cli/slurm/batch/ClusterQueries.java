@@ -8,6 +8,7 @@ import io.surestate.api.Roles;
 import io.surestate.api.Text;
 import io.surestate.api.v1.AccessGrpc;
 import io.surestate.api.v1.Allocation;
+import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.ConfigurationGrpc;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ExplainJobRequest;
@@ -76,6 +77,7 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
     private final Map<String, WaitReason> waitReasons = new HashMap<>();
 
     private @Nullable Map<String, JobClass> classes;
+    private @Nullable ClusterMeta meta;
     private boolean listsWaitReasons;
 
     public ClusterQueries(Session session, CliContext context) {
@@ -280,7 +282,19 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
 
     @Override
     public int featureLevel() {
-        return session.status().getMeta().getFeatureLevel();
+        return meta().getFeatureLevel();
+    }
+
+    @Override
+    public boolean isStrictSlurm() {
+        return meta().getQueueSettings().getStrictSlurm();
+    }
+
+    private ClusterMeta meta() {
+        if (meta == null) {
+            meta = session.status().getMeta();
+        }
+        return meta;
     }
 
     /** A server of 0.2.0 would ignore a new time limit or priority, and report success. */

@@ -68,6 +68,11 @@ public final class SbatchJob {
 
         int featureLevel();
 
+        /** Whether commands follow Slurm also where Surestate's default differs. */
+        default boolean isStrictSlurm() {
+            return false;
+        }
+
         /** The names of the node pools. */
         default Set<String> pools() {
             return Set.of();

@@ -226,6 +226,7 @@ public final class SchedulingService extends SchedulingGrpc.SchedulingImplBase {
         int level = command.hasPutTenant()
                 ? TenantHandler.levelFor(command.getPutTenant().getTenant())
                 : command.getSetQueueSettings().getSettings().hasUserFairShare()
+                                || command.getSetQueueSettings().getSettings().hasStrictSlurm()
                         ? FeatureLevels.JOB_CLASSES
                         : FeatureLevels.TENANTS;
         return mutations.submit(new Mutations.Mutation<>(
