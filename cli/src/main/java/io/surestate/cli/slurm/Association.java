@@ -29,8 +29,10 @@ import java.util.stream.Stream;
  * @param user empty on the account's own line
  * @param home the account that the caller's jobs get by default
  * @param lineage the account, then those of its ancestors that the caller knows of
+ * @param share the user's own with fair share among users, and otherwise the account's
+ * @param qos of the cluster
  */
-record Association(TenantStatus status, String user, String home, List<String> lineage) {
+record Association(TenantStatus status, String user, String home, List<String> lineage, UserShare share, List<JobClass> qos) {
     private static final String DEFAULT_TENANT = "default";
     private static final double MILLION = 1e6;
 
@@ -40,7 +42,7 @@ record Association(TenantStatus status, String user, String home, List<String> l
      * @param users names that select the users' lines; empty = the caller's
      * @param allUsers selects all of them
      */
-    static List<Association> list(Session session, CliContext context, List<String> users, boolean allUsers) {
+    static List<Association> list(Session session, CliContext context, List<String> users, boolean allUsers, List<JobClass> qos) {
         Identity caller = session.call(AccessGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance())
                 .getIdentity();
         String local = ClusterQueries.localUser(context.environment(), context.caller());
@@ -83,21 +85,25 @@ record Association(TenantStatus status, String user, String home, List<String> l
                     .map(UserShare::getName)
                     .filter(name -> allUsers || users.contains(name))
                     .forEach(shown::add);
-            shown.forEach(name -> rows.add(new Association(status, name, home, lineage)));
+            Map<String, UserShare> shares = shares(status);
+            UserShare usual = status.getUsersCount() > 0 ? UserShare.getDefaultInstance() : ofAccount(status);
+            shown.forEach(name -> rows.add(new Association(status, name, home, lineage, shares.getOrDefault(name, usual), qos)));
         }
         return rows;
     }
 
-    /** The user's own with fair share among users, and otherwise the account's. */
-    private UserShare share() {
-        UserShare ofAccount = UserShare.newBuilder()
+    /** By user, and the account's under the empty name. */
+    private static Map<String, UserShare> shares(TenantStatus status) {
+        Map<String, UserShare> byName = new HashMap<>(Map.of("", ofAccount(status)));
+        status.getUsersList().forEach(one -> byName.put(one.getName(), one));
+        return byName;
+    }
+
+    private static UserShare ofAccount(TenantStatus status) {
+        return UserShare.newBuilder()
                 .setSharePpm(status.getSharePpm())
                 .setFairSharePpm(status.getFairSharePpm())
                 .build();
-        return status.getUsersList().stream()
-                .filter(one -> one.getName().equals(user))
-                .findFirst()
-                .orElse(isUser() && status.getUsersCount() > 0 ? UserShare.getDefaultInstance() : ofAccount);
     }
 
     private ClassAccess access() {
@@ -105,8 +111,8 @@ record Association(TenantStatus status, String user, String home, List<String> l
     }
 
     /** Slurm's names of those that the line may use. */
-    List<String> qos(List<JobClass> all) {
-        return all.stream().filter(access()::isOpen).map(QosColumns::name).toList();
+    private List<String> openQos() {
+        return qos.stream().filter(access()::isOpen).map(QosColumns::name).toList();
     }
 
     boolean isUser() {
@@ -117,8 +123,7 @@ record Association(TenantStatus status, String user, String home, List<String> l
         return status.getTenant().getName();
     }
 
-    /** @param qos of the cluster */
-    static Columns<Association> columns(List<JobClass> qos) {
+    static Columns<Association> columns() {
         Columns<Association> columns = new Columns<>();
         columns.add("Cluster", "", row -> SlurmConfig.CLUSTER_NAME);
         columns.add("Account Acct Org Organization", "", Association::account);
@@ -142,11 +147,11 @@ record Association(TenantStatus status, String user, String home, List<String> l
                 20,
                 row -> row.isUser() ? "" : SlurmText.tres(row.status.getTenant().getMax(), 0));
         columns.add("MaxWall MaxWallDurationPerJob", "", 11, Association::maxWall);
-        columns.add("QOS", "", row -> String.join(",", row.qos(qos)));
+        columns.add("QOS", "", row -> String.join(",", row.openQos()));
         columns.add(
                 "DefaultQOS DefQOS",
                 "",
-                row -> row.access().defaultQos(qos).map(QosColumns::name).orElse(""));
+                row -> row.access().defaultQos(row.qos).map(QosColumns::name).orElse(""));
         columns.add(
                 "Partition Descr Description RawUsage MaxJobs MaxSubmit MaxSubmitJobs MaxTRES GrpJobs GrpTRESMins Flags",
                 "",
@@ -156,7 +161,6 @@ record Association(TenantStatus status, String user, String home, List<String> l
 
     /** Slurm's classic factor: 1 without use, and 0.5 at exactly the fair share. */
     private double fairShareFactor() {
-        UserShare share = share();
         if (share.getFairSharePpm() == 0) {
             return share.getSharePpm() == 0 ? 1 : 0;
         }

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -24,9 +25,37 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The records of {@code scontrol show} for partitions, reservations and the topology, each as its lines. Pure. */
+/** The records of {@code scontrol show} for nodes, partitions, reservations and the topology, each as its lines. Pure. */
 final class ClusterRecords {
+    private static final List<String> NODE = List.of(
+            "NodeName CoresPerSocket",
+            "CPUAlloc CPUEfctv CPUTot CPULoad",
+            "AvailableFeatures",
+            "ActiveFeatures",
+            "Gres",
+            "NodeAddr NodeHostName Version",
+            "OS",
+            "RealMemory AllocMem FreeMem Sockets",
+            "State ThreadsPerCore TmpDisk Weight",
+            "Partitions",
+            "SlurmdStartTime",
+            "CfgTRES",
+            "AllocTRES",
+            "Reason");
+
     private ClusterRecords() {}
+
+    static List<List<String>> nodes(Partitions partitions, List<NodeLists.Entry> nodes, ZoneId zone) {
+        Columns<NodeRow> columns = NodeColumns.create(zone);
+        return nodes.stream()
+                .map(node -> new NodeRow(node, partitions))
+                .map(row -> NODE.stream()
+                        .map(keys -> Stream.of(keys.split(" ", -1))
+                                .map(key -> key + "=" + columns.get(key).text(row))
+                                .collect(Collectors.joining(" ")))
+                        .toList())
+                .toList();
+    }
 
     /** @param named empty = all */
     static List<List<String>> partitions(Partitions partitions, List<NodeLists.Entry> nodes, String named) {
@@ -73,6 +102,8 @@ final class ClusterRecords {
                 "DefaultTime=" + time(rules.getDefaultTimeLimitMillis(), "NONE") + " MinNodes="
                         + rules.getMinJob().getNodes() + " MaxNodes=" + (mostNodes == 0 ? "UNLIMITED" : mostNodes)
                         + " DefMemPerCPU=" + (memoryPerCpu == 0 ? "UNLIMITED" : memoryPerCpu),
+                "AllocNodes=ALL QoS=N/A ExclusiveUser=NO Hidden=NO LLN=NO MaxCPUsPerNode=UNLIMITED MaxMemPerNode=UNLIMITED",
+                "PriorityJobFactor=1 RootOnly=NO ReqResv=NO OverSubscribe=NO OverTimeLimit=NONE",
                 "PriorityTier=" + rules.getPriority() + " PreemptMode="
                         + (rules.getPreemptedByCount() > 0 ? "REQUEUE" : "OFF"),
                 "TRES=cpu=" + cpus + ",mem=" + sum(nodes, NodeUsage::getMemoryBytesTotal) / Values.MEBIBYTE + "M,node="
@@ -107,7 +138,7 @@ final class ClusterRecords {
 
     /** With its present or next window. */
     static List<String> reservation(AdvanceReservation one, ZoneId zone, long nowMillis) {
-        long start = one.getNextStartMillis() == 0 ? one.getStartMillis() : one.getNextStartMillis();
+        long start = startMillis(one);
         long end = start + one.getDurationMillis();
         List<String> flags = new ArrayList<>(one.getTenantsCount() == 0 ? List.of("MAINT") : List.of());
         if (one.getRepeat() != Recurrence.RECURRENCE_UNSPECIFIED) {
@@ -121,7 +152,34 @@ final class ClusterRecords {
                 "Nodes=" + hosts(one.getNodesList().stream()) + " NodeCnt=" + one.getNodesCount()
                         + " PartitionName=(null) Flags=" + String.join(",", flags),
                 "Users=(null) Accounts=" + SlurmText.orNull(String.join(",", one.getTenantsList())) + " State="
-                        + (start <= nowMillis && nowMillis < end ? "ACTIVE" : "INACTIVE"));
+                        + state(one, nowMillis));
+    }
+
+    private static long startMillis(AdvanceReservation one) {
+        return one.getNextStartMillis() == 0 ? one.getStartMillis() : one.getNextStartMillis();
+    }
+
+    private static String state(AdvanceReservation one, long nowMillis) {
+        long since = nowMillis - startMillis(one);
+        return since >= 0 && since < one.getDurationMillis() ? "ACTIVE" : "INACTIVE";
+    }
+
+    /** The lines of {@code sinfo --reservation}, with their heading. */
+    static List<String> reservationTable(List<AdvanceReservation> all, ZoneId zone, long nowMillis) {
+        int width = all.stream().mapToInt(one -> one.getName().length()).reduce("RESV_NAME".length(), Math::max);
+        String format = "%-" + width + "s  %8s  %19s  %19s  %11s  %s";
+        List<String> lines = new ArrayList<>(List.of(
+                String.format(Locale.ROOT, format, "RESV_NAME", "STATE", "START_TIME", "END_TIME", "DURATION", "NODELIST")));
+        all.forEach(one -> lines.add(String.format(
+                Locale.ROOT,
+                format,
+                one.getName(),
+                state(one, nowMillis),
+                SlurmText.time(startMillis(one), zone, "Unknown"),
+                SlurmText.time(startMillis(one) + one.getDurationMillis(), zone, "Unknown"),
+                SlurmText.duration(one.getDurationMillis()),
+                hosts(one.getNodesList().stream()))));
+        return lines;
     }
 
     /**

@@ -3,7 +3,7 @@ package io.surestate.cli.slurm;
 import io.surestate.cli.input.Values;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -43,6 +43,24 @@ final class Columns<T> {
         add(keys, heading, 10, value);
     }
 
+    /** Adds the fields of a part of each row. */
+    <P> void addAll(Columns<P> ofPart, Function<T, P> part) {
+        ofPart.byKey.forEach((key, column) ->
+                byKey.put(key, new Column<>(column.name(), column.heading(), column.width(), part.andThen(column.value()))));
+    }
+
+    boolean has(String key) {
+        return byKey.containsKey(normalize(key));
+    }
+
+    /** The fields that have a letter: small letters first, as in Slurm's {@code %all}. */
+    List<Column<T>> withLetters() {
+        return byKey.values().stream()
+                .filter(column -> column.name().length() == 1)
+                .sorted(Comparator.comparing(column -> Character.isUpperCase(column.name().charAt(0))))
+                .toList();
+    }
+
     private static String normalize(String key) {
         return key.length() == 1 ? key : key.toLowerCase(Locale.ROOT);
     }
@@ -66,7 +84,7 @@ final class Columns<T> {
         List<Comparator<T>> orders = new ArrayList<>();
         for (String key : keys) {
             Column<T> column = get(key.replaceFirst("^[-+]", ""));
-            Map<T, String> texts = new HashMap<>();
+            Map<T, String> texts = new IdentityHashMap<>();
             Comparator<T> next =
                     Comparator.comparing(row -> texts.computeIfAbsent(row, absent -> sortable(column.text(row))));
             orders.add(key.startsWith("-") ? next.reversed() : next);

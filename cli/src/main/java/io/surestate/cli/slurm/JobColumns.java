@@ -5,6 +5,7 @@ import io.surestate.api.JobClasses;
 import io.surestate.api.JobNumbers;
 import io.surestate.api.v1.Dependencies;
 import io.surestate.api.v1.EnvVar;
+import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.TaskUsage;
 import io.surestate.cli.input.Values;
 import io.surestate.cli.slurm.batch.ClusterQueries;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
@@ -27,13 +29,13 @@ final class JobColumns {
     private final ToLongFunction<String> expectedStart;
     private final LegacyWaitReasons reasons = new LegacyWaitReasons();
     private final ZoneId zone;
-    private final long nowMillis;
+    private final LongSupplier now;
     private final LongFunction<String> size;
 
     private JobColumns(
             SlurmOptions options,
             ZoneId zone,
-            long nowMillis,
+            LongSupplier now,
             LongFunction<String> duration,
             String unknown,
             ToLongFunction<String> expectedStart) {
@@ -41,7 +43,7 @@ final class JobColumns {
         this.size = options.get("units", SlurmText::sizeIn)
                 .orElse(options.has("noconvert") ? bytes -> bytes / Values.MEBIBYTE + "M" : SlurmText::size);
         this.expectedStart = expectedStart;
-        this.nowMillis = nowMillis;
+        this.now = now;
         identity();
         status();
         resources();
@@ -51,19 +53,22 @@ final class JobColumns {
 
     /** @param expectedStart of a pending job, by uid; 0 = unknown */
     static Columns<JobRecord> ofQueue(
-            SlurmOptions options, ZoneId zone, long nowMillis, ToLongFunction<String> expectedStart) {
-        return new JobColumns(options, zone, nowMillis, SlurmText::shortDuration, "N/A", expectedStart).columns;
+            SlurmOptions options, ZoneId zone, LongSupplier now, ToLongFunction<String> expectedStart) {
+        Columns<JobRecord> columns = new JobColumns(options, zone, now, SlurmText::shortDuration, "N/A", expectedStart).columns;
+        RequestColumns.addTo(columns);
+        return columns;
     }
 
     static Columns<JobRecord> ofAccounting(SlurmOptions options, ZoneId zone, long nowMillis) {
         Columns<JobRecord> columns =
-                new JobColumns(options, zone, nowMillis, SlurmText::duration, "Unknown", uid -> 0).columns;
+                new JobColumns(options, zone, () -> nowMillis, SlurmText::duration, "Unknown", uid -> 0).columns;
         // Slurm's accounting knows no COMPLETING, and TorchX fails on it.
         columns.add(
                 "T State JobState",
                 "STATE",
                 row -> row.state() == SlurmState.COMPLETING ? SlurmState.RUNNING : row.state());
-        columns.add("AveRSS MaxVMSize AveVMSize AveCPU UserCPU SystemCPU MaxDiskRead MaxDiskWrite", "", row -> "");
+        columns.add(AccountingFields.EMPTY, "", row -> "");
+        columns.add("MaxRSSNode", "", row -> row.nodeOfMemoryPeak().orElse(""));
         columns.add(
                 "ConsumedEnergy",
                 "",
@@ -173,7 +178,7 @@ final class JobColumns {
                 "DEPENDENCY",
                 row -> dependencies(row.job().getStatus().getWaitingFor()));
         columns.add("Restarts RestartCnt", "RESTART_COUNT", row -> row.run().restarts());
-        columns.add("ExitCode DerivedExitCode exit_code", "EXIT_CODE", 8, JobRecord::exitCode);
+        columns.add("ExitCode DerivedExitCode DerivedEC exit_code", "EXIT_CODE", 8, JobRecord::exitCode);
     }
 
     private void resources() {
@@ -209,15 +214,15 @@ final class JobColumns {
     }
 
     private void times(LongFunction<String> duration, String unknown) {
-        columns.add("M TimeUsed Elapsed RunTime", "TIME", row -> duration.apply(row.elapsedMillis(nowMillis)));
-        columns.add("ElapsedRaw", "", row -> row.elapsedMillis(nowMillis) / 1_000);
-        columns.add("CPUTime", "", row -> duration.apply(row.elapsedMillis(nowMillis) * cpus(row)));
-        columns.add("CPUTimeRAW", "", row -> row.elapsedMillis(nowMillis) / 1_000 * cpus(row));
+        columns.add("M TimeUsed Elapsed RunTime", "TIME", row -> duration.apply(row.elapsedMillis(now.getAsLong())));
+        columns.add("ElapsedRaw", "", row -> row.elapsedMillis(now.getAsLong()) / 1_000);
+        columns.add("CPUTime", "", row -> duration.apply(row.elapsedMillis(now.getAsLong()) * cpus(row)));
+        columns.add("CPUTimeRAW", "", row -> row.elapsedMillis(now.getAsLong()) / 1_000 * cpus(row));
         columns.add("l Timelimit", "TIME_LIMIT", row -> limit(row) == 0 ? "UNLIMITED" : duration.apply(limit(row)));
         columns.add(
                 "L TimeLeft",
                 "TIME_LEFT",
-                row -> limit(row) == 0 ? "UNLIMITED" : duration.apply(limit(row) - row.elapsedMillis(nowMillis)));
+                row -> limit(row) == 0 ? "UNLIMITED" : duration.apply(limit(row) - row.elapsedMillis(now.getAsLong())));
         columns.add(
                 "V Submit SubmitTime",
                 "SUBMIT_TIME",
@@ -233,12 +238,15 @@ final class JobColumns {
                                 expectedStart.applyAsLong(row.job().getUid())),
                         zone,
                         unknown));
-        columns.add(
-                "Eligible EligibleTime",
-                "ELIGIBLE_TIME",
-                19,
-                row -> SlurmText.time(
-                        Math.max(row.run().submitMillis(), row.job().getSpec().getNotBeforeMillis()), zone, unknown));
+        columns.add("Eligible EligibleTime", "ELIGIBLE_TIME", 19, row -> SlurmText.time(row.eligibleMillis(), zone, unknown));
+        columns.add("AccrueTime", "ACCRUE_TIME", 19, columns.get("Eligible").value());
+        columns.add("Deadline", "DEADLINE", 19, row -> SlurmText.time(row.job().getSpec().getDeadlineMillis(), zone, "N/A"));
+        columns.add("TimelimitRaw", "", row -> limit(row) == 0 ? "UNLIMITED" : Values.divideUp(limit(row), 60_000));
+        columns.add("PendingTime", "PENDING_TIME", row -> waited(row, row.run().submitMillis()) / 1_000);
+        columns.add("Planned Reserved", "", row -> duration.apply(waited(row, row.eligibleMillis())));
+        columns.add("PlannedCPU ResvCPU", "", row -> duration.apply(1_000 * plannedCpuSeconds(row)));
+        columns.add("PlannedCPURAW ResvCPURAW", "", this::plannedCpuSeconds);
+        columns.add("Suspended", "", row -> duration.apply(0));
         columns.add("End", "", 19, row -> SlurmText.time(row.run().endMillis(), zone, unknown));
         columns.add(
                 "e EndTime",
@@ -246,7 +254,7 @@ final class JobColumns {
                 19,
                 row -> SlurmText.time(
                         row.state() == SlurmState.RUNNING && limit(row) > 0
-                                ? nowMillis + limit(row) - row.elapsedMillis(nowMillis)
+                                ? now.getAsLong() + limit(row) - row.elapsedMillis(now.getAsLong())
                                 : row.run().endMillis(),
                         zone,
                         unknown));
@@ -268,8 +276,23 @@ final class JobColumns {
                 : String.format(Locale.ROOT, "%.2f%c", amount / Math.pow(1_000, power), "KMGTPE".charAt(power - 1));
     }
 
+    /** The time until the run's start; none if {@code sinceMillis} is 0. */
+    private long waited(JobRecord row, long sinceMillis) {
+        JobRun run = row.run();
+        long until = run.startMillis() == 0 ? run.endMillis() : run.startMillis();
+        return sinceMillis == 0 ? 0 : Math.max(0, (until == 0 ? now.getAsLong() : until) - sinceMillis);
+    }
+
+    private long plannedCpuSeconds(JobRecord row) {
+        return waited(row, row.eligibleMillis()) / 1_000 * row.requested().cpus();
+    }
+
+    /** A job that has only a deadline may run until then. */
     private static long limit(JobRecord row) {
-        return row.job().getSpec().getTimeLimitMillis();
+        JobSpec spec = row.job().getSpec();
+        return spec.getTimeLimitMillis() == 0 && spec.getDeadlineMillis() > 0 && row.run().startMillis() > 0
+                ? Math.max(1, spec.getDeadlineMillis() - row.run().startMillis())
+                : spec.getTimeLimitMillis();
     }
 
     private static long cpus(JobRecord row) {

@@ -29,8 +29,8 @@ final class JobJson {
         return new JobJson(row, columns).queue();
     }
 
-    static SlurmJson ofAccounting(JobRecord row, Columns<JobRecord> columns) {
-        return new JobJson(row, columns).accounting();
+    static SlurmJson ofAccounting(JobRecord row, Columns<JobRecord> columns, SlurmJson.Version version) {
+        return new JobJson(row, columns).accounting(version);
     }
 
     private SlurmJson queue() {
@@ -100,10 +100,10 @@ final class JobJson {
                 .objects("job_resources/nodes/allocation", nodes);
     }
 
-    private SlurmJson accounting() {
+    private SlurmJson accounting(SlurmJson.Version version) {
         array("array/job_id", "array/task_id", "array/task");
         // Slurm made this state a list in 23.11, but TorchX reads it as a text.
-        return json.put("state/current", text("State"))
+        return json.put("state/current", version == SlurmJson.Version.V23_02 ? text("State") : List.of(text("State")))
                 .put("state/reason", text("Reason"))
                 .put("user", text("User"))
                 .put("comment/job", text("Comment"))

@@ -16,6 +16,7 @@ import io.surestate.cli.slurm.batch.ClusterQueries;
 import io.surestate.cli.slurm.batch.Components;
 import io.surestate.cli.slurm.batch.SbatchJob;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,7 @@ final class JobRecord {
     private Optional<Integer> component = Optional.empty();
     private Optional<JobRun> run = Optional.empty();
     private Optional<List<Allocation>> allocations = Optional.empty();
+    private long eligibleMillis = -1;
 
     /** @param indices for an array, the elements that this stands for: {@code 7} or {@code [7-9]} */
     JobRecord(Job job, String indices, ClusterQueries cluster) {
@@ -137,6 +139,21 @@ final class JobRecord {
         return run.filter(known -> !known.isLast()).isPresent();
     }
 
+    /** Returns 0 while the job is held or a dependency is open. */
+    long eligibleMillis() {
+        if (eligibleMillis < 0) {
+            eligibleMillis = new Eligibility(job, run(), cluster).millis();
+        }
+        return eligibleMillis;
+    }
+
+    /** This line with its start and end moved into a window. */
+    JobRecord truncated(TimeWindow window) {
+        JobRecord line = new JobRecord(job, indices, cluster);
+        line.run = Optional.of(window.truncate(run()));
+        return line;
+    }
+
     long elapsedMillis(long nowMillis) {
         return run().elapsedMillis(nowMillis);
     }
@@ -225,6 +242,13 @@ final class JobRecord {
         return isEarlierRun()
                 ? List.of()
                 : tasks().stream().filter(Task::hasUsage).map(Task::getUsage).toList();
+    }
+
+    Optional<String> nodeOfMemoryPeak() {
+        return tasks().stream()
+                .filter(task -> !isEarlierRun() && task.getUsage().getMeasuredMillis() > 0)
+                .max(Comparator.comparingLong(task -> task.getUsage().getMemoryPeakBytes()))
+                .map(Task::getNode);
     }
 
     List<String> nodes() {

@@ -4,14 +4,17 @@ import io.surestate.api.DeviceCondition;
 import io.surestate.api.HostRanges;
 import io.surestate.api.JobClasses;
 import io.surestate.api.v1.Device;
+import io.surestate.api.v1.JobClass;
 import io.surestate.api.v1.Node;
 import io.surestate.api.v1.NodeCondition;
 import io.surestate.api.v1.NodeState;
 import io.surestate.api.v1.NodeStatus;
+import io.surestate.api.v1.NodeUsage;
 import io.surestate.cli.input.Values;
 import io.surestate.cli.node.NodeLists;
 import io.surestate.manifest.dialect.EnumNames;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -22,27 +25,27 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The fields of sinfo and scontrol. A row is a set of nodes that agree in all shown fields but the totals. */
+/** The fields of sinfo and scontrol. */
 final class NodeColumns {
     private static final Map<String, String> SHORT_STATES =
             Map.of("allocated", "alloc", "mixed", "mix", "drained", "drain", "draining", "drng", "future", "futr");
     private static final Map<String, String> POWER_SUFFIXES =
             Map.of("powered_down", "~", "powering_up", "#", "powering_down", "%");
 
-    private final Columns<List<NodeLists.Entry>> columns = new Columns<>();
+    private final Columns<NodeRow> columns = new Columns<>();
 
     private final ZoneId zone;
 
-    private NodeColumns(ZoneId zone, Partitions partitions) {
+    private NodeColumns(ZoneId zone) {
         this.zone = zone;
-        partition(partitions);
+        partition();
         hardware();
         status();
         totals();
     }
 
-    static Columns<List<NodeLists.Entry>> create(ZoneId zone, Partitions partitions) {
-        return new NodeColumns(zone, partitions).columns;
+    static Columns<NodeRow> create(ZoneId zone) {
+        return new NodeColumns(zone).columns;
     }
 
     static boolean isTotal(Columns.Column<?> column) {
@@ -89,28 +92,54 @@ final class NodeColumns {
         return SHORT_STATES.getOrDefault(state(entry), state(entry));
     }
 
+    /** A base state, and then flags. */
+    static List<String> flags(NodeLists.Entry node) {
+        List<String> states = new ArrayList<>(
+                switch (state(node)) {
+                    case "drained" -> List.of("IDLE", "DRAIN");
+                    case "draining" ->
+                        List.of(node.usage().getCpuMillicoresFree() == 0 ? "ALLOCATED" : "MIXED", "DRAIN");
+                    default -> List.of(state(node).toUpperCase(Locale.ROOT));
+                });
+        if (!power(node).isEmpty()) {
+            states.add(power(node).toUpperCase(Locale.ROOT));
+        }
+        return states;
+    }
+
     private static boolean isAvailable(NodeLists.Entry entry) {
         return state(entry).matches("idle|mixed|allocated");
     }
 
     private void add(String keys, String heading, Function<NodeLists.Entry, Object> value) {
-        columns.add(keys, heading, nodes -> value.apply(nodes.get(0)));
+        columns.add(keys, heading, row -> value.apply(row.first()));
     }
 
-    private void partition(Partitions partitions) {
-        add(
-                "P Partition",
-                "PARTITION",
-                entry -> partitions.rules(entry).getName()
-                        + (partitions.rules(entry).getIsDefault() ? "*" : ""));
-        add("R PartitionName Partitions", "PARTITION", entry -> String.join(",", partitions.namesOf(entry)));
-        add("a Available", "AVAIL", entry -> JobClasses.isClosed(partitions.rules(entry)) ? "drain" : "up");
-        add("l Time", "TIMELIMIT", entry -> limit(partitions.rules(entry).getMaxTimeLimitMillis(), "infinite"));
-        add(
-                "L DefaultTime",
-                "DEFAULTTIME",
-                entry -> limit(partitions.rules(entry).getDefaultTimeLimitMillis(), "n/a"));
-        add("p PriorityTier", "PRIO_TIER", entry -> partitions.rules(entry).getPriority());
+    private void partition() {
+        ofPartition("P Partition", "PARTITION", rules -> rules.getName() + (rules.getIsDefault() ? "*" : ""));
+        columns.add("R PartitionName Partitions", "PARTITION", row -> String.join(",", row.partitions().namesOf(row.first())));
+        ofPartition("a Available", "AVAIL", rules -> JobClasses.isClosed(rules) ? "drain" : "up");
+        ofPartition("l Time", "TIMELIMIT", rules -> limit(rules.getMaxTimeLimitMillis(), "infinite"));
+        ofPartition("L DefaultTime", "DEFAULTTIME", rules -> limit(rules.getDefaultTimeLimitMillis(), "n/a"));
+        ofPartition("p PriorityTier Priority", "PRIO_TIER", JobClass::getPriority);
+        ofPartition("s Size", "JOB_SIZE", NodeColumns::jobSize);
+        ofPartition("M PreemptMode", "PREEMPT_MODE", rules -> rules.getPreemptedByCount() > 0 ? "REQUEUE" : "OFF");
+        ofPartition("I PriorityJobFactor", "PRIO_JOB_FACTOR", rules -> 1);
+        ofPartition("r Root", "ROOT", rules -> "no");
+        ofPartition("h OverSubscribe", "OVERSUBSCRIBE", rules -> "NO");
+        ofPartition("g Groups", "GROUPS", rules -> "all");
+        ofPartition("S AllocNodes", "ALLOCNODES", rules -> "all");
+        ofPartition("B MaxCPUsPerNode", "MAX_CPUS_PER_NODE", rules -> "UNLIMITED");
+    }
+
+    private void ofPartition(String keys, String heading, Function<JobClass, Object> value) {
+        columns.add(keys, heading, row -> value.apply(row.rules()));
+    }
+
+    private static String jobSize(JobClass rules) {
+        int least = Math.max(1, rules.getMinJob().getNodes());
+        int most = rules.getMaxJob().getNodes();
+        return least == most ? Integer.toString(most) : least + "-" + (most == 0 ? "infinite" : most);
     }
 
     private static String limit(long millis, String absent) {
@@ -121,15 +150,55 @@ final class NodeColumns {
         add("n NodeHost NodeName", "HOSTNAMES", entry -> entry.node().getName());
         add("o NodeAddr", "NODE_ADDR", entry -> entry.node().getSpec().getAddress());
         add("c CPUs CPUTot", "CPUS", NodeColumns::cpus);
-        add("X Sockets", "SOCKETS", entry -> entry.node().getSpec().getSockets());
+        add("CPUEfctv", "CPUS", NodeColumns::cpus);
+        // Each CPU is allocated by itself, so it counts as a core even if it is a hardware thread.
+        add("X Sockets", "SOCKETS", NodeColumns::sockets);
+        add("Y Cores CoresPerSocket", "CORES", NodeColumns::coresPerSocket);
+        add("Z Threads ThreadsPerCore", "THREADS", entry -> 1);
+        add("z SocketCoreThread", "S:C:T", entry -> sockets(entry) + ":" + coresPerSocket(entry) + ":1");
+        add("d Disk TmpDisk", "TMP_DISK", entry -> 0);
+        add("w Weight", "WEIGHT", entry -> 1);
+        add("NodeHostName", "HOSTNAMES", entry -> SlurmText.orNull(entry.node().getSpec().getHostname()));
+        add("OS", "OS", entry -> SlurmText.orNull(entry.node().getSpec().getOs()));
+        add("v Version", "VERSION", entry -> SlurmText.orNull(entry.node().getStatus().getAgentVersion()));
+        add("V Cluster", "CLUSTER", entry -> SlurmConfig.CLUSTER_NAME);
+        add("Comment", "COMMENT", entry -> "(null)");
+        add("Extra", "EXTRA", entry -> "(null)");
+        add("CfgTRES", "TRES", entry -> tres(cpus(entry), entry.usage().getMemoryBytesTotal(), entry.usage().getDevicesTotal()));
         add("m Memory RealMemory", "MEMORY", entry -> entry.usage().getMemoryBytesTotal() / Values.MEBIBYTE);
         add("G Gres", "GRES", entry -> gres(entry.node()));
-        add(
-                "f b Features AvailableFeatures",
-                "AVAIL_FEATURES",
-                entry -> SlurmText.orNull(entry.node().getSpec().getLabelsList().stream()
-                        .map(label -> label.getKey() + (label.getValue().isEmpty() ? "" : "=" + label.getValue()))
-                        .collect(Collectors.joining(","))));
+        add("f Features AvailableFeatures", "AVAIL_FEATURES", NodeColumns::features);
+        add("b features_act ActiveFeatures", "ACTIVE_FEATURES", NodeColumns::features);
+    }
+
+    private static String features(NodeLists.Entry entry) {
+        return SlurmText.orNull(entry.node().getSpec().getLabelsList().stream()
+                .map(label -> label.getKey() + (label.getValue().isEmpty() ? "" : "=" + label.getValue()))
+                .collect(Collectors.joining(",")));
+    }
+
+    /** One, unless the CPUs that the node offers divide evenly among its sockets. */
+    private static long sockets(NodeLists.Entry entry) {
+        int sockets = entry.node().getSpec().getSockets();
+        return sockets > 0 && cpus(entry) % sockets == 0 ? sockets : 1;
+    }
+
+    private static long coresPerSocket(NodeLists.Entry entry) {
+        return cpus(entry) / sockets(entry);
+    }
+
+    private static String tres(long cpus, long memoryBytes, long devices) {
+        return "cpu=" + cpus + ",mem=" + memoryBytes / Values.MEBIBYTE + "M" + (devices == 0 ? "" : ",gres/gpu=" + devices);
+    }
+
+    private static String allocatedTres(NodeLists.Entry entry) {
+        NodeUsage usage = entry.usage();
+        return usage.getAllocations() == 0
+                ? ""
+                : tres(
+                        usedCpus(entry),
+                        usage.getMemoryBytesTotal() - usage.getMemoryBytesFree(),
+                        usage.getDevicesTotal() - usage.getDevicesFree());
     }
 
     private void status() {
@@ -140,7 +209,10 @@ final class NodeColumns {
                 "STATE",
                 entry -> (state(entry) + (power(entry).isEmpty() ? "" : "+" + power(entry))).toUpperCase(Locale.ROOT));
         add("CPUAlloc", "CPU_ALLOC", NodeColumns::usedCpus);
-        add("O CPUsLoad", "CPU_LOAD", entry -> "N/A");
+        add("StateComplete", "STATECOMPLETE", entry -> String.join("+", flags(entry)).toLowerCase(Locale.ROOT));
+        add("AllocTRES", "TRES", NodeColumns::allocatedTres);
+        add("SlurmdStartTime", "START_TIME", entry -> SlurmText.time(entry.node().getStatus().getRegisteredMillis(), zone, "None"));
+        add("O CPUsLoad CPULoad", "CPU_LOAD", entry -> "N/A");
         add("e FreeMem", "FREE_MEM", entry -> entry.usage().getMemoryBytesFree() / Values.MEBIBYTE);
         add(
                 "AllocMem",
@@ -153,7 +225,7 @@ final class NodeColumns {
                         + (entry.usage().getDevicesTotal() - entry.usage().getDevicesFree()));
         add("E Reason", "REASON", entry -> reason(entry).orElse("none"));
         add(
-                "u User",
+                "u U User UserLong",
                 "USER",
                 entry -> SlurmText.orNull(entry.node().getStatus().getCordon().getPrincipal()));
         add(
@@ -168,18 +240,18 @@ final class NodeColumns {
         columns.add(
                 "N NodeList",
                 "NODELIST",
-                nodes -> HostRanges.of(
-                        nodes.stream().map(entry -> entry.node().getName()).toList()));
+                row -> HostRanges.of(
+                        row.nodes().stream().map(entry -> entry.node().getName()).toList()));
         columns.add(
                 "D Nodes",
                 "NODES",
-                nodes -> nodes.stream().mapToLong(NodeColumns::count).sum());
-        columns.add("F NodeAIOT", "NODES(A/I/O/T)", nodes -> byState(nodes, used, NodeColumns::count));
+                row -> row.nodes().stream().mapToLong(NodeColumns::count).sum());
+        columns.add("F NodeAIOT", "NODES(A/I/O/T)", row -> byState(row.nodes(), used, NodeColumns::count));
         columns.add(
                 "A NodeAI",
                 "NODES(A/I)",
-                nodes -> byState(nodes, used, NodeColumns::count).replaceFirst("(/[0-9]+){2}$", ""));
-        columns.add("C CPUsState", "CPUS(A/I/O/T)", nodes -> byState(nodes, NodeColumns::usedCpus, NodeColumns::cpus));
+                row -> byState(row.nodes(), used, NodeColumns::count).replaceFirst("(/[0-9]+){2}$", ""));
+        columns.add("C CPUsState", "CPUS(A/I/O/T)", row -> byState(row.nodes(), NodeColumns::usedCpus, NodeColumns::cpus));
     }
 
     private static long count(NodeLists.Entry entry) {

@@ -1,7 +1,6 @@
 package io.surestate.cli.slurm;
 
 import io.surestate.cli.node.NodeLists;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.LongSummaryStatistics;
@@ -12,19 +11,17 @@ final class NodeJson {
     static final List<String> COMMON =
             List.of("PartitionName", "State", "Features", "Gres", "GresUsed", "Reason", "TimeStamp");
 
-    private final List<NodeLists.Entry> nodes;
-    private final Columns<List<NodeLists.Entry>> columns;
-    private final Partitions partitions;
+    private final NodeRow row;
+    private final Columns<NodeRow> columns;
     private final SlurmJson json = new SlurmJson();
 
-    private NodeJson(List<NodeLists.Entry> nodes, Columns<List<NodeLists.Entry>> columns, Partitions partitions) {
-        this.nodes = nodes;
+    private NodeJson(NodeRow row, Columns<NodeRow> columns) {
+        this.row = row;
         this.columns = columns;
-        this.partitions = partitions;
     }
 
-    static SlurmJson of(List<NodeLists.Entry> nodes, Columns<List<NodeLists.Entry>> columns, Partitions partitions) {
-        return new NodeJson(nodes, columns, partitions).record();
+    static SlurmJson of(NodeRow row, Columns<NodeRow> columns) {
+        return new NodeJson(row, columns).record();
     }
 
     private SlurmJson record() {
@@ -32,9 +29,11 @@ final class NodeJson {
         byState("cpus", "CPUsState");
         extremes("cpus", "CPUs");
         extremes("sockets", "Sockets");
+        extremes("cores", "Cores");
+        extremes("threads", "Threads");
         extremes("memory", "Memory");
-        NodeLists.Entry first = nodes.get(0);
-        return json.put("node/state", states(first))
+        NodeLists.Entry first = row.first();
+        return json.put("node/state", NodeColumns.flags(first))
                 .put("nodes/nodes", each("NodeName"))
                 .put("nodes/hostnames", each("NodeHost"))
                 .put("nodes/addresses", each("NodeAddr"))
@@ -49,23 +48,8 @@ final class NodeJson {
                 .put("reason/description", NodeColumns.reason(first).orElse(""))
                 .put("reason/time", first.node().getStatus().getCordon().getSinceMillis() / 1_000)
                 .put("partition/name", text("PartitionName"))
-                .put("partition/partition/state", List.of("UP"))
-                .limit("partition/maximums/time", partitions.rules(first).getMaxTimeLimitMillis());
-    }
-
-    /** A base state, and then flags. */
-    private static List<String> states(NodeLists.Entry node) {
-        List<String> states = new ArrayList<>(
-                switch (NodeColumns.state(node)) {
-                    case "drained" -> List.of("IDLE", "DRAIN");
-                    case "draining" ->
-                        List.of(node.usage().getCpuMillicoresFree() == 0 ? "ALLOCATED" : "MIXED", "DRAIN");
-                    default -> List.of(NodeColumns.state(node).toUpperCase(Locale.ROOT));
-                });
-        if (!NodeColumns.power(node).isEmpty()) {
-            states.add(NodeColumns.power(node).toUpperCase(Locale.ROOT));
-        }
-        return states;
+                .put("partition/partition/state", List.of(text("Available").toUpperCase(Locale.ROOT)))
+                .limit("partition/maximums/time", row.rules().getMaxTimeLimitMillis());
     }
 
     private void byState(String path, String column) {
@@ -86,12 +70,12 @@ final class NodeJson {
     }
 
     private List<String> each(String column) {
-        return nodes.stream()
-                .map(node -> columns.get(column).raw(List.of(node)))
+        return row.nodes().stream()
+                .map(node -> columns.get(column).raw(new NodeRow(node, row.partitions())))
                 .toList();
     }
 
     private String text(String column) {
-        return columns.get(column).raw(nodes);
+        return columns.get(column).raw(row);
     }
 }

@@ -7,7 +7,6 @@ import io.surestate.api.v1.NodeUsage;
 import io.surestate.cli.connect.Session;
 import io.surestate.cli.node.NodeLists;
 import io.surestate.cli.slurm.batch.JobClassList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -19,13 +18,14 @@ import java.util.stream.Stream;
  * The partitions that Slurm's commands show: the job classes with nodes or, in a cluster that has none, each pool and {@code all}.
  *
  * @param classes by name, with the QOS
+ * @param areClasses whether one of them is a partition
  */
-record Partitions(SortedMap<String, JobClass> classes) {
+record Partitions(SortedMap<String, JobClass> classes, boolean areClasses) {
     static final String ALL = "all";
-    static final Partitions NONE = new Partitions(Collections.emptySortedMap());
 
     static Partitions of(Session session) {
-        return new Partitions(JobClassList.of(session));
+        SortedMap<String, JobClass> classes = JobClassList.of(session);
+        return new Partitions(classes, classes.values().stream().anyMatch(one -> !one.getQos()));
     }
 
     /** Whether it only stands for a partition without nodes. */
@@ -44,10 +44,6 @@ record Partitions(SortedMap<String, JobClass> classes) {
                                 .setSpec(NodeSpec.newBuilder().addJobClasses(one.getName()))
                                 .build(),
                         NodeUsage.getDefaultInstance()));
-    }
-
-    boolean areClasses() {
-        return classes.values().stream().anyMatch(one -> !one.getQos());
     }
 
     /** A node of a pool is shown in that alone, although {@code all} has it too. */

@@ -8,21 +8,45 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The lines and fields of {@code sacctmgr show qos}. */
 final class QosColumns {
     /** The QOS of a job that has none. */
     static final String NORMAL = "normal";
 
-    static final String FORMAT = "Name,Priority,Preempt,GrpTRES,GrpJobs,GrpSubmit,MaxTRES,MaxWall,MaxTRESPU,MaxJobsPU,"
+    private static final String FORMAT = "Name,Priority,Preempt,GrpTRES,GrpJobs,GrpSubmit,MaxTRES,MaxWall,MaxTRESPU,MaxJobsPU,"
             + "MaxSubmitPU,MaxTRESPA,MaxJobsPA,MaxSubmitPA,MinTRES";
 
     private static final int TRES_WIDTH = 13;
 
+    /**
+     * A line.
+     *
+     * @param account the caller's, which has the fields of associations
+     */
+    record Row(JobClass qos, Collection<JobClass> classes, Association account) {}
+
     private QosColumns() {}
 
+    /** A line for each QOS. That of a cluster without any has the limits of the account. */
+    static Stream<Row> rows(Collection<JobClass> classes, Association account) {
+        return account.qos().stream().map(qos -> new Row(qos.getQos() ? qos : withLimitsOf(account, qos), classes, account));
+    }
+
+    private static JobClass withLimitsOf(Association account, JobClass qos) {
+        return qos.toBuilder()
+                .setMaxTimeLimitMillis(account.status().getEffectiveLimits().getMaxTimeLimitMillis())
+                .setTotal(ClassLimits.newBuilder().setAmounts(account.status().getTenant().getMax()))
+                .build();
+    }
+
+    static String defaultFormat(Collection<JobClass> classes) {
+        return classes.stream().anyMatch(JobClass::getQos) ? FORMAT : "Name,MaxWall";
+    }
+
     /** In a cluster without any, the one that all jobs are shown with. */
-    static List<JobClass> rows(Collection<JobClass> classes) {
+    static List<JobClass> among(Collection<JobClass> classes) {
         List<JobClass> all = classes.stream().filter(JobClass::getQos).toList();
         return all.isEmpty()
                 ? List.of(
@@ -34,19 +58,26 @@ final class QosColumns {
         return JobClasses.slurmName(qos.getName());
     }
 
-    static Columns<JobClass> of(Collection<JobClass> classes) {
-        Columns<JobClass> columns = new Columns<>();
-        columns.add("Name QOS", "", QosColumns::name);
-        columns.add("Priority", "", JobClass::getPriority);
+    static Columns<Row> create() {
+        Columns<Row> columns = new Columns<>();
+        columns.addAll(Association.columns(), Row::account);
+        columns.addAll(ofClass(), Row::qos);
         columns.add(
                 "Preempt",
                 "",
-                qos -> classes.stream()
-                        .filter(other -> other.getPreemptedByList().contains(qos.getName()))
+                row -> row.classes().stream()
+                        .filter(other -> other.getPreemptedByList().contains(row.qos().getName()))
                         .map(QosColumns::name)
                         .collect(Collectors.joining(",")));
+        return columns;
+    }
+
+    private static Columns<JobClass> ofClass() {
+        Columns<JobClass> columns = new Columns<>();
+        columns.add("Name QOS", "", QosColumns::name);
+        columns.add("Priority", "", JobClass::getPriority);
         columns.add("PreemptMode", "", 11, qos -> qos.getPreemptedByCount() > 0 ? "requeue" : "cluster");
-        columns.add("Flags", "", 11, qos -> "DenyOnLimit");
+        columns.add("Flags", "", 11, qos -> qos.getQos() ? "DenyOnLimit" : "");
         columns.add("UsageFactor", "", 11, qos -> "1.000000");
         columns.add(
                 "MaxWall MaxWallDurationPerJob",

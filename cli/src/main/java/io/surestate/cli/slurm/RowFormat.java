@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** The {@code --format} or {@code --Format} of squeue and sinfo. Immutable. */
 final class RowFormat<T> {
@@ -20,22 +21,35 @@ final class RowFormat<T> {
     RowFormat(Columns<T> columns, SlurmOptions options, String defaultFormat) {
         String format = options.get("format").orElse(defaultFormat);
         prefix = options.has("Format") ? "" : format.split("%", -1)[0];
-        fields = options.get("Format")
-                .map(names -> BY_NAME.matcher(names)
-                        .results()
-                        .map(field -> field.group(2) == null
-                                ? new Field<>(columns.get(field.group(1)), -20, "")
-                                : new Field<>(
-                                        columns.get(field.group(1)),
-                                        width(field.group(2), field.group(3)),
-                                        field.group(4)))
-                        .toList())
-                .orElseGet(() -> BY_LETTER
-                        .matcher(format)
-                        .results()
-                        .map(field -> new Field<>(
-                                columns.get(field.group(3)), width(field.group(1), field.group(2)), field.group(4)))
-                        .toList());
+        if (options.get("Format").orElse(format).matches(options.has("Format") ? "(?i)all" : "%all")) {
+            fields = all(columns);
+        } else {
+            fields = options.get("Format").map(names -> byName(columns, names)).orElseGet(() -> byLetter(columns, format));
+        }
+    }
+
+    private static <T> List<Field<T>> all(Columns<T> columns) {
+        List<Columns.Column<T>> all = columns.withLetters();
+        return IntStream.range(0, all.size())
+                .mapToObj(at -> new Field<>(all.get(at), 0, at + 1 < all.size() ? "|" : ""))
+                .toList();
+    }
+
+    private static <T> List<Field<T>> byName(Columns<T> columns, String names) {
+        return BY_NAME.matcher(names)
+                .results()
+                .map(field -> field.group(2) == null
+                        ? new Field<>(columns.get(field.group(1)), -20, "")
+                        : new Field<>(columns.get(field.group(1)), width(field.group(2), field.group(3)), field.group(4)))
+                .toList();
+    }
+
+    private static <T> List<Field<T>> byLetter(Columns<T> columns, String format) {
+        return BY_LETTER
+                .matcher(format)
+                .results()
+                .map(field -> new Field<>(columns.get(field.group(3)), width(field.group(1), field.group(2)), field.group(4)))
+                .toList();
     }
 
     private static int width(String dot, String digits) {

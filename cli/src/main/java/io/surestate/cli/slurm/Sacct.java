@@ -9,6 +9,7 @@ import io.surestate.cli.slurm.batch.ClusterQueries;
 import io.surestate.cli.slurm.batch.OptionSyntax;
 import io.surestate.cli.slurm.batch.SlurmOptions;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
@@ -16,8 +17,8 @@ import picocli.CommandLine.Command;
 @Command(
         preprocessor = SlurmCommand.RawArguments.class,
         description = {
-            "List your jobs since midnight, including finished ones.",
-            "Options: -j, -u, -a, --name, -s, -A, -r, -q, -N, -S, -E, -D, -X, -n, -b, -l, -p, -P, --delimiter, --array, --units, -o, --json."
+            "List your jobs since midnight, including finished ones. Root gets those of all users.",
+            "Options: -j, -u, -a, --name, -s, -A, -r, -q, -N, -i, -I, -k, -K, -g, -C, -S, -E, -T, -D, -X, -n, -b, -l, -p, -P, --delimiter, --array, --units, -o, -e, -v, --json."
         },
         footer = {
             "",
@@ -28,7 +29,7 @@ import picocli.CommandLine.Command;
 final class Sacct extends SlurmCommand {
 
     private static final OptionSyntax SYNTAX = new OptionSyntax(
-            "jobs|j+ user|uid|u+ allusers|a name+ state|s+ account|accounts|A+ partition|r+ nodelist|N+ starttime|S= endtime|E= allocations|X noheader|n brief|b long|l parsable|p parsable2|P delimiter= array format|fields|o+ duplicates|D allclusters|L clusters|M= local noconvert json qos|q+ units=");
+            "jobs|j+ user|uid|u+ allusers|a name+ state|s+ account|accounts|A+ partition|r+ nodelist|N+ starttime|S= endtime|E= allocations|X noheader|n brief|b long|l parsable|p parsable2|P delimiter= array format|fields|o+ duplicates|D allclusters|L clusters|M= local noconvert json qos|q+ units= helpformat|e verbose|v truncate|T" + AccountingFilters.OPTIONS);
     private static final String DEFAULT = "JobID,JobName,Partition,Account,AllocCPUS,State,ExitCode";
 
     Sacct(CliContext context, Connection connection) {
@@ -39,18 +40,28 @@ final class Sacct extends SlurmCommand {
     int run(List<String> words) {
         SlurmOptions options = SYNTAX.parse(words);
         options.requireNoOperands();
+        if (options.has("helpformat")) {
+            context.out().print(AccountingFields.table());
+            return ExitCode.DONE;
+        }
+        Predicate<JobRecord> wanted = AccountingFilters.of(options);
         Columns<JobRecord> columns = JobColumns.ofAccounting(
                 options, context.caller().zone(), context.time().millis());
-        AccountingTable<JobRecord> table = new AccountingTable<>(columns, format(options), options);
+        AccountingTable<JobRecord> table = new AccountingTable<>(columns, AccountingFields.expand(format(options), columns), options);
         try (Session session = connection.open()) {
-            List<JobRecord> rows =
-                    columns.sort(select(options, new ClusterQueries(session, context)), List.of("JobID"));
+            ClusterQueries cluster = new ClusterQueries(session, context);
+            if (options.has("long") && !options.has("format") && cluster.isStrictSlurm()) {
+                table = new AccountingTable<>(columns, AccountingFields.LONG, options);
+            }
+            List<JobRecord> rows = columns.sort(select(options, cluster).filter(wanted).toList(), List.of("JobID"));
             if (options.has("json")) {
+                SlurmJson.Version version = cluster.isStrictSlurm() ? SlurmJson.Version.V24_11 : SlurmJson.Version.V23_02;
                 SlurmJson.print(
                         "sacct",
+                        version,
                         "jobs",
                         rows.stream()
-                                .map(row -> JobJson.ofAccounting(row, columns))
+                                .map(row -> JobJson.ofAccounting(row, columns, version))
                                 .toList(),
                         context.out());
             } else {
@@ -70,9 +81,12 @@ final class Sacct extends SlurmCommand {
         return requested.isEmpty() ? context.environment().getOrDefault("SACCT_FORMAT", DEFAULT) : requested;
     }
 
-    private List<JobRecord> select(SlurmOptions options, ClusterQueries cluster) {
+    private Stream<JobRecord> select(SlurmOptions options, ClusterQueries cluster) {
         TimeWindow window = TimeWindow.of(
                 options, context.time().instant().atZone(context.caller().zone()));
+        if (options.has("verbose")) {
+            context.err().println("sacct: " + window.describe(context.caller().zone()));
+        }
         if (window.missesEndedJobs(options)) {
             context.err()
                     .println("sacct: warning: -s looks at one instant; for jobs that have ended, give both -S and -E");
@@ -81,12 +95,16 @@ final class Sacct extends SlurmCommand {
             options.put("allusers", "");
         }
         if (Stream.of("jobs", "user", "allusers").noneMatch(options::has)) {
-            options.put("me", "");
+            boolean root = ClusterQueries.localUser(context.environment(), context.caller()).equals("root");
+            options.put(root ? "allusers" : "me", "");
         }
         JobSelection selection = new JobSelection(cluster, options);
         List<Job> jobs = options.get("jobs")
                 .map(ids -> selection.byId(JobSelection.ids(List.of(ids)), true))
                 .orElseGet(() -> selection.since(window.startMillis(), true));
-        return selection.runs(jobs, window);
+        boolean byIdAlone = options.has("jobs") && !options.has("state");
+        return selection.runs(jobs, window).stream()
+                .filter(row -> byIdAlone || window.hasSeenStart(row.run()) || !cluster.isStrictSlurm() || window.containsEligible(row))
+                .map(row -> options.has("truncate") ? row.truncated(window) : row);
     }
 }

@@ -13,6 +13,8 @@ import io.surestate.cli.slurm.batch.SlurmOptions;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
@@ -32,7 +34,7 @@ final class Sacctmgr extends SlurmCommand {
         ACCOUNT("account", "Account,Descr%20,Org%20"),
         ASSOCIATION("account", "Cluster,Account,User,Partition,Share,GrpTRES,MaxWall,QOS"),
         USER("user", "User,DefaultAccount,Account"),
-        QOS("qos", "Name,MaxWall"),
+        QOS("qos", ""),
         CLUSTER("cluster", "Cluster");
 
         /** The condition that a bare name sets. */
@@ -71,34 +73,40 @@ final class Sacctmgr extends SlurmCommand {
         }
         Entity entity = Entity.parse(operands.get(1));
         operands.stream().skip(2).forEach(word -> addCondition(options, entity, word));
-        try (Session session = connection.open()) {
-            Collection<JobClass> classes = JobClassList.of(session).values();
-            boolean ofThisCluster = !options.has("cluster")
-                    || options.list("cluster").contains(SlurmConfig.CLUSTER_NAME)
-                    || options.list("cluster")
-                            .contains(session.status().getMeta().getClusterId());
-            if (entity == Entity.QOS && classes.stream().anyMatch(JobClass::getQos)) {
-                List<JobClass> rows = QosColumns.rows(classes).stream()
-                        .filter(qos ->
-                                !options.has("qos") || options.list("qos").contains(QosColumns.name(qos)))
-                        .toList();
-                new AccountingTable<>(
-                                QosColumns.of(classes), options.get("format").orElse(QosColumns.FORMAT), options)
-                        .print(rows, context.out());
-            } else {
-                Columns<Association> columns = Association.columns(QosColumns.rows(classes));
-                columns.add("Name", "", columns.get(entity.key).value());
-                new AccountingTable<>(columns, options.get("format").orElse(entity.format), options)
-                        .print(ofThisCluster ? associations(session, entity, options) : List.of(), context.out());
-            }
+        if (entity == Entity.QOS) {
+            show(entity, options, QosColumns.create(), (classes, account) -> QosColumns.rows(classes, account)
+                    .filter(row -> !options.has("qos") || options.list("qos").contains(QosColumns.name(row.qos()))));
+        } else {
+            Columns<Association> columns = Association.columns();
+            columns.add("Name", "", columns.get(entity.key).value());
+            show(entity, options, columns, (classes, line) -> Stream.of(line));
         }
         return ExitCode.DONE;
     }
 
-    private List<Association> associations(Session session, Entity entity, SlurmOptions options) {
-        return Association.list(session, context, options.list("user"), false).stream()
+    /** @param rowsOf the lines for each selected association, given the cluster's job classes */
+    private <T> void show(
+            Entity entity, SlurmOptions options, Columns<T> columns, BiFunction<Collection<JobClass>, Association, Stream<T>> rowsOf) {
+        Optional<AccountingTable<T>> given = options.get("format").map(format -> new AccountingTable<>(columns, format, options));
+        try (Session session = connection.open()) {
+            Collection<JobClass> classes = JobClassList.of(session).values();
+            List<T> rows = associations(session, entity, options, QosColumns.among(classes)).stream()
+                    .flatMap(line -> rowsOf.apply(classes, line))
+                    .toList();
+            String usual = entity == Entity.QOS ? QosColumns.defaultFormat(classes) : entity.format;
+            given.orElseGet(() -> new AccountingTable<>(columns, usual, options)).print(rows, context.out());
+        }
+    }
+
+    private List<Association> associations(Session session, Entity entity, SlurmOptions options, List<JobClass> qos) {
+        List<String> clusters = options.list("cluster");
+        if (options.has("cluster")
+                && !clusters.contains(SlurmConfig.CLUSTER_NAME)
+                && !clusters.contains(session.status().getMeta().getClusterId())) {
+            return List.of();
+        }
+        return Association.list(session, context, options.list("user"), false, qos).stream()
                 .filter(row -> shows(entity, row, options))
-                .filter(row -> !options.has("qos") || options.list("qos").contains(QosColumns.NORMAL))
                 .filter(row -> !options.has("account")
                         || options.list("account").stream()
                                 .map(Names::ofAccount)

@@ -65,16 +65,6 @@ final class Scontrol extends SlurmCommand {
             "StdErr",
             "StdOut",
             "TresPerNode");
-    private static final List<String> NODE = List.of(
-            "NodeName",
-            "CPUAlloc CPUTot",
-            "AvailableFeatures",
-            "Gres",
-            "NodeAddr",
-            "RealMemory AllocMem FreeMem Sockets",
-            "State",
-            "Partitions",
-            "Reason");
 
     Scontrol(CliContext context, Connection connection) {
         super(context, connection);
@@ -169,9 +159,8 @@ final class Scontrol extends SlurmCommand {
         if (nodes.isEmpty() && !names.isEmpty()) {
             throw CliException.refused("NOT_FOUND: Node " + list + " not found");
         }
-        Columns<List<NodeLists.Entry>> columns =
-                NodeColumns.create(context.caller().zone(), Partitions.of(session));
-        nodes.forEach(node -> print(NODE.stream().map(keys -> line(keys, columns, List.of(node))), options));
+        ClusterRecords.nodes(Partitions.of(session), nodes, context.caller().zone())
+                .forEach(lines -> print(lines.stream(), options));
     }
 
     private void showPartitions(Session session, String named, SlurmOptions options) {

@@ -10,12 +10,39 @@ final class SlurmJson {
     private static final ObjectMapper MAPPER = new ObjectMapper();
     private final ObjectNode root = MAPPER.createObjectNode();
 
-    /** Prints the whole document, whose records are under {@code key}. */
+    /** The release of Slurm whose forms a document has, by which readers tell them apart. */
+    enum Version {
+        V23_02("23", "2", "23.02.0", "v0.0.39"),
+        V24_11("24", "11", "24.11.0", "v0.0.42");
+
+        private final String major;
+        private final String minor;
+        private final String release;
+        private final String parser;
+
+        Version(String major, String minor, String release, String parser) {
+            this.major = major;
+            this.minor = minor;
+            this.release = release;
+            this.parser = parser;
+        }
+    }
+
     static void print(String command, String key, List<SlurmJson> records, PrintStream out) {
+        print(command, Version.V24_11, key, records, out);
+    }
+
+    /** Prints the whole document, whose records are under {@code key}. */
+    static void print(String command, Version version, String key, List<SlurmJson> records, PrintStream out) {
         out.println(new SlurmJson()
                 .objects(key, records)
                 .put("meta/command", List.of(command))
                 .put("meta/slurm/cluster", SlurmConfig.CLUSTER_NAME)
+                .put("meta/slurm/version/major", version.major)
+                .put("meta/slurm/version/minor", version.minor)
+                .put("meta/slurm/version/micro", "0")
+                .put("meta/slurm/release", version.release)
+                .put("meta/plugin/data_parser", "data_parser/" + version.parser)
                 .put("errors", List.of())
                 .put("warnings", List.of())
                 .root

@@ -1,10 +1,12 @@
 package io.surestate.cli.slurm;
 
+import io.surestate.api.Names;
 import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.GetQueueRequest;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.SchedulingGrpc;
 import io.surestate.cli.CliContext;
+import io.surestate.cli.CliException;
 import io.surestate.cli.ExitCode;
 import io.surestate.cli.connect.Connection;
 import io.surestate.cli.connect.Session;
@@ -13,9 +15,11 @@ import io.surestate.cli.slurm.batch.ClusterQueries;
 import io.surestate.cli.slurm.batch.OptionSyntax;
 import io.surestate.cli.slurm.batch.SlurmOptions;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
@@ -24,13 +28,13 @@ import picocli.CommandLine.Command;
         preprocessor = SlurmCommand.RawArguments.class,
         description = {
             "List pending and running jobs.",
-            "Options: -j, -u, --me, -n, -t, -A, -p, -q, -w, -r, -h, -l, -o, -O, -S, --start, --json."
+            "Options: -j, -u, --me, -n, -t, -A, -p, -q, -w, -r, -h, -l, -o, -O, -S, -L, -i, -v, --start, --json."
         },
         footer = {"", "Examples:", "  ssctl slurm squeue --me", "  ssctl slurm squeue -h -j 17 -o '%%i %%T'"})
 final class Squeue extends SlurmCommand {
 
     private static final OptionSyntax SYNTAX = new OptionSyntax(
-            "jobs|j? user|users|u= me name|n= state|states|t= account|A= partition|p= nodelist|w= array|r noheader|h long|l format|o= Format|O= sort|S= start all|a local noconvert json qos|q= clusters|cluster|M=");
+            "jobs|j? user|users|u= me name|n= state|states|t= account|A= partition|partitions|p= nodelist|nodes|w= array|r noheader|h long|l format|o= Format|O= sort|S= start all|a local noconvert json qos|q= clusters|cluster|M= licenses|L=" + Listing.OPTIONS);
     private static final Map<String, String> VARIABLES = Map.of(
             "SQUEUE_ACCOUNT",
             "account",
@@ -40,6 +44,10 @@ final class Squeue extends SlurmCommand {
             "name",
             "SQUEUE_PARTITION",
             "partition",
+            "SQUEUE_QOS",
+            "qos",
+            "SQUEUE_LICENSES",
+            "licenses",
             "SQUEUE_SORT",
             "sort",
             "SQUEUE_STATES",
@@ -66,26 +74,28 @@ final class Squeue extends SlurmCommand {
         if (!options.has("state")) {
             options.put("state", options.has("start") ? "PD" : "PD,R,CG,RQ");
         }
-        long now = context.time().millis();
+        AtomicLong now = new AtomicLong();
         Map<String, Long> expectedStarts = new HashMap<>();
         Columns<JobRecord> columns =
-                JobColumns.ofQueue(options, context.caller().zone(), now, uid -> expectedStarts.getOrDefault(uid, 0L));
+                JobColumns.ofQueue(options, context.caller().zone(), now::get, uid -> expectedStarts.getOrDefault(uid, 0L));
         RowFormat<JobRecord> format = new RowFormat<>(columns, options, defaultFormat(options));
         List<String> ids = JobSelection.ids(Stream.concat(options.get("jobs").stream(), options.operands().stream())
                 .toList());
         boolean finishedToo =
                 options.get("state", SlurmState::parse).orElseThrow().stream().anyMatch(SlurmState::isFinal);
-        try (Session session = connection.open()) {
+        new Listing(context, connection, options).run(session -> {
+            now.set(context.time().millis());
             ClusterQueries cluster = new ClusterQueries(session, context).withWaitReasons();
+            resolveNodes(options, cluster);
             JobSelection selection = new JobSelection(cluster, options);
             List<Job> jobs = ids.isEmpty()
-                    ? selection.since(now - FINISHED_AGE_MAX.toMillis(), finishedToo)
+                    ? selection.since(now.get() - FINISHED_AGE_MAX.toMillis(), finishedToo)
                     : selection.require(ids, finishedToo);
             if (options.has("start")) {
                 addExpectedStarts(session, expectedStarts);
             }
             List<JobRecord> rows = columns.sort(
-                    selection.records(jobs, finishedToo),
+                    selection.records(jobs, finishedToo).stream().filter(row -> hasLicense(row, options)).toList(),
                     Values.list(options.get("sort").orElse(options.has("start") ? "S" : "t")));
             if (options.has("json")) {
                 SlurmJson.print(
@@ -99,8 +109,39 @@ final class Squeue extends SlurmCommand {
             } else {
                 format.print(rows, !options.has("noheader"), context.out());
             }
-        }
+        });
         return ExitCode.DONE;
+    }
+
+    /** Replaces the addresses in {@code --nodelist}, which a job's variables hold, by the names of their nodes. */
+    private void resolveNodes(SlurmOptions options, ClusterQueries cluster) {
+        List<String> names = new ArrayList<>();
+        for (String host : options.readingFilesOf(context.caller()).hosts("nodelist")) {
+            List<String> found = cluster.hardware().containsKey(host)
+                    ? List.of(host)
+                    : cluster.hardware().entrySet().stream()
+                            .filter(node -> List.of(node.getValue().getAddress(), node.getValue().getHostname()).contains(host))
+                            .map(Map.Entry::getKey)
+                            .toList();
+            if (found.isEmpty()) {
+                String problem = "Invalid node name " + (host.matches("[\\w.:-]+") ? host : Names.shown(host));
+                if (cluster.isStrictSlurm()) {
+                    throw CliException.refused("NOT_FOUND: " + problem);
+                }
+                context.err().println("squeue: warning: " + problem);
+            }
+            names.addAll(found.isEmpty() ? List.of(host) : found);
+        }
+        if (!names.isEmpty()) {
+            options.put("nodelist", String.join(",", names));
+        }
+    }
+
+    private static boolean hasLicense(JobRecord row, SlurmOptions options) {
+        return !options.has("licenses")
+                || row.group().getResources().getCountablesList().stream()
+                        .anyMatch(amount -> options.list("licenses").stream()
+                                .anyMatch(name -> amount.getName().equals("licenses/" + name.replace('@', '.'))));
     }
 
     private String defaultFormat(SlurmOptions options) {
@@ -111,6 +152,7 @@ final class Squeue extends SlurmCommand {
     }
 
     private static void addExpectedStarts(Session session, Map<String, Long> byUid) {
+        byUid.clear();
         GetQueueRequest request = GetQueueRequest.newBuilder()
                 .setTenant(session.tenant())
                 .setLimit(SchedulingLimits.ESTIMATED_JOBS_MAX)

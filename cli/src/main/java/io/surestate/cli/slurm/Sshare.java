@@ -32,12 +32,12 @@ final class Sshare extends SlurmCommand {
         SlurmOptions options = SYNTAX.parse(words);
         options.requireNoOperands();
         AccountingTable<Association> table = new AccountingTable<>(
-                Association.columns(QosColumns.rows(List.of())),
+                Association.columns(),
                 options.get("format").orElse(DEFAULT),
                 options);
         try (Session session = connection.open()) {
             List<Association> rows =
-                    Association.list(session, context, options.list("users"), options.has("all")).stream()
+                    Association.list(session, context, options.list("users"), options.has("all"), QosColumns.among(List.of())).stream()
                             .filter(row -> row.isUser() || !options.has("Users"))
                             .filter(row -> !options.has("accounts")
                                     || options.list("accounts").stream()

@@ -3,10 +3,12 @@ package io.surestate.cli.slurm;
 import io.surestate.cli.input.Times;
 import io.surestate.cli.input.Values;
 import io.surestate.cli.slurm.batch.SlurmOptions;
+import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * The runs that {@code -S}, {@code -E} and {@code -s} of sacct select, with the defaults of sacct(1), "DEFAULT TIME
@@ -14,7 +16,7 @@ import java.util.Optional;
  *
  * @param states in which a run must have been within the window; none = any
  */
-record TimeWindow(long startMillis, long endMillis, List<SlurmState> states) {
+record TimeWindow(long startMillis, long endMillis, List<SlurmState> states, long nowMillis) {
     /** The present, whatever the difference between this machine's clock and the cluster's. */
     private static final long NOW = Long.MAX_VALUE;
 
@@ -31,7 +33,8 @@ record TimeWindow(long startMillis, long endMillis, List<SlurmState> states) {
         TimeWindow window = new TimeWindow(
                 start.orElse(options.has("jobs") ? 0 : usualStart),
                 end.map(millis -> millis + REST_OF_SECOND).orElse(NOW),
-                states);
+                states,
+                now.toInstant().toEpochMilli());
         if (window.startMillis() > window.endMillis()) {
             throw Values.bad(
                     "--endtime",
@@ -48,21 +51,63 @@ record TimeWindow(long startMillis, long endMillis, List<SlurmState> states) {
     }
 
     boolean contains(JobRun run) {
-        return states.isEmpty()
-                ? overlaps(run.submitMillis(), run.endMillis())
-                : states.stream().anyMatch(state -> wasIn(state, run));
+        return contains(run, run.submitMillis());
     }
 
-    private boolean wasIn(SlurmState state, JobRun run) {
+    /** Whether the run had started by the window's end, so that its wait does not matter. */
+    boolean hasSeenStart(JobRun run) {
+        return run.startMillis() != 0 && run.startMillis() <= endMillis;
+    }
+
+    /** Whether it still {@link #contains} the line if, as in Slurm, a job counts only from when it is eligible. */
+    boolean containsEligible(JobRecord row) {
+        return !row.job().getStatus().getDeferred() && row.eligibleMillis() != 0 && contains(row.run(), row.eligibleMillis());
+    }
+
+    private boolean contains(JobRun run, long queuedMillis) {
+        return states.isEmpty()
+                ? overlaps(queuedMillis, run.endMillis())
+                : states.stream().anyMatch(state -> wasIn(state, run, queuedMillis));
+    }
+
+    private boolean wasIn(SlurmState state, JobRun run, long queuedMillis) {
         if (state == SlurmState.PENDING) {
             long left = run.startMillis() == 0 ? run.endMillis() : run.startMillis();
-            return (left != 0 || run.state() == state) && overlaps(run.submitMillis(), left);
+            return (left != 0 || run.state() == state) && overlaps(queuedMillis, left);
         }
         if (state == SlurmState.RUNNING && run.startMillis() != 0) {
             return overlaps(run.startMillis(), run.endMillis());
         }
         return run.state() == state
                 && overlaps(run.endMillis() == 0 ? run.submitMillis() : run.endMillis(), run.endMillis());
+    }
+
+    /** The part of a run that lies within, for {@code --truncate}. A run that starts later has no length. */
+    JobRun truncate(JobRun run) {
+        if (run.startMillis() == 0 || startMillis == NOW) {
+            return run;
+        }
+        long end = run.endMillis();
+        if (endMillis != NOW && (end == 0 ? endMillis <= nowMillis : end > endMillis)) {
+            end = endMillis - REST_OF_SECOND;
+        }
+        long start = Math.max(run.startMillis(), startMillis);
+        return new JobRun(
+                run.restarts(),
+                run.firstAttempt(),
+                run.lastAttempt(),
+                run.state(),
+                run.submitMillis(),
+                end == 0 ? start : Math.min(start, end),
+                end,
+                run.termination());
+    }
+
+    /** For {@code --verbose}. */
+    String describe(ZoneId zone) {
+        return "Jobs " + (states.isEmpty() ? "" : states.stream().map(SlurmState::name).collect(Collectors.joining(",", "", " ")))
+                + "in the time window from " + SlurmText.time(startMillis == NOW ? nowMillis : startMillis, zone, "Epoch 0")
+                + " to " + SlurmText.time(endMillis == NOW ? nowMillis : endMillis, zone, "");
     }
 
     /** @param until 0 = it lasts */

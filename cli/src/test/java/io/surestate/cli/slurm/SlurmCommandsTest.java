@@ -113,7 +113,7 @@ class SlurmCommandsTest {
     @ParameterizedTest
     @CsvSource({
         "scontrol show job=31,JobState=RUNNING",
-        "scontrol -o show node node-a,NodeName=node-a CPUAlloc=",
+        "scontrol -o show node node-a,NodeName=node-a CoresPerSocket=4 CPUAlloc=",
         "scontrol show partition,TotalNodes=1",
         "sinfo,PARTITION AVAIL  TIMELIMIT  NODES  STATE NODELIST",
         "sinfo -Nl,node-a",
