@@ -11,6 +11,10 @@ public final class StepProtocol {
     public static final String STEP_PROGRAM = "surestate-step";
     public static final String CONTAINER_PROGRAM = "surestate-container";
     public static final String INTERACTIVE_PROGRAM = "surestate-interactive";
+    public static final String CONTROL_PROGRAM = "surestate-step-control";
+
+    /** This file, in the task's own directory, has a line for each start and end of a step; see {@link StepLog}. */
+    public static final String STEP_LOG_FILE = ".surestate-steps";
 
     /** This directory, inside the task's own, holds the files below and the directories of the steps. */
     public static final String STATE_DIRECTORY = ".surestate-batch";
@@ -26,6 +30,12 @@ public final class StepProtocol {
     public static final String PLAN_FILE = "plan";
     public static final String INPUT_FILE = "input";
     public static final String STOP_FILE = "stop";
+
+    /** Requests to a running step are appended to this file: {@code signal NUMBER}, {@code limit SECONDS} and {@code cancel}. */
+    public static final String CONTROL_FILE = "control";
+
+    /** On the node of srun, this file exists for as long as the step runs. */
+    public static final String RUNNING_FILE = "running";
 
     /** The chunks of a streamed input go to the step's id followed by this. */
     public static final String INPUT_SUFFIX = ".input";
@@ -71,7 +81,17 @@ public final class StepProtocol {
     public static final int PMI_VALUE_BYTES_MAX = 1_024;
 
     /** These variables, separated by spaces, belong to a surrounding step and mean nothing in a new one. */
-    public static final String OUTER_STEP_VARIABLES = "PMI_FD PMI_RANK PMI_SIZE PMIX_NAMESPACE PMIX_RANK SLURM_STEP_ID";
+    public static final String OUTER_STEP_VARIABLES = "PMI_FD PMI_JOBID PMI_RANK PMI_SIZE PMIX_NAMESPACE PMIX_RANK OMPI_MCA_schizo "
+            + StepProtocol.SRUN_JOB_VARIABLE;
+
+    /** This variable is set in a job that was submitted in strict Slurm mode. */
+    public static final String STRICT_VARIABLE = "SLURM_SURESTATE_STRICT";
+
+    /** This variable is set for the srun that starts the only step of a job that another srun has submitted. */
+    public static final String SRUN_JOB_VARIABLE = "SLURM_SURESTATE_SRUN_JOB";
+
+    /** A job stores a variable whose name a shell would refuse under this prefix, with its name in hexadecimal digits. */
+    public static final String ENCODED_VARIABLE_PREFIX = "SLURM_ENCODED_";
 
     private StepProtocol() {}
 }

@@ -1,5 +1,7 @@
 package io.surestate.agent.environment;
 
+import io.surestate.api.v1.DeviceShare;
+import io.surestate.api.BatchSupervisor;
 import io.surestate.api.HostRanges;
 import io.surestate.api.JobNumbers;
 import io.surestate.api.v1.ArrayElement;
@@ -44,8 +46,10 @@ final class SlurmVariables {
             // Slurm has no variable for it, and srun needs it where nodes differ.
             bounded(env, "SURESTATE_GPUS_PER_NODE", perNode(gang, GangNode::getGpus));
         }
-        if (task.hasElement()) {
-            addArray(env, task.getElement());
+        if (BatchSupervisor.runs(task.getGroup())) {
+addOfBatchJob(env, task);
+}
+if (task.hasElement()) { addArray(env, task.getElement());
         }
         env.put("SLURM_RESTART_COUNT", text(ref.getAttempt() - 1));
 
@@ -83,6 +87,21 @@ final class SlurmVariables {
             return task.getDisplayName();
         }
         return task.hasElement() ? task.getElement().getArrayName() : task.getJobName();
+    }
+
+    private static void addOfBatchJob(Map<String, String> env, DesiredTask task) {
+        long startMillis = task.getAllocation().getCreatedMillis();
+        env.put("SLURM_JOB_START_TIME", Long.toString(startMillis / MILLI));
+        if (task.getTimeLimitMillis() > 0) {
+            env.put("SLURM_JOB_END_TIME", Long.toString((startMillis + task.getTimeLimitMillis()) / MILLI));
+        }
+        // As under Slurm without a topology plug-in.
+        env.put("SLURM_TOPOLOGY_ADDR", task.getGang().getNodes(task.getRank().getNode()).getName());
+        env.put("SLURM_TOPOLOGY_ADDR_PATTERN", "node");
+        List<DeviceShare> devices = task.getAllocation().getClaim().getDevicesList();
+        if (!devices.isEmpty()) {
+            env.put("SLURM_JOB_GPUS", devices.stream().map(share -> text(share.getOrdinal())).collect(Collectors.joining(",")));
+        }
     }
 
     private static void addArray(Map<String, String> env, ArrayElement element) {

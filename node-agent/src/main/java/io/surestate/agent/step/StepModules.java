@@ -29,9 +29,11 @@ record StepModules(SortedMap<String, String> texts) {
             "Container/Monitor",
             "Container/Rootfs",
             "Container/Start",
+            "Control",
             "Directory",
             "Files",
             "Gpus",
+            "Hooks",
             "Input",
             "Interactive",
             "Job",
@@ -48,8 +50,10 @@ record StepModules(SortedMap<String, String> texts) {
             "OpenMpi",
             "Output",
             "Pmi",
+            "Pmi2",
             "Process",
             "Protocol",
+            "Pty",
             "Supervisor");
     private static final String PLACEHOLDER = "        # The agent replaces this line.\n";
 

@@ -27,6 +27,7 @@ public final class StepRuntime {
             StepProtocol.STEP_PROGRAM,
             StepProtocol.CONTAINER_PROGRAM,
             StepProtocol.INTERACTIVE_PROGRAM,
+            StepProtocol.CONTROL_PROGRAM,
             BatchSupervisor.PROGRAM,
             DISPATCHER);
     private static final List<String> COMMANDS = List.of(

@@ -1,5 +1,6 @@
 package io.surestate.agent.usage;
 
+import io.surestate.api.StepLogFile;
 import io.surestate.agent.cgroup.ControlGroup;
 import io.surestate.agent.driver.KnownTask;
 import io.surestate.api.UsageRules;
@@ -26,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Samples the running tasks, and adds the totals to their final reports. {@link #sample} may block and has one thread; {@link #measured}
+ * Samples the running tasks, and adds the totals and the records of steps to their final reports. {@link #sample} may block and has one thread; {@link #measured}
  * belongs to the agent thread. The totals are kept in each task's directory, so that the next agent goes on from them.
  */
 public final class UsageMeter {
@@ -41,6 +42,7 @@ public final class UsageMeter {
     private final Map<String, UsageSum> sums = new HashMap<>();
     private final Map<String, TaskUsage> totals = new ConcurrentHashMap<>();
     private final Map<String, KnownTask> ended = new HashMap<>();
+    private final StepRecords steps;
     private volatile List<KnownTask> running = List.of();
     private OptionalLong lastMillis = OptionalLong.empty();
     private volatile Sample newest = new Sample(0, List.of());
@@ -55,6 +57,7 @@ public final class UsageMeter {
             PackageEnergy energy,
             Function<String, Optional<ControlGroup>> groups) {
         this.groups = groups;
+this.steps = new StepRecords(tasksDir);
         this.proc = proc;
         this.tasksDir = tasksDir;
         this.token = token;
@@ -70,9 +73,19 @@ public final class UsageMeter {
         Set<String> known = tasks.stream().map(KnownTask::allocationId).collect(Collectors.toSet());
         ended.keySet().retainAll(known);
         totals.keySet().retainAll(known);
+steps.retain(known);
+running.forEach(task -> steps.follow(task.desired()));
         return tasks.stream()
-                .map(task -> task.ended() ? ended.computeIfAbsent(task.allocationId(), id -> withTotals(task)) : task)
+                .map(task -> task.ended() ? ended.computeIfAbsent(task.allocationId(), id -> withSteps(withTotals(task))) : task)
                 .toList();
+    }
+
+    private KnownTask withSteps(KnownTask task) {
+        return steps.follow(task.desired())
+                .map(StepLogFile::finalRecords)
+                .filter(records -> records.getTotal() > 0)
+                .map(records -> new KnownTask(task.desired(), task.report().toBuilder().setSteps(records).build()))
+                .orElse(task);
     }
 
     /** The launcher knows the CPU time exactly, but only of processes that the program has waited for. */
@@ -130,7 +143,7 @@ public final class UsageMeter {
                 live.add(sum.live(id));
             }
         }
-        newest = new Sample(nowMillis, List.copyOf(live));
+        newest = new Sample(nowMillis, steps.addTo(live));
     }
 
     /** The newest sample of each running task, unless sampling hangs. Any thread. */

@@ -161,6 +161,9 @@ public final class FeatureLevels {
     /** Tenants name Unix members, the role {@code member} exists, and services and secrets can be private. */
     public static final int MEMBERS = 10;
 
+    /** A task that has ended keeps the records of its steps. */
+    public static final int STEP_RECORDS = 10;
+
     /** A job records who cancelled, signalled, changed or requeued it, and a restart keeps the owner of a service. */
     public static final int ACTING_PRINCIPALS = 10;
 

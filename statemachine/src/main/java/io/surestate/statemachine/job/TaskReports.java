@@ -95,7 +95,10 @@ public final class TaskReports {
             if (report.hasUsage() && txn.hasLevel(FeatureLevels.TASK_USAGE)) {
                 after.setUsage(report.getUsage());
             }
-            if (txn.hasLevel(FeatureLevels.NODE_HEALTH)) {
+            if (report.hasSteps() && txn.hasLevel(FeatureLevels.STEP_RECORDS)) {
+after.setSteps(report.getSteps());
+}
+if (txn.hasLevel(FeatureLevels.NODE_HEALTH)) {
                 PrologFailures.reported(txn, jobOf(txn, allocation).orElseThrow(), after, report);
             }
             if (txn.hasLevel(FeatureLevels.END_CODES)) {

@@ -11,10 +11,11 @@ use Config;
 use File::Path qw(remove_tree);
 use Step::Files qw(write_file);
 use Step::Gpus qw(number_gpus);
-use Step::Job qw(PIDS_FILE expand_file_name scripts_directory state_directory);
+use Step::Job qw(PIDS_FILE TERMINAL_FILE decode_variables expand_file_name scripts_directory state_directory);
 use Step::Limits qw(set_limits);
 use Step::Process qw(POLL_SECONDS exit_code_of pause signal_of);
-use Step::Protocol qw(ALLOCATION_FILE HOST_FILE NOT_FOUND RANK_SIGNAL_BASE SCRIPT_INPUT_ID STEP_DIRECTORY_PREFIX STEP_PROGRAM);
+use Step::Protocol qw(ALLOCATION_FILE HOST_FILE NOT_FOUND RANK_SIGNAL_BASE SCRIPT_INPUT_ID SRUN_JOB_VARIABLE STEP_DIRECTORY_PREFIX
+    STEP_PROGRAM STRICT_VARIABLE);
 
 my ($scripts, $state) = (scripts_directory(), state_directory());
 my %option;
@@ -46,7 +47,9 @@ sub on_path {
 # Returns the processes that srun started on this node.
 sub ranks {
     opendir my $directory, $state or return;
-    return map { lines("$state/$_/" . PIDS_FILE) } grep { index($_, STEP_DIRECTORY_PREFIX) == 0 } readdir $directory;
+    # Nothing empties the list of a step on a terminal.
+    my @steps = grep { index($_, STEP_DIRECTORY_PREFIX) == 0 && !-e "$state/$_/" . TERMINAL_FILE } readdir $directory;
+    return map { lines("$state/$_/" . PIDS_FILE) } @steps;
 }
 
 # Gives these pairs of a host and its slots to a plain mpirun.
@@ -79,7 +82,9 @@ sub describe_components {
 
 sub prepare_environment {
     delete @ENV{ split /,/, $option{unset} // '' };
-    /^SLURM_BASH_FUNC_(\w+)$/ and $ENV{"BASH_FUNC_$1%%"} = delete $ENV{$_} for keys %ENV;
+    # The shell of srun's own job would drop them, so its step decodes them.
+    decode_variables() if !$ENV{ +SRUN_JOB_VARIABLE };
+    delete $ENV{SLURM_RESTART_COUNT} if $ENV{ +STRICT_VARIABLE } && !$ENV{SLURM_RESTART_COUNT};
     number_gpus();
     # These are resolved now, because the script may load modules that change PATH and JAVA_HOME.
     $ENV{SSCTL} = executable($ENV{SSCTL} // (), on_path('ssctl'), $option{ssctl} // ()) // 'ssctl';
@@ -147,6 +152,7 @@ sub run_script {
     my $script = fork // die "sbatch: fork: $!\n";
     if (!$script) {
         open_input();
+        $ENV{SLURM_TASK_PID} = $$;
         umask oct delete $ENV{SLURM_UMASK} if ($ENV{SLURM_UMASK} // '') =~ /\A[0-7]{1,4}\z/;
         set_limits($option{limits});
         no warnings 'exec';

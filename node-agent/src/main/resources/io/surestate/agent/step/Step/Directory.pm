@@ -3,8 +3,8 @@ package Step::Directory;
 use strict;
 use warnings;
 use Step::Files qw(slurp touch write_file);
-use Step::Job qw(fail state_directory step_directory);
-use Step::Protocol qw(STOP_FILE);
+use Step::Job qw(PIDS_FILE TERMINAL_FILE fail state_directory step_directory);
+use Step::Protocol qw(CONTROL_FILE INPUT_FILE INPUT_SUFFIX PLAN_FILE STEP_DIRECTORY_PREFIX STOP_FILE);
 
 my $JOB_STOPS_FILE = 'job-stops';
 
@@ -45,6 +45,25 @@ sub load {
 sub store {
     my ($self, $name, @content) = @_;
     write_file($self->path($name), @content) or fail($self->path($name) . ": $!");
+    return;
+}
+
+# Deletes the directories of the earlier steps of the same srun node, except for those with these numbers, which still run.
+# Otherwise a job of many steps would fill the node. What a container keeps there stays.
+sub remove_ended_steps {
+    my ($self, @running) = @_;
+    my ($origin, $own) = $self->{id} =~ /\A(.*[.])(\d+)\z/ or return;
+    my %running = map { $_ => 1 } @running;
+    my $prefix = STEP_DIRECTORY_PREFIX . $origin;
+    opendir my $entries, state_directory() or return;
+    for my $number (grep { $_ < $own && !$running{$_} } map { /\A\Q$prefix\E(\d+)\z/ } readdir $entries) {
+        my $path = step_directory($origin . $number);
+        # Its srun may have been killed, and have left the ranks running.
+        next if -s "$path/" . PIDS_FILE && !-e "$path/" . TERMINAL_FILE;
+        unlink map { "$path/$_" } CONTROL_FILE, INPUT_FILE, PIDS_FILE, PLAN_FILE, STOP_FILE, TERMINAL_FILE, qw(out err lock status);
+        unlink $path . INPUT_SUFFIX . '/closed';
+        rmdir for "$path/started", $path, $path . INPUT_SUFFIX;
+    }
     return;
 }
 

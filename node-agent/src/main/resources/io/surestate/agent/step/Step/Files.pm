@@ -4,7 +4,7 @@ use strict;
 use warnings;
 use Exporter qw(import);
 
-our @EXPORT_OK = qw(slurp write_file touch encode_fields read_fields by_kind);
+our @EXPORT_OK = qw(slurp write_file append_file touch encode_fields read_fields by_kind);
 
 # Returns nothing if the file cannot be opened.
 sub slurp {
@@ -19,6 +19,13 @@ sub write_file {
     my ($path, @content) = @_;
     open my $file, '>', $path or return 0;
     return print({$file} @content) && close $file;
+}
+
+# As write_file. What several processes append at once stays whole.
+sub append_file {
+    my ($path, $text) = @_;
+    open my $file, '>>', $path or return 0;
+    return syswrite $file, $text;
 }
 
 # Creates an empty file, unless its directory has gone with the job.

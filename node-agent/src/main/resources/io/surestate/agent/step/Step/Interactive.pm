@@ -62,7 +62,7 @@ sub enter {
     system { $words[0] } @words;
     return exit_code_of($?) if $? != -1;
     my $code = exec_failure_code();
-    warn "srun: $words[0]: $!\n";
+    warn "srun: error: Unable to exec command $words[0]: $!\n";
     return $code;
 }
 

@@ -3,12 +3,16 @@ package Step::Job;
 use strict;
 use warnings;
 use Exporter qw(import);
-use Step::Protocol qw(DEFAULT_STOP_GRACE_MILLIS STATE_DIRECTORY STEP_DIRECTORY_PREFIX);
+use Step::Files qw(append_file);
+use Step::Protocol qw(DEFAULT_STOP_GRACE_MILLIS ENCODED_VARIABLE_PREFIX STATE_DIRECTORY STEP_DIRECTORY_PREFIX STEP_LOG_FILE);
 
-our @EXPORT_OK = qw(PIDS_FILE scripts_directory state_directory step_directory stop_grace_seconds expand_file_name report fail);
+our @EXPORT_OK = qw(PIDS_FILE TERMINAL_FILE scripts_directory state_directory step_directory step_id log_step stop_grace_seconds
+    decode_variables expand_file_name report fail);
 
 # This file of a step lists its ranks that run on this node.
 use constant PIDS_FILE => 'pids';
+# This one exists if its only rank runs on a terminal.
+use constant TERMINAL_FILE => 'terminal';
 
 my $STATE = ($ENV{SURESTATE_HOSTFILE} // '') =~ s{[^/]+/[^/]+\z}{STATE_DIRECTORY}er;
 
@@ -25,6 +29,29 @@ sub state_directory {
 sub step_directory {
     my ($id) = @_;
     return "$STATE/" . STEP_DIRECTORY_PREFIX . $id;
+}
+
+# Returns the id of a step that this node's srun has started.
+sub step_id {
+    my ($number) = @_;
+    return "$ENV{SURESTATE_GROUP}.$ENV{SURESTATE_INDEX}.$number";
+}
+
+# Adds a line to the log of this node's srun, as io.surestate.api.StepLog reads it.
+sub log_step {
+    my ($kind, $number, @values) = @_;
+    append_file("$STATE/../" . STEP_LOG_FILE, join(' ', $kind, $number, time, @values) . "\n");
+    return;
+}
+
+# Restores the variables whose names a job cannot store, such as those of exported Bash functions.
+sub decode_variables {
+    my $prefix = ENCODED_VARIABLE_PREFIX;
+    for my $name (keys %ENV) {
+        $ENV{"BASH_FUNC_$1%%"} = delete $ENV{$name} if $name =~ /\ASLURM_BASH_FUNC_(\w+)\z/;
+        $ENV{ pack 'H*', $1 } = delete $ENV{$name} if $name =~ /\A$prefix((?:[0-9a-f]{2})+)\z/;
+    }
+    return;
 }
 
 # Returns the time between SIGTERM and SIGKILL when the task is stopped.

@@ -4,14 +4,14 @@ use strict;
 use warnings;
 use Step::Files qw(by_kind);
 use Step::Gpus qw(number_gpus);
-use Step::Job qw(fail scripts_directory);
+use Step::Job qw(decode_variables fail scripts_directory);
 use Step::Limits qw(set_limits);
 use Step::Process qw(exec_failure_code reset_signals);
 use Step::Protocol qw(INPUT_FILE PLAN_FILE);
 
 my $DEVICES = qr/^(?:CUDA|NVIDIA|ROCR|ASCEND|ASCEND_RT)_VISIBLE_DEVICES$/;
 # These variables describe this node's task, so the values from srun's node would be wrong.
-my $OWN = qr/$DEVICES|^(?:SURESTATE_(?!JAVA$)|CUDA_MPS_|SLURMD_NODENAME$|SLURM_[CG]PUS_ON_NODE$)/;
+my $OWN = qr/$DEVICES|^(?:SURESTATE_(?!JAVA$)|CUDA_MPS_|SLURMD_NODENAME$|SLURM_(?:[CG]PUS_ON_NODE|JOB_GPUS|TOPOLOGY_ADDR\w*)$)/;
 
 # Reads the plan and deletes it, since it holds the job's variables.
 sub new {
@@ -90,7 +90,9 @@ sub set_environment {
     $given{CUDA_DEVICE_ORDER} = 'PCI_BUS_ID' if $self->{renumbered};
     %ENV = (%given, %own, SURESTATE_SCRIPTS => $scripts, SURESTATE_STEP => $self->{directory}->id, SLURM_TASK_PID => $$);
     $ENV{PATH} = "$scripts/slurm:$ENV{PATH}:$scripts" if index($ENV{PATH} //= '/usr/bin:/bin', "$scripts/slurm") < 0;
-    for my $name ($rank->{gpu} ? grep { /$DEVICES/ } keys %ENV : ()) {
+    decode_variables();
+    $ENV{SLURM_STEP_GPUS} = $ENV{SLURM_JOB_GPUS} if defined $ENV{SLURM_JOB_GPUS};
+    for my $name ($rank->{gpu} ? grep { /$DEVICES|\ASLURM_STEP_GPUS\z/ } keys %ENV : ()) {
         $ENV{$name} = join ',', grep { defined } (split /,/, $ENV{$name})[ @{ $rank->{gpu} } ];
     }
     return;
@@ -134,7 +136,11 @@ sub exec_rank {
     $self->open_input($rank, $extra{pipe});
     set_limits($self->{plan}{limits}[0]);
     reset_signals();
-    my @words = $self->enter_container(@{ $self->{plan}{word} });
+    for my $prolog (@{ $self->{plan}{'task-prolog'} // [] }) {
+        require Step::Hooks;
+        Step::Hooks::run_prolog($prolog);
+    }
+    my @words = $self->enter_container(@{ $rank->{word} // $self->{plan}{word} });
     @ENV{ keys %{$_} } = values %{$_} for $extra{variables} // ();
     no warnings 'exec';
     exec { $words[0] } @words;

@@ -4,17 +4,17 @@ package Step::LocalSrun;
 use strict;
 use warnings;
 use Cwd qw(realpath);
-use Fcntl qw(F_SETLK F_SETLKW F_UNLCK F_WRLCK O_CREAT O_WRONLY SEEK_SET);
-use Step::Files qw(encode_fields slurp touch write_file);
-use Step::Job qw(expand_file_name scripts_directory state_directory step_directory stop_grace_seconds);
+use Fcntl qw(F_SETLK F_SETLKW F_UNLCK F_WRLCK O_CREAT O_RDWR SEEK_SET);
+use Step::Files qw(append_file encode_fields slurp touch write_file);
+use Step::Job qw(PIDS_FILE expand_file_name log_step scripts_directory state_directory step_directory step_id stop_grace_seconds);
 use Step::Process qw(HUNG_UP INTERRUPTED TERMINATED exit_code_of pause);
-use Step::Protocol qw(ALLOCATION_FILE HOST_FILE OUTER_STEP_VARIABLES PLAN_FILE SLOTS_FILE SLOT_POLL_MILLIS SLOT_SILENT_POLLS
-    SLOT_WAIT_MESSAGE STEP_PROGRAM STOP_FILE STOP_MARGIN_SECONDS);
+use Step::Protocol qw(ALLOCATION_FILE CONTROL_FILE HOST_FILE OUTER_STEP_VARIABLES PLAN_FILE RUNNING_FILE SLOTS_FILE SLOT_POLL_MILLIS
+    SLOT_SILENT_POLLS SLOT_WAIT_MESSAGE STEP_PROGRAM STOP_FILE STOP_MARGIN_SECONDS STRICT_VARIABLE);
 
 # These are the options that such a step may have, with the values that need no further work. One with undef takes no value.
 my %VALUES = (
     (map { $_ => qr/\A1\z/ } qw(ntasks nodes ntasks-per-node)),
-    (map { $_ => qr/\A(?!(?:all|none|[0-9]+)\z)./ } qw(output error)),
+    (map { $_ => qr/\A(?!(?:all|none|-|[0-9]+)\z)[^\\]+\z/ } qw(output error)),
     (map { $_ => qr/\Anone\z/ } qw(gpu-bind mpi)),
     (map { $_ => qr// } qw(job-name cpu-bind)),
     (map { $_ => undef } qw(label unbuffered overlap exact exclusive preserve-env quiet kill-on-bad-exit)),
@@ -25,7 +25,11 @@ my %VALUES = (
 my %LONG_NAMES = qw(n ntasks N nodes c cpus-per-task o output e error J job-name l label u unbuffered E preserve-env
     Q quiet K kill-on-bad-exit);
 my $OPTION_VARIABLES = qr/\A(?:SRUN_(?!CPUS_PER_TASK\z)|PYXIS_
-    |SLURM_(?:OPEN_MODE|LABELIO|WAIT|TASK_PROLOG|TASK_EPILOG|MPI_TYPE|HET_SIZE|UMASK|GPU_BIND|GPUS_PER_TASK)\z)/x;
+    |SLURM_(?:OPEN_MODE|LABELIO|WAIT|TASK_PROLOG|TASK_EPILOG|MPI_TYPE|HET_SIZE|UMASK|GPU_BIND|GPUS_PER_TASK|STD(?:IN|OUT|ERR)MODE|DEBUG
+        |UNBUFFEREDIO|DISTRIBUTION|HOSTFILE|EXPORT_ENV|WORKING_DIR|REMOTE_CWD|TIMELIMIT|IMMEDIATE|DISABLE_STATUS|STEP_GRES|CPU_BIND
+        |MEM_BIND|PROLOG|EPILOG|BCAST|EXIT_ERROR)\z)/x;
+my $interrupted_at = -1;
+my %FORWARDED = (USR1 => 10, USR2 => 12);
 my %EXIT_CODES = (HUP => HUNG_UP, INT => INTERRUPTED, TERM => TERMINATED);
 
 # Returns the options by long name and the command, or nothing.
@@ -51,6 +55,10 @@ sub place_task {
     my ($cpus) = (slurp("$state/" . ALLOCATION_FILE) // return) =~ /\A.+\n([1-9][0-9]*)(?:\(x[0-9]+\))?\n/ or return;
     my ($first, $tasks) = split / slots=/, $hosts[0];
     my $one_task = $options->{ntasks} || (@hosts == 1 || $options->{nodes}) && ($tasks == 1 || $options->{'ntasks-per-node'});
+    # ssctl decides what follows from a number of tasks that the script has set, or in strict mode from --cpus-per-task alone.
+    my @counts = grep { defined } @ENV{qw(SLURM_NTASKS SLURM_NTASKS_PER_NODE)};
+    my $is_counted = $options->{ntasks} || $options->{'ntasks-per-node'};
+    return if !$is_counted && (grep({ $_ ne '1' } @counts) || $ENV{ +STRICT_VARIABLE } && $options->{'cpus-per-task'});
     my ($inherited) = grep { /\A[0-9]{1,6}\z/ } map { $ENV{$_} // '' } qw(SRUN_CPUS_PER_TASK SLURM_CPUS_PER_TASK);
     $inherited = 0 + ($inherited // 0) || 1;
     my $wanted = $options->{'cpus-per-task'} // ($inherited < $cpus ? $inherited : $cpus);
@@ -80,29 +88,50 @@ sub refuse {
     exit 1;
 }
 
-# Returns the step's number and its id, which is unique in the job.
+# Returns the step's number and its id, which is unique in the job. The content of the file of slots is the next number.
 sub claim_step {
-    my $number = 0;
-    my $prefix = "$ENV{SURESTATE_GROUP}.$ENV{SURESTATE_INDEX}.";
-    until (mkdir step_directory($prefix . $number)) {
-        -d step_directory($prefix . $number) or refuse(step_directory($prefix . $number) . ': cannot be created');
+    my ($slots) = @_;
+    lock_bytes($slots, F_SETLKW, F_WRLCK, 0, 1) or refuse("the job's steps cannot be locked: $!");
+    sysread $slots, my $next, 16;
+    my $number = $next =~ /\A([0-9]{1,10})/ ? $1 : 0;
+    until (mkdir step_directory(step_id($number))) {
+        -d step_directory(step_id($number)) or refuse(step_directory(step_id($number)) . ': cannot be created');
         $number++;
     }
-    return ($number, $prefix . $number);
+    touch(step_directory(step_id($number)) . '/' . RUNNING_FILE);
+    sysseek $slots, 0, SEEK_SET;
+    syswrite $slots, $number + 1;
+    lock_bytes($slots, F_SETLK, F_UNLCK, 0, 1);
+    return ($number, step_id($number));
+}
+
+# Returns the exit code.
+sub end_step {
+    my ($number, $code) = @_;
+    log_step(end => $number, $code);
+    my $directory = step_directory(step_id($number));
+    unlink "$directory/" . RUNNING_FILE;
+    return $code if -s "$directory/" . PIDS_FILE;
+    unlink map { "$directory/$_" } CONTROL_FILE, PIDS_FILE, STOP_FILE;
+    rmdir $directory;
+    return $code;
 }
 
 sub variable_fields {
-    my ($options) = @_;
+    my ($options, $number) = @_;
     my %variables = %ENV;
     delete @variables{ split / /, OUTER_STEP_VARIABLES };
     my %slurm = (
         (map { $_ => 1 } qw(STEP_NUM_TASKS STEP_NUM_NODES STEP_TASKS_PER_NODE)),
         (map { $_ => 1 } $options->{'preserve-env'} ? () : qw(NTASKS NPROCS NNODES TASKS_PER_NODE)),
         (map { uc(tr/-/_/r) => $options->{$_} } grep { $options->{$_} } qw(cpus-per-task ntasks-per-node)),
-        (map { $_ => $ENV{SLURMD_NODENAME} } qw(STEP_NODELIST LAUNCH_NODE_IPADDR)),
+        (map { $_ => $ENV{SLURMD_NODENAME} } qw(STEP_NODELIST LAUNCH_NODE_IPADDR SRUN_COMM_HOST)),
+        (map { $_ => $number } qw(STEP_ID STEPID)),
         (map { $_ => 0 } qw(NODEID GTIDS PROCID LOCALID)),
     );
     $variables{"SLURM_$_"} = $slurm{$_} for keys %slurm;
+    # As in io.surestate.cli.slurm.batch.SingletonGuard.
+    $variables{OMPI_MCA_schizo} = '^slurm';
     return map { "variable $_=$variables{$_}" } sort keys %variables;
 }
 
@@ -122,18 +151,30 @@ sub output_fields {
     return @fields;
 }
 
+# In strict Slurm mode, only a second SIGINT within a second ends the step.
+sub is_first_interrupt {
+    my ($now) = split ' ', slurp('/proc/uptime') // time;
+    my $is_first = $ENV{ +STRICT_VARIABLE } && $now - $interrupted_at > 1;
+    $interrupted_at = $now;
+    return $is_first;
+}
+
 # Returns the exit code of srun. A signal stops the step, and srun waits for that until the grace period is over.
 sub run_step {
-    my ($id) = @_;
+    my ($number, $id) = @_;
     my $program = scripts_directory() . '/' . STEP_PROGRAM;
     my $signalled;
     my @handled = grep { ($SIG{$_} // '') ne 'IGNORE' } keys %EXIT_CODES;
     local $SIG{QUIT} = sub { };
-    local $SIG{ALRM} = sub { exit $signalled };
+    local $SIG{ALRM} = sub { exit end_step($number, $signalled) };
+    local @SIG{ keys %FORWARDED } = (sub { append_file(step_directory($id) . '/' . CONTROL_FILE, "signal $FORWARDED{ $_[0] }\n") }) x keys %FORWARDED;
     local @SIG{@handled} = (sub {
         my ($signal) = @_;
         return if $signalled;
+        return warn "srun: interrupt (one more within 1 sec to abort)\nsrun: StepId=$ENV{SLURM_JOB_ID}.$number task 0: running\n"
+            if $signal eq 'INT' && is_first_interrupt();
         $signalled = $EXIT_CODES{$signal};
+        log_step(cancel => $number);
         touch(step_directory($id) . '/' . STOP_FILE);
         alarm(STOP_MARGIN_SECONDS + stop_grace_seconds());
     }) x @handled;
@@ -142,7 +183,7 @@ sub run_step {
         exec $program, 'run', $id or refuse("$program: $!");
     }
     waitpid $step, 0;
-    return $signalled // exit_code_of($?);
+    return end_step($number, $signalled // exit_code_of($?));
 }
 
 # Returns what the launcher of ssctl exports, and so the tasks of every other step inherit. Asking the launcher would take
@@ -180,19 +221,20 @@ sub run_if_simple {
     my ($options, @command) = parse_options(@arguments) or return;
     my $state = state_directory();
     my ($nodes, $cpus, $wanted) = place_task($options, $state) or return;
-    sysopen my $slots, "$state/" . SLOTS_FILE, O_WRONLY | O_CREAT or return;
+    sysopen my $slots, "$state/" . SLOTS_FILE, O_RDWR | O_CREAT or return;
     my $overlaps = $options->{overlap} || defined $ENV{SURESTATE_STEP} || ($ENV{SLURM_OVERLAP} // '') eq '1';
     my $placed = $overlaps || take_cpus($slots, $cpus, $wanted);
     # Another node may have free CPUs.
     return if !$placed && $nodes > 1;
     warn "srun: warning: no counterpart in Surestate, ignored: --cpu-bind\n" if defined $options->{'cpu-bind'};
     await_cpus($slots, $cpus, $wanted) if !$placed;
-    my ($number, $id) = claim_step();
-    my @fields = ((map { "word $_" } @command), variable_fields($options), 'rank 0', output_fields($options, $number));
+    my ($number, $id) = claim_step($slots);
+    log_step(start => $number, 1, $wanted, 1, 0, $ENV{SURESTATE_NODE}, ($options->{'job-name'} // $command[0] =~ s{.*/}{}sr) =~ tr/\n/?/r);
+    my @fields = ((map { "word $_" } @command), $options->{unbuffered} ? 'unbuffered 1' : (), variable_fields($options, $number), 'rank 0', output_fields($options, $number));
     my $plan = step_directory($id) . '/' . PLAN_FILE;
     write_file($plan, encode_fields(@fields)) or refuse("$plan: $!");
     local %ENV = (%ENV, launcher_variables($ssctl));
-    exit run_step($id);
+    exit run_step($number, $id);
 }
 
 1;

@@ -64,11 +64,12 @@ sub start_mpirun {
     my $plan = $self->{plan};
     my @slots = split / /, $plan->{'mpirun-slots'}[0];
     # It must not recognize its own node, whose daemon is started like the others.
-    $self->{step}->store('mpi/hostfile', map { "step-node-$_ slots=$slots[$_]\n" } 0 .. $#slots);
+    my @nodes = split / /, $plan->{'mpirun-nodes'}[0] // '';
+    $self->{step}->store('mpi/hostfile', @nodes ? map { "step-node-$_\n" } @nodes : map { "step-node-$_ slots=$slots[$_]\n" } 0 .. $#slots);
     $self->{step}->store('mpi/remote-shell', $SSH);
     my @applications = map { (':', '-n', $_, '-wdir', '/', 'sh', '-c', $PLACEHOLDER) } split / /, $plan->{'mpirun-applications'}[0];
     $self->{mpirun} = $self->spawn(sub {
-        my $launcher = $plan->{mpirun}[0] || find_launcher($plan->{word}[0]) // return;
+        my $launcher = $plan->{mpirun}[0] || find_launcher(($plan->{program} // $plan->{word})->[0]) // return;
         # Open MPI 4 and 5 have different names for these settings.
         for ([qw(OMPI rsh orte)], [qw(PRTE ssh prte)]) {
             my ($project, $component, $runtime) = @$_;
@@ -76,7 +77,7 @@ sub start_mpirun {
                 "plm_${component}_num_concurrent" => @slots + 1, "${runtime}_leave_session_attached" => 1);
             $ENV{"${project}_MCA_$_"} = $settings{$_} for keys %settings;
         }
-        return $launcher, qw(--hostfile hostfile --map-by slot --bind-to none), @applications[ 1 .. $#applications ];
+        return $launcher, qw(--hostfile hostfile --bind-to none --map-by), @nodes ? 'seq' : 'slot', @applications[ 1 .. $#applications ];
     });
     return;
 }

@@ -10,11 +10,14 @@ use Step::Process qw(READ_BYTES pause);
 use Step::Protocol qw(PRINTED_FILE);
 
 use constant { FIRST_EXIT_POLL_SECONDS => 0.0005, EINTR => 4, EAGAIN => 11 };
+# So many reads empty a pseudo terminal.
+use constant TERMINAL_READS => 32;
 
 # A PMI server, if there is one, is served in the same wait and sees the ranks' errors.
 sub new {
-    my ($class, $pmi) = @_;
-    return bless { pmi => $pmi, streams => IO::Select->new, printed_at => 0, exit_poll_seconds => 0 }, $class;
+    my ($class, $pmi, $unbuffered) = @_;
+    require Step::Pty if $unbuffered;
+    return bless { pmi => $pmi, unbuffered => $unbuffered, streams => IO::Select->new, printed_at => 0, exit_poll_seconds => 0 }, $class;
 }
 
 # Returns the pipe to which the rank writes its "output" or its "error".
@@ -28,7 +31,8 @@ sub open_stream {
         open $to, '>>', $path or fail("$path: $!");
     }
     binmode $to;
-    pipe my $from, my $end or fail("pipe: $!");
+    my ($from, $end) = $self->{unbuffered} && $kind eq 'output' ? Step::Pty::open_pair() : ();
+    pipe $from, $end or fail("pipe: $!") if !$from;
     $self->{streams}->add([ $from, { from => $from, to => $to, label => $label // '', pending => '', kind => $kind } ]);
     return $end;
 }
@@ -60,16 +64,19 @@ sub write_all {
     return;
 }
 
-# Writes whole lines, so that ranks do not garble each other's. With $all, it also writes the rest.
+# Writes whole lines, so that ranks do not garble each other's. With $all, or for srun --unbuffered, it also writes the rest.
 sub emit {
     my ($self, $stream, $all) = @_;
     my $length = $stream->{pending} =~ /.*[\n\r]/s ? $+[0] : 0;
-    $length = length $stream->{pending} if $all || length($stream->{pending}) - $length >= READ_BYTES;
+    $length = length $stream->{pending} if $all || $self->{unbuffered} || length($stream->{pending}) - $length >= READ_BYTES;
     my $text = substr $stream->{pending}, 0, $length, '';
+    $text = "\n" if $all && !length $text && $stream->{in_line};
     return if !length $text;
     if (length $stream->{label}) {
         $text =~ s/^/$stream->{label}/mg;
-        $text =~ s/(?<![\n\r])\z/\n/;
+        substr $text, 0, length $stream->{label}, '' if $stream->{in_line};
+        $text =~ s/(?<![\n\r])\z/\n/ if $all || !$self->{unbuffered};
+        $stream->{in_line} = $text !~ /[\n\r]\z/;
     }
     write_all($stream->{to}, $text);
     $self->mark_printed;
@@ -112,6 +119,9 @@ sub copy {
 sub finish {
     my ($self) = @_;
     $self->copy(0);
+    for (1 .. ($self->{unbuffered} ? TERMINAL_READS : 0)) {
+        $self->copy(0) if $self->{streams}->can_read(0);
+    }
     $self->emit($_->[1], 1) for $self->{streams}->handles;
     return;
 }

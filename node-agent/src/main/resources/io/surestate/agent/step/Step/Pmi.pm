@@ -2,7 +2,7 @@
 # and its derivatives learn their rank and their peers' addresses from it. Requests and replies are lines of KEY=VALUE.
 #
 # At each barrier the nodes exchange their new keys through srun (PmiExchange), which is first contacted when a rank
-# uses MPI. Both directions have the lines "put KEY VALUE", "barrier" and "abort EXIT-CODE", and those
+# uses MPI. A rank that asks for version 2 is passed to Step::Pmi2. Both directions have the lines "put KEY VALUE", "barrier" and "abort EXIT-CODE", and those
 # of Step::OpenMpi.
 package Step::Pmi;
 use strict;
@@ -18,7 +18,7 @@ my $OPEN_MPI_ADVICE = 'this program uses Open MPI: start it with srun --mpi=pmix
 
 sub new {
     my ($class, $plan, $ranks) = @_;
-    my %self = map { $_ => $plan->{"pmi-$_"}[0] } qw(size application exchange);
+    my %self = map { $_ => $plan->{"pmi-$_"}[0] } qw(size application exchange job-id);
     return bless { %self, ranks => $ranks, keys => { PMI_process_mapping => $plan->{'pmi-mapping'}[0] }, peers => {}, new => [], waiting => [] }, $class;
 }
 
@@ -26,7 +26,7 @@ sub new {
 sub socket_for {
     my ($self, $rank) = @_;
     socketpair my $own, my $end, AF_UNIX, SOCK_STREAM, PF_UNSPEC or fail("socketpair: $!");
-    $self->listen_to($own, sub { $self->answer($own, $rank, @_) }, sub { });
+    $self->listen_to($own, sub { $self->answer_all($own, $rank, @_) }, sub { });
     return $end;
 }
 
@@ -56,13 +56,29 @@ sub failure {
     return $self->{failure};
 }
 
+sub size {
+    my ($self) = @_;
+    return $self->{size};
+}
+
+sub application {
+    my ($self) = @_;
+    return $self->{application};
+}
+
+sub job_id {
+    my ($self) = @_;
+    return $self->{'job-id'} // 'step';
+}
+
+# $on_text gets a reference to what has arrived, and removes what it has used.
 sub listen_to {
-    my ($self, $socket, $on_line, $on_end) = @_;
+    my ($self, $socket, $on_text, $on_end) = @_;
     my $pending = '';
     $self->{peers}{$socket} = [ $socket, sub {
         my $read = sysread $socket, $pending, LINE_BYTES_MAX, length $pending;
         return if !defined $read && $!{EINTR};
-        $on_line->("$1") while $pending =~ s/\A(.*)\n//;
+        $on_text->(\$pending);
         return if $read && length $pending < LINE_BYTES_MAX;
         delete $self->{peers}{$socket};
         $on_end->();
@@ -72,13 +88,56 @@ sub listen_to {
 
 sub send_lines {
     my ($socket, @lines) = @_;
-    my $text = join '', map { "$_\n" } @lines;
+    return send_text($socket, join '', map { "$_\n" } @lines);
+}
+
+sub send_text {
+    my ($socket, $text) = @_;
     while (length $text) {
         my $sent = send $socket, $text, MSG_NOSIGNAL;
         return if !defined $sent && !$!{EINTR};
         substr $text, 0, $sent // 0, '';
     }
     return;
+}
+
+sub answer_all {
+    my ($self, $socket, $rank, $pending) = @_;
+    $self->answer($socket, $rank, "$1") while !$self->{uses_version_2}{$rank} && ${$pending} =~ s/\A(.*)\n//;
+    while ($self->{uses_version_2}{$rank} && defined(my $message = Step::Pmi2::take_message($pending))) {
+        $self->{version_2}->answer($socket, $rank, $message);
+    }
+    return;
+}
+
+# Returns the reply to a rank's first request.
+sub greet {
+    my ($self, $rank, $version) = @_;
+    $self->mark_used;
+    $self->exchange;
+    return 'response_to_init pmi_version=1 pmi_subversion=1 rc=0' if $version eq '1';
+    require Step::Pmi2;
+    $self->{version_2} //= Step::Pmi2->new($self);
+    $self->{uses_version_2}{$rank} = 1;
+    return 'response_to_init rc=0 pmi_version=2 pmi_subversion=0';
+}
+
+# The other nodes get the key at the next barrier.
+sub put {
+    my ($self, $key, $value) = @_;
+    $self->{keys}{$key} = $value;
+    push @{ $self->{new} }, "put $key $value";
+    return;
+}
+
+sub get {
+    my ($self, $key) = @_;
+    return $self->{keys}{$key};
+}
+
+sub refuse {
+    my ($self, $rank, $command) = @_;
+    return $self->abort(1, "task $rank: the PMI request '$command' is not served; for spawning and name publishing, use mpirun");
 }
 
 sub answer {
@@ -92,21 +151,18 @@ sub answer {
         get_my_kvsname    => 'my_kvsname kvsname=step',
         finalize          => 'finalize_ack',
     );
-    return $self->enter_barrier($socket) if $command eq 'barrier_in';
+    return $self->enter_barrier(sub { send_lines($socket, 'cmd=barrier_out') }) if $command eq 'barrier_in';
     return $self->abort_for($rank, $request{exitcode} // '') if $command eq 'abort';
     my $reply = $replies{$command};
-    if ($command eq 'init' && ($request{pmi_version} // '') eq '1') {
-        $self->mark_used;
-        $self->exchange;
-        $reply = 'response_to_init pmi_version=1 pmi_subversion=1 rc=0';
+    if ($command eq 'init' && ($request{pmi_version} // '') =~ /\A[12]\z/) {
+        $reply = $self->greet($rank, $request{pmi_version});
     } elsif ($command eq 'put') {
-        $self->{keys}{$key} = $request{value} // '';
-        push @{ $self->{new} }, "put $key $self->{keys}{$key}";
+        $self->put($key, $request{value} // '');
         $reply = 'put_result rc=0 msg=success';
     } elsif ($command eq 'get') {
         $reply = defined $self->{keys}{$key} ? "get_result rc=0 msg=success value=$self->{keys}{$key}" : 'get_result rc=-1 msg=key_not_found value=unknown';
     }
-    return $self->abort(1, "task $rank: only PMI-1 without spawning and name publishing is served; start this program with mpirun") if !defined $reply;
+    return $self->refuse($rank, $command) if !defined $reply;
     send_lines($socket, "cmd=$reply");
     return;
 }
@@ -129,7 +185,7 @@ sub exchange {
         return;
     }
     setsockopt $self->{srun}, IPPROTO_TCP, TCP_NODELAY, 1;
-    $self->listen_to($self->{srun}, sub { $self->hear(@_) }, sub { $self->abort(1, 'the connection to srun has ended') });
+    $self->listen_to($self->{srun}, sub { $self->hear_all(@_) }, sub { $self->abort(1, 'the connection to srun has ended') });
     send_lines($self->{srun}, $greeting);
     return $self->{srun};
 }
@@ -148,6 +204,12 @@ sub mark_used {
     return;
 }
 
+sub hear_all {
+    my ($self, $pending) = @_;
+    $self->hear("$1") while ${$pending} =~ s/\A(.*)\n//;
+    return;
+}
+
 sub hear {
     my ($self, $line) = @_;
     my ($kind, $word, $rest) = split / /, $line, 3;
@@ -158,9 +220,10 @@ sub hear {
     return;
 }
 
+# $release answers the rank once all have entered.
 sub enter_barrier {
-    my ($self, $socket) = @_;
-    push @{ $self->{waiting} }, $socket;
+    my ($self, $release) = @_;
+    push @{ $self->{waiting} }, $release;
     $self->check_barrier;
     return if @{ $self->{waiting} } < $self->{ranks} || $self->{failure};
     my @new = splice @{ $self->{new} };
@@ -170,7 +233,7 @@ sub enter_barrier {
 
 sub leave_barrier {
     my ($self) = @_;
-    send_lines($_, 'cmd=barrier_out') for splice @{ $self->{waiting} };
+    $_->() for splice @{ $self->{waiting} };
     return;
 }
 

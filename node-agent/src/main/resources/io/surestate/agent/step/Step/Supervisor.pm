@@ -2,11 +2,12 @@
 package Step::Supervisor;
 use strict;
 use warnings;
-use Step::Job qw(PIDS_FILE fail report stop_grace_seconds);
+use Step::Control;
+use Step::Job qw(PIDS_FILE fail log_step report stop_grace_seconds);
 use Step::Launcher;
 use Step::Output;
-use Step::Process qw(POLL_SECONDS TERMINATED WNOHANG exit_code_of pause signal_of);
-use Step::Protocol qw(INPUT_FILE);
+use Step::Process qw(POLL_SECONDS TERMINATED WNOHANG exit_code_of pause reset_signals signal_of);
+use Step::Protocol qw(INPUT_FILE RUNNING_FILE);
 
 # In a stop of the job, srun gets its signal up to so much earlier than this process.
 use constant JOB_STOP_LEAD_SECONDS => 3 * POLL_SECONDS;
@@ -20,6 +21,7 @@ sub new {
         srun      => $srun,
         launcher  => $launcher,
         plan      => $launcher->plan,
+        control   => Step::Control->new($directory),
         running   => {},    # This maps pids to rank numbers.
         deadlines => {},    # This maps the option that set a limit to the time at which it is reached.
         exit_code => 0,
@@ -33,17 +35,68 @@ sub run {
     $self->{launcher}->enter_directory;
     $self->{launcher}->renumber_gpus if !$self->{srun};
     return TERMINATED if $self->is_job_stopping;
+    $self->{directory}->remove_ended_steps(split / /, $_) for @{ $self->{plan}{'running-steps'} // [] };
     $self->start_helpers;
     $self->start_ranks;
     # In a stop of the job, a rank's children may still save their work when the rank has ended.
-    while ($self->has_ranks || $self->is_job_stopping && $self->{output}->is_open) {
+    while ($self->has_epilogs || $self->has_ranks || $self->is_job_stopping && $self->{output}->is_open) {
         $self->{output}->copy(POLL_SECONDS);
         $self->reap;
+        $self->obey(@{$_}) for $self->{control}->requests;
         $self->terminate_ranks if $self->may_terminate_ranks && $self->must_end;
         $self->signal_ranks('KILL') if $self->is_grace_over;
     }
     $self->finish;
     return $self->mpi_failure || $self->{exit_code};
+}
+
+# Takes a request of Step::Control.
+sub obey {
+    my ($self, $kind, $value) = @_;
+    if ($kind eq 'signal') {
+        kill $value, keys %{ $self->{running} };
+    } elsif ($kind eq 'limit') {
+        delete $self->{deadlines}{'--time'};
+        $self->{deadlines}{'--time'} = $self->{started_at} + $value if $value;
+    } elsif ($kind eq 'cancel' && $self->has_ranks) {
+        $self->report_cancellation('');
+        $self->{kill_at} = 1;
+    }
+    return;
+}
+
+# Tools look for these words of Slurm in a job's output.
+sub report_cancellation {
+    my ($self, $cause) = @_;
+    my ($seconds, $minute, $hour, $day, $month, $year) = localtime;
+    my $time = sprintf '%d-%02d-%02dT%02d:%02d:%02d', $year + 1900, $month + 1, $day, $hour, $minute, $seconds;
+    warn 'srun: error: *** STEP ' . $self->slurm_id . " ON $ENV{SURESTATE_NODE} CANCELLED AT $time$cause ***\n";
+    return;
+}
+
+# Returns JOB.STEP.
+sub slurm_id {
+    my ($self) = @_;
+    return ($ENV{SLURM_JOB_ID} // '') . '.' . $self->number;
+}
+
+sub number {
+    my ($self) = @_;
+    return $self->{directory}->id =~ s/.*[.]//r;
+}
+
+sub report_stragglers {
+    my ($self) = @_;
+    my %running = map { $_ => 1 } values %{ $self->{running} };
+    my $ranks = join '', map { ($running{ $_ - 1 } ? '-' : ',') . $_ } sort { $a <=> $b } keys %running;
+    report(error => "First task exited $self->{plan}{wait}[0]s ago, so the step has reached its --wait");
+    warn 'srun: StepId=' . $self->slurm_id . ' tasks ' . ($ranks =~ s/\A,|-\d+(?=-)//gr) . ": running\n";
+    return;
+}
+
+sub has_epilogs {
+    my ($self) = @_;
+    return $self->{epilogs} && $self->{epilogs}->poll;
 }
 
 # Any one of these conditions ends the ranks that still run.
@@ -121,7 +174,11 @@ sub start_helpers {
         require Step::Pmi;
         $self->{pmi} = Step::Pmi->new($plan, scalar @ranks);
     }
-    $self->{output} = Step::Output->new($self->{pmi});
+    $self->{output} = Step::Output->new($self->{pmi}, $plan->{unbuffered});
+    for my $epilog (@{ $plan->{'task-epilog'} // [] }) {
+        require Step::Hooks;
+        $self->{epilogs} = Step::Hooks->new($epilog);
+    }
     $self->start_pump(grep { !$_->{input} } @ranks) if $plan->{stream};
     $self->{container} = $launcher->join_container;
     if ($self->{pmi} && $plan->{mpirun}) {
@@ -156,6 +213,7 @@ sub start_ranks {
         $self->start_rank($_) for $self->{launcher}->ranks;
     }
     $self->publish_pids;
+    $self->{started_at} = time;
     $self->{deadlines}{'--time'} = time + $_ for @{ $self->{plan}{seconds} // [] };
     return;
 }
@@ -194,6 +252,7 @@ sub reap {
     while ((my $pid = waitpid -1, WNOHANG) > 0) {
         my $status = $?;
         $self->{open_mpi}->process_ended($pid, $status) if $self->{open_mpi} && !$self->is_job_stopping;
+        $self->{epilogs}->process_ended($pid, $status) if $self->{epilogs};
         delete $self->{pump} if $pid == ($self->{pump} // 0);
         $self->rank_ended(delete $self->{running}{$pid}, $status) if exists $self->{running}{$pid};
     }
@@ -209,8 +268,16 @@ sub rank_ended {
     $self->{exit_code} = $code if $code > $self->{exit_code} && !$keeps_cause;
     $self->{pmi}->rank_ended($number, $code) if $self->{pmi} && !$self->were_ranks_terminated;
     $self->{open_mpi}->rank_ended($number, $code) if $self->{open_mpi};
+    $self->start_epilog($number) if $self->{epilogs};
     $self->{deadlines}{'--wait'} //= time + $_ for @{ $self->{plan}{wait} // [] };
     $self->publish_pids if !$self->{directory}->is_gone && !$self->is_job_stopping;
+    return;
+}
+
+sub start_epilog {
+    my ($self, $number) = @_;
+    my ($rank) = grep { $_->{rank}[0] == $number } $self->{launcher}->ranks;
+    $self->{epilogs}->start_epilog(sub { $self->{launcher}->set_environment($rank); reset_signals() });
     return;
 }
 
@@ -219,7 +286,8 @@ sub terminate_ranks {
     my $limit = $self->reached_limit;
     pause(JOB_STOP_LEAD_SECONDS);
     return if $self->is_job_stopping;
-    report(error => "the step has reached its $limit") if $limit;
+    $self->report_cancellation(' DUE TO TIME LIMIT') if ($limit // '') eq '--time';
+    $self->report_stragglers if ($limit // '') eq '--wait';
     $self->{kill_at} = time + stop_grace_seconds();
     $self->signal_ranks('TERM');
     return;
@@ -248,6 +316,11 @@ sub finish {
     unlink $self->{directory}->path(INPUT_FILE);
     $self->{open_mpi}->finish(sub { $self->is_ending_early }) if $self->{open_mpi};
     $self->{container}->leave if $self->{container};
+    # srun was killed, and so cannot record the end.
+    if ($self->{srun} && getppid != $self->{srun} && unlink $self->{directory}->path(RUNNING_FILE)) {
+        log_step(cancel => $self->number);
+        log_step(end => $self->number, $self->{exit_code});
+    }
     return;
 }
 

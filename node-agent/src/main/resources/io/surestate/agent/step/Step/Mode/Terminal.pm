@@ -2,11 +2,14 @@
 package Step::Mode::Terminal;
 use strict;
 use warnings;
+use Step::Job qw(PIDS_FILE TERMINAL_FILE);
 use Step::Launcher;
 
 sub main {
     my (undef, $directory) = @_;
     my $launcher = Step::Launcher->new($directory);
+    $directory->store(TERMINAL_FILE);
+    $directory->store(PIDS_FILE, "$$\n");
     $launcher->enter_directory;
     $launcher->renumber_gpus;
     my $container = $launcher->join_container;

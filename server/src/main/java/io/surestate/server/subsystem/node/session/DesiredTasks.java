@@ -253,9 +253,8 @@ final class DesiredTasks {
     private static void addLaunchData(Job job, DesiredTask.Builder desired) {
         JobSpec spec = job.getSpec();
         JobGates.element(job).ifPresent(desired::setElement);
-        if (spec.hasTimeLimitSignal()) {
-            desired.setTimeLimitSignal(spec.getTimeLimitSignal()).setTimeLimitMillis(spec.getTimeLimitMillis());
-        }
+        desired.setTimeLimitMillis(spec.getTimeLimitMillis());
+if (spec.hasTimeLimitSignal()) { desired.setTimeLimitSignal(spec.getTimeLimitSignal()); }
         slurmName(spec).ifPresent(desired::setDisplayName);
     }
 

@@ -1,5 +1,6 @@
 package io.surestate.server.subsystem.node.session;
 
+import io.surestate.api.limits.StepLimits;
 import io.surestate.api.Capabilities;
 import io.surestate.api.ImageReference;
 import io.surestate.api.Names;
@@ -133,6 +134,7 @@ final class NodeAdmission {
         for (LiveUsage usage : heartbeat.getUsageList()) {
             length("usage.allocationId", usage.getAllocationId());
             check("usage.total", usage.getTotal());
+range("usage.steps", usage.getSteps().getSerializedSize(), StepLimits.RECORDS_BYTES_MAX);
         }
         NodeImages images = heartbeat.getImages();
         range("images.cached", images.getCachedCount(), AgentLimits.IMAGES_PER_MESSAGE_MAX);
@@ -173,6 +175,7 @@ final class NodeAdmission {
 
     private static void check(TaskReport report) {
         check("report.usage", report.getUsage());
+range("report.steps", report.getSteps().getSerializedSize(), StepLimits.RECORDS_BYTES_MAX);
         length("report.allocationId", report.getAllocationId());
         length("report.reason", report.getReason());
         range("report.checkpointStep", report.getCheckpointStep(), Long.MAX_VALUE);
