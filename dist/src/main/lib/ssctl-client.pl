@@ -24,6 +24,8 @@ if (defined $badlang) { $ENV{PERL_BADLANG} = $badlang } else { delete $ENV{PERL_
 my ($input, $input_ended) = ('');
 # The exit code, once a signal has come.
 my $signalled;
+# The signals that the command has asked for, and has yet to hear of.
+my @trapped;
 # Of the current connection. Output is kept until the command ends or attaches, so that a slow reader holds up no process.
 my ($socket, $received, $input_sent, $input_wanted, $signal_sent, $attached, $writes, $streamed, @output);
 
@@ -174,6 +176,7 @@ sub next_frame {
     my $silence = 0;
     until (length $received >= 5 && length $received >= 5 + unpack 'x N', $received) {
         send_frame('S', '') if $signalled && !$signal_sent++;
+        send_frame('Y', shift @trapped) while @trapped;
         my $ready = '';
         vec($ready, $_, 1) = 1 for fileno $socket, $input_wanted ? 0 : ();
         my $count = select $ready, undef, undef, 1;
@@ -212,7 +215,7 @@ sub finish {
 # Does what a frame asks for. Returns nothing while the command goes on in this process, and otherwise why it does not.
 sub handle {
     my ($type, $payload) = @_;
-    my @words = $type =~ /\A[GK]\z/ ? split /\0/, $payload, -1 : ();
+    my @words = $type =~ /\A[GKY]\z/ ? split /\0/, $payload, -1 : ();
     if ($type eq 'O' || $type eq 'E') {
         if (!$attached) {
             push @output, [$type, $payload];
@@ -232,6 +235,8 @@ sub handle {
         send_contents(scalar connect_to(@words[1, 2]), $words[0]);
     } elsif ($type eq 'I') {
         return 'input' if !send_input();
+    } elsif ($type eq 'Y') {
+        $SIG{$_} = sub { push @trapped, $_[0] } for grep { $SIG{$_} ne 'IGNORE' } @words;
     } elsif ($type eq 'W') {
         $writes = 1;
         send_frame('A', '');

@@ -1,5 +1,6 @@
 package io.surestate.cli;
 
+import java.util.function.Consumer;
 import io.surestate.client.ClusterClient;
 import io.surestate.client.Credentials;
 import io.surestate.client.Endpoint;
@@ -87,6 +88,15 @@ public interface Caller {
         } catch (IllegalStateException shuttingDown) {
             // The hook is running.
         }
+    }
+
+    /**
+     * From now on, these signals call the handler on a thread of its own instead of ending the process.
+     *
+     * @param names such as {@code USR1}
+     */
+    default void trapSignals(List<String> names, Consumer<String> handler) {
+        names.forEach(name -> ThisProcess.trap(name, () -> handler.accept(name)));
     }
 
     /** A thread that ends with the command at the latest. */

@@ -23,10 +23,17 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /** Turns whatever a command threw into lines on standard error and an exit code. */
 final class ErrorHandler implements IExecutionExceptionHandler, IParameterExceptionHandler {
     private final PrintStream err;
+    private final Optional<String> slurmCommand;
     private final Supplier<Optional<String>> loginFailure;
 
-    /** @param loginFailure why the command has no identity */
-    ErrorHandler(PrintStream err, Supplier<Optional<String>> loginFailure) {
+    /**
+     * Creates the handler.
+     *
+     * @param slurmCommand its name, if errors are to begin as Slurm's do
+     * @param loginFailure why the command has no identity
+     */
+    ErrorHandler(PrintStream err, Optional<String> slurmCommand, Supplier<Optional<String>> loginFailure) {
+this.slurmCommand = slurmCommand;
         this.loginFailure = loginFailure;
         this.err = err;
     }
@@ -50,7 +57,8 @@ final class ErrorHandler implements IExecutionExceptionHandler, IParameterExcept
             return refused(refused);
         }
         if (failure instanceof CliException error) {
-            printError(String.valueOf(error.getMessage()));
+            boolean phrased = slurmCommand.isPresent() && !error.slurmPhrase().isEmpty();
+printError((phrased ? error.slurmPhrase() + ": " : "") + error.getMessage());
             return error.exitCode();
         }
         if (failure instanceof OutputClosedException) {
@@ -148,6 +156,6 @@ final class ErrorHandler implements IExecutionExceptionHandler, IParameterExcept
     }
 
     private void printError(String message) {
-        err.println("ssctl: " + Tokens.redact(message));
+        err.println(slurmCommand.map(name -> name + ": error: ").orElse("ssctl: ") + Tokens.redact(message));
     }
 }

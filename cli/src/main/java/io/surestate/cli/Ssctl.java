@@ -49,7 +49,7 @@ public final class Ssctl {
         }
         Optional<SlurmCommand> slurm = SlurmCommand.plain(context, connection, words);
         if (slurm.isPresent()) {
-            return errorHandler().run(() -> {
+            return errorHandler(Optional.of(words.get(1))).run(() -> {
                 context.caller().begin("ssctl slurm " + words.get(1));
                 return slurm.get().call();
             });
@@ -78,7 +78,7 @@ public final class Ssctl {
 
         CommandLine root = group(new Root(connection, visible.keySet()), visible, words);
         RootHelp.install(root);
-        ErrorHandler failures = errorHandler();
+        ErrorHandler failures = errorHandler(Optional.empty());
         return root.setExecutionExceptionHandler(failures)
                 .setParameterExceptionHandler(failures)
                 .setExecutionStrategy(this::execute)
@@ -89,8 +89,7 @@ public final class Ssctl {
                 .setErr(writer(context.err()));
     }
 
-    private ErrorHandler errorHandler() {
-        return new ErrorHandler(context.err(), connection::loginFailure);
+    private ErrorHandler errorHandler(Optional<String> slurmCommand) { return new ErrorHandler(context.err(), slurmCommand, connection::loginFailure);
     }
 
     private int execute(CommandLine.ParseResult parsed) {

@@ -1,5 +1,9 @@
 package io.surestate.cli;
 
+import java.lang.invoke.MethodType;
+import java.lang.invoke.MethodHandleProxies;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodHandle;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -88,6 +92,24 @@ final class ThisProcess {
                 answer.write(part.array(), 0, count);
             }
             return answer.toByteArray();
+        }
+    }
+
+    /** The JDK's only way is a class that the compiler warns of, hence the reflection. Without it, the signal keeps its effect. */
+    static void trap(String name, Runnable action) {
+        try {
+            Class<?> signal = Class.forName("sun.misc.Signal");
+            Class<?> handler = Class.forName("sun.misc.SignalHandler");
+            MethodHandle run = MethodHandles.publicLookup()
+                    .findVirtual(Runnable.class, "run", MethodType.methodType(void.class))
+                    .bindTo(action);
+            signal.getMethod("handle", signal, handler)
+                    .invoke(
+                            null,
+                            signal.getConstructor(String.class).newInstance(name),
+                            MethodHandleProxies.asInterfaceInstance(handler, MethodHandles.dropArguments(run, 0, signal)));
+        } catch (ReflectiveOperationException unavailable) {
+            // As with -Xrs.
         }
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.surestate.agent.step.StepRuntime;
-import io.surestate.cli.slurm.batch.SbatchOptions;
+import io.surestate.cli.slurm.batch.InputVariables;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,7 +62,7 @@ class LocalStepIT {
     }
 
     private Shell.Result run(String script) {
-        return shell.run(bash("rm -rf .surestate-batch/step-*; exec </dev/null; " + script), SOON.toSeconds());
+        return shell.run(bash("rm -rf .surestate-batch/step-* .surestate-batch/slots; exec </dev/null; " + script), SOON.toSeconds());
     }
 
     @Test
@@ -125,7 +125,7 @@ class LocalStepIT {
 
     @Test
     void everyVariableThatSetsAnOptionLeavesTheStepToSsctl() {
-        assertThat(SbatchOptions.SRUN_VARIABLES.keySet())
+        assertThat(InputVariables.ofSteps())
                 .isNotEmpty()
                 .allSatisfy(name ->
                         assertThat(run(name + "=1 srun true").output()).as(name).startsWith("slurm srun"));

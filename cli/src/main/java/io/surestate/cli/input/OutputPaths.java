@@ -1,5 +1,6 @@
 package io.surestate.cli.input;
 
+import java.util.List;
 import io.surestate.api.Names;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.TaskGroup;
@@ -10,18 +11,27 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Warns of output files that the submitter cannot write. It refuses none, as a node may have other files or use another account. */
+/** Warns of output files that the submitter cannot write, or that may not outlast the job. It refuses none, as a node may have other files or use another account. */
 public final class OutputPaths {
     private OutputPaths() {}
 
     public static void check(JobSpec spec, Submitter submitter) {
-        spec.getGroupsList().stream()
-                .flatMap(group ->
-                        Stream.of(group.getOutput(), group.getError()).flatMap(name -> path(group, name).stream()))
+        List<Path> files = spec.getGroupsList().stream()
+                .flatMap(group -> Stream.of(group.getOutput(), group.getError()).flatMap(name -> path(group, name).stream()))
                 .distinct()
-                .filter(file -> isForbidden(file, submitter.caller()))
+                .toList();
+        // Whoever works in such a directory has a node that shares it.
+        files.stream()
+                .filter(file -> isTemporary(file) && !isTemporary(submitter.directory()))
+                .forEach(file -> submitter.warn("the output file " + Names.shown(file.toString())
+                        + " is deleted with the job where that has a /tmp of its own; ssctl job logs keeps the output"));
+        files.stream().filter(file -> isForbidden(file, submitter.caller()))
                 .forEach(file -> submitter.warn("you cannot write the output file " + Names.shown(file.toString())
                         + " here; if that holds on the job's node, the job fails at its start"));
+    }
+
+    private static boolean isTemporary(Path path) {
+        return Stream.of("/tmp", "/var/tmp", "/dev/shm").anyMatch(path.normalize()::startsWith);
     }
 
     /** Empty for a file in the task's own directory. */

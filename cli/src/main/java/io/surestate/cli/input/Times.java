@@ -29,6 +29,8 @@ public final class Times {
             Pattern.compile("([0-9]{1,2})(?=[: ap])(?::([0-9]{2}))?(?::([0-9]{2}))? ?(am|pm)?");
     private static final Pattern MONTH_FIRST = Pattern.compile(
             "([0-9]{2})[./]?([0-9]{2})(?:[./]?([0-9]{2}))?(?:-([0-9]{1,2}):([0-9]{2})(?::([0-9]{2}))?)?");
+    private static final Pattern ON_NAMED_DAY =
+            Pattern.compile("(today|tomorrow)[-/ t]([^-/]+)|([^-/]+)[-/ ](today|tomorrow)");
     private static final int CENTURY = 2000;
     private static final Map<String, String> NAMED =
             Map.of("midnight", "0:00", "noon", "12:00", "fika", "15:00", "teatime", "16:00");
@@ -135,6 +137,11 @@ public final class Times {
     }
 
     private static LocalDateTime local(String text, LocalDateTime now, boolean future) {
+        Matcher onDay = ON_NAMED_DAY.matcher(text);
+        if (onDay.matches()) {
+            String day = Objects.requireNonNullElse(onDay.group(1), onDay.group(4));
+            return local(Objects.requireNonNullElse(onDay.group(2), onDay.group(3)), local(day, now, false), false);
+        }
         Matcher clock = TIME_OF_DAY.matcher(NAMED.getOrDefault(text, text));
         if (clock.matches()) {
             int hour = number(clock, 1);

@@ -75,7 +75,9 @@ final class ClientConnection {
                 Frames.Frame frame = frames.read();
                 if (frame.type() == Frames.PING) {
                     streams.tell(Frames.PING);
-                } else if (frame.type() != Frames.SIGNAL) {
+                } else if (frame.type() == Frames.TRAP) {
+threads.signal(StandardCharsets.US_ASCII.decode(frame.payload()).toString());
+} else if (frame.type() != Frames.SIGNAL) {
                     streams.answer(frame);
                 } else if (!signalled) {
                     signalled = true;

@@ -1,5 +1,6 @@
 package io.surestate.cli.resident;
 
+import java.util.function.Consumer;
 import io.surestate.cli.Caller;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ final class CommandThreads {
     private final List<Thread> hooks = new ArrayList<>();
     private boolean shuttingDown;
     private volatile boolean stopped;
+    private volatile Consumer<String> signalHandler = name -> {};
 
     synchronized Thread newThread(Runnable work) {
         requireRunning();
@@ -32,6 +34,14 @@ final class CommandThreads {
         if (stopped) {
             throw new CancellationException("the command has ended");
         }
+    }
+
+    void trap(Consumer<String> handler) {
+        signalHandler = handler;
+    }
+
+    void signal(String name) {
+        newThread(() -> signalHandler.accept(name)).start();
     }
 
     synchronized void addHook(Thread hook) {

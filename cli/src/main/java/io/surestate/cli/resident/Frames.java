@@ -45,6 +45,9 @@ final class Frames {
     static final char INPUT_ERROR = 'F';
     /** From the client: a signal ends it as soon as the command has cleaned up and the connection is closed. */
     static final char SIGNAL = 'S';
+    /** Names, separated by NUL, the signals that the client is to report instead. From the client: one of them has come. */
+    static final char TRAP = 'Y';
+
     /** The exit code, in decimal. */
     static final char EXIT = 'X';
 

@@ -1,5 +1,6 @@
 package io.surestate.cli.resident;
 
+import java.util.function.Consumer;
 import io.surestate.cli.Account;
 import io.surestate.cli.Caller;
 import io.surestate.cli.FileStatus;
@@ -188,7 +189,16 @@ final class RemoteCaller implements Caller {
     }
 
     @Override
-    public Thread newThread(Runnable work) {
+    public void trapSignals(List<String> names, Consumer<String> handler) {
+        threads.trap(handler);
+        try {
+            streams.tell(Frames.TRAP, String.join("\0", names).getBytes(StandardCharsets.US_ASCII));
+        } catch (IOException clientGone) {
+            // Then no signal comes.
+        }
+    }
+
+    @Override public Thread newThread(Runnable work) {
         return threads.newThread(work);
     }
 

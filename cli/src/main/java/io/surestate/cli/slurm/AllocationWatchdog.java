@@ -1,5 +1,6 @@
 package io.surestate.cli.slurm;
 
+import java.util.function.Supplier;
 import io.surestate.api.v1.Job;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.connect.Connection;
@@ -21,10 +22,10 @@ final class AllocationWatchdog {
 
     private AllocationWatchdog() {}
 
-    static void guard(CliContext context, Connection connection, Job job, Runnable wait) {
+    static <T> T guard(CliContext context, Connection connection, Job job, Supplier<T> wait) {
         Optional<Process> shell = start(context, connection, job);
         try {
-            wait.run();
+            return wait.get();
         } finally {
             shell.ifPresent(AllocationWatchdog::dismiss);
         }

@@ -42,26 +42,15 @@ final class InteractiveJob {
         this.job = job;
     }
 
-    /** The job is cancelled if this process dies before then. */
-    void awaitStart(Connection connection) {
-        AllocationWatchdog.guard(context, connection, job, this::pollUntilStarted);
-    }
-
-    private void pollUntilStarted() {
-        ClusterQueries cluster = new ClusterQueries(session, context);
-        PendingReason reason = new PendingReason(context);
-        GetJobResponse reply;
-        do {
-            context.pause().sleep(POLL_INTERVAL);
-            reply = cluster.find(job.getUid()).orElseThrow();
-            reason.observe(reply);
-        } while (SlurmState.of(reply.getJob()) == SlurmState.PENDING
-                || reply.getTasksList().stream().anyMatch(task -> task.getState() == TaskState.TASK_STATE_ALLOCATED));
-        SlurmState state = SlurmState.of(reply.getJob());
-        if (state.isFinal()) {
-            throw CliException.refused("job " + JobNumbers.of(job.getUid()) + ": " + state
-                    + " before the command began: " + reply.getJob().getStatus().getReason());
-        }
+    /** Returns false if {@code --immediate} has passed. The job is cancelled if this process dies before then. */
+    boolean awaitStart(Connection connection, AttachedJob attached) {
+        Optional<Job> seen = AllocationWatchdog.guard(context, connection, job, attached::awaitStart);
+        seen.filter(now -> SlurmState.of(now).isFinal()).ifPresent(now -> {
+            throw CliException.refused("job " + JobNumbers.of(job.getUid()) + ": " + SlurmState.of(now)
+                            + " before the command began: " + now.getStatus().getReason())
+                    .inSlurm("Job allocation " + JobNumbers.of(job.getUid()) + " has been revoked");
+        });
+        return seen.isPresent();
     }
 
     /** Returns the command's exit code, once the job has ended. */

@@ -33,7 +33,7 @@ final class JobInput {
 
     /** Whether {@code --input} names a file of this host, as opposed to tasks or to files on the nodes. */
     static boolean isLocalFile(String mode) {
-        return !mode.matches("all|none|[0-9]+|.*%.*");
+        return !mode.matches("all|none|-|[0-9]+|.*%.*");
     }
 
     /** Empty if there is nothing to forward. */

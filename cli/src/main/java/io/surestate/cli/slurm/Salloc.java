@@ -1,5 +1,6 @@
 package io.surestate.cli.slurm;
 
+import io.surestate.cli.slurm.step.Immediate;
 import io.surestate.api.JobNumbers;
 import io.surestate.api.v1.Job;
 import io.surestate.cli.CliContext;
@@ -20,7 +21,7 @@ import picocli.CommandLine.Command;
         preprocessor = SlurmCommand.RawArguments.class,
         description = {
             "Allocate nodes, and run a command or your shell on the first. The job ends with it.",
-            "Options: those of sbatch for resources and times, and --no-shell."
+            "Options: those of sbatch for resources and times, and --no-shell, --immediate and --bell."
         },
         footer = {"", "Examples:", "  ssctl slurm salloc -N 2 --gpus-per-node 8 -t 60"})
 final class Salloc extends SlurmCommand {
@@ -30,10 +31,16 @@ final class Salloc extends SlurmCommand {
 
     @Override
     int run(List<String> words) {
+return SlurmErrors.withExitCode(context.environment(), () -> submit(words));
+}
+
+private int submit(List<String> words) {
         SlurmOptions commandLine = Components.parseJob(SbatchOptions.SALLOC, words);
         Submitter submitter = Submitter.of(context, "salloc");
         SlurmOptions options = SbatchOptions.mergeForSalloc(commandLine, submitter);
-        boolean detached = options.has("no-shell");
+        Verbosity log = new Verbosity("salloc", options, context.err());
+log.listOptions();
+boolean detached = options.has("no-shell");
         if (detached) {
             commandLine.requireNoOperands();
         }
@@ -45,27 +52,35 @@ final class Salloc extends SlurmCommand {
                 : commandLine.operands();
         try (Session session = connection.open()) {
             SlurmSubmission submission = new SlurmSubmission(context, session);
-            Job job = submission.send(submission.translateAttached(script, options, List.of(), submitter), options);
+            Job job = submission.send(submission.translateAttached(script, options, List.of(), submitter), log);
             if (options.has("test-only")) {
                 return ExitCode.DONE;
             }
-            return ExitGuard.run(context, () -> submission.cancel(job, "salloc ended"), () -> {
+            AttachedJob attached = new AttachedJob(context, session, log, job);
+            Runnable revoke = () -> {
+                submission.cancel(job, "salloc ended");
+                attached.announceRevocation();
+            };
+            return ExitGuard.run(context, revoke, () -> {
                 InteractiveJob interactive = new InteractiveJob(context, session, job);
-                interactive.awaitStart(connection);
-                say(options, "Granted", job);
+                if (!interactive.awaitStart(connection, attached)) {
+                    submission.cancel(job, "--immediate has passed");
+                    return Immediate.refuse(context, "salloc", "Unable to allocate resources");
+                }
+                log.info("Granted job allocation " + JobNumbers.of(job.getUid()));
+                if (options.has("bell") && !options.has("no-bell") && context.interactive()) {
+                    context.out().print('\007');
+                    context.out().flush();
+                }
                 if (detached) {
                     return ExitCode.DONE;
                 }
                 int code = interactive.run(command, context.interactive());
-                say(options, "Relinquishing", job);
+                log.info("Relinquishing job allocation " + JobNumbers.of(job.getUid()));
                 return code;
             });
         }
     }
 
-    private void say(SlurmOptions options, String event, Job job) {
-        if (!options.has("quiet")) {
-            context.err().println("salloc: " + event + " job allocation " + JobNumbers.of(job.getUid()));
-        }
-    }
+    
 }

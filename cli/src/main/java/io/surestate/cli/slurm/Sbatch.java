@@ -41,6 +41,10 @@ final class Sbatch extends SlurmCommand {
 
     @Override
     int run(List<String> words) {
+return SlurmErrors.withExitCode(context.environment(), () -> submit(words));
+}
+
+private int submit(List<String> words) {
         SlurmOptions commandLine = Components.parseJob(SbatchOptions.SBATCH, words);
         Script script = script(commandLine);
         if (script.has(Script.SURESTATE) && !script.has(Script.SBATCH)) {
@@ -49,7 +53,9 @@ final class Sbatch extends SlurmCommand {
         }
         Submitter submitter = Submitter.of(context, "sbatch");
         SlurmOptions options = SbatchOptions.merge(script, commandLine, submitter);
-        if (options.has("wait")) {
+        Verbosity log = new Verbosity("sbatch", options, context.err());
+log.listOptions();
+if (options.has("wait")) {
             context.caller().attach();
         }
         try (Session session = connection.open()) {
@@ -57,7 +63,7 @@ final class Sbatch extends SlurmCommand {
             Job.Builder request = submission.translate(
                     script, options, commandLine.operands().stream().skip(1).toList(), submitter);
             OutputPaths.check(request.getSpec(), submitter);
-            Job job = submission.send(request, options);
+            Job job = submission.send(request, log);
             if (options.has("test-only")) {
                 return ExitCode.DONE;
             }
@@ -84,7 +90,7 @@ final class Sbatch extends SlurmCommand {
                 .orElseGet(() -> {
                     if (file.isPresent()
                             && context.caller().status(Path.of(file.get())).isEmpty()) {
-                        throw CliException.usage(file.get() + ": no such file (expected: a batch script)");
+                        throw CliException.usage(file.get() + ": no such file (expected: a batch script)").inSlurm("Unable to open file");
                     }
                     return ManifestFiles.read(
                             context.caller(),

@@ -1,5 +1,8 @@
 package io.surestate.cli.slurm;
 
+import io.surestate.cli.ExitCode;
+import java.util.Locale;
+import io.surestate.cli.slurm.batch.UsageRequested;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.Version;
 import io.surestate.cli.connect.Connection;
@@ -16,6 +19,15 @@ import picocli.CommandLine.Parameters;
 
 /** Base class of Slurm's commands, which parse their own arguments: to them {@code -h} means no header. */
 public abstract class SlurmCommand implements Callable<Integer> {
+    private static final Map<String, String> OPERANDS = Map.of(
+            "srun", " executable [arguments...]",
+            "sbatch", " [script [arguments...]]",
+            "salloc", " [command [arguments...]]",
+            "scancel", " [job[.step]...]",
+            "scontrol", " [command]",
+            "sacctmgr", " show entity [conditions...]",
+            "seff", " job");
+
     final CliContext context;
     final Connection connection;
 
@@ -81,9 +93,20 @@ public abstract class SlurmCommand implements Callable<Integer> {
 
     @Override
     public final Integer call() {
-        return arguments.equals(List.of("--version")) || arguments.equals(List.of("-V"))
-                ? new Version(context).call()
-                : run(arguments);
+        if (arguments.equals(List.of("--version")) || arguments.equals(List.of("-V"))) {
+            return new Version(context).call();
+        }
+        try {
+            return run(arguments);
+        } catch (UsageRequested options) {
+            String name = getClass().getSimpleName().toLowerCase(Locale.ROOT);
+            context.out().println(folded("Usage: " + name + " " + options.getMessage() + OPERANDS.getOrDefault(name, "")));
+            return ExitCode.DONE;
+        }
+    }
+
+    private static String folded(String text) {
+        return text.replaceAll("(.{1,90})(?: |$)", "$1\n    ").stripTrailing();
     }
 
     abstract int run(List<String> words);

@@ -1,5 +1,6 @@
 package io.surestate.cli.slurm;
 
+import io.surestate.api.v1.SignalJobRequest;
 import io.surestate.api.SlurmMail;
 import io.surestate.api.v1.CancelJobRequest;
 import io.surestate.api.v1.ErrorCategory;
@@ -27,7 +28,6 @@ import java.util.Optional;
 
 /** Submits, awaits and cancels the jobs of sbatch and srun. */
 final class SlurmSubmission {
-    private static final int SIGNAL_BASE = 128;
     private final CliContext context;
     private final Session session;
     private final ClusterQueries cluster;
@@ -69,9 +69,20 @@ final class SlurmSubmission {
         return new ContainerOptions(options, submitter).describeTasks() && !cluster.runsContainerSteps();
     }
 
-    Job send(Job.Builder job, SlurmOptions options) {
-        boolean testOnly = options.has("test-only");
-        Job admitted = session.call(
+    boolean isStrict() {
+        return cluster.isStrictSlurm();
+    }
+
+    Job send(Job.Builder job, Verbosity log) {
+        log.describeRequest(job);
+        try {
+            return submit(job, log.options());
+        } catch (SurestateException refused) {
+            throw SlurmErrors.ofSubmission(refused, log.command(), log.options(), job.getSpec().getGroups(0), cluster);
+        }
+    }
+
+    private Job submit(Job.Builder job, SlurmOptions options) { boolean testOnly = options.has("test-only"); Job admitted = session.call(
                         JobsGrpc.getSubmitJobMethod(),
                         SubmitJobRequest.newBuilder()
                                 .setHeader(session.header("").toBuilder().setValidateOnly(testOnly))
@@ -103,16 +114,6 @@ final class SlurmSubmission {
                         .reduce(ExitCode.REFUSED, Math::max);
     }
 
-    /** As srun: the exit code of its tasks, where 128 + N means signal N, or 1 if the job failed without one. */
-    int awaitTasks(Job job) {
-        if (succeeds(job)) {
-            return ExitCode.DONE;
-        }
-        Termination exit = cluster.find(job.getUid())
-                .map(reply -> new JobRecord(reply.getJob(), "", cluster).exit())
-                .orElse(Termination.getDefaultInstance());
-        return exit.getSignal() != 0 ? SIGNAL_BASE + exit.getSignal() : Math.max(ExitCode.REFUSED, exit.getExitCode());
-    }
 
     private boolean succeeds(Job job) {
         boolean done = cluster.find(job.getUid())
@@ -130,6 +131,21 @@ final class SlurmSubmission {
                 return Optional.empty();
             }
             throw failed;
+        }
+    }
+
+    /** To the tasks of its steps. A job that does not run gets none. */
+    void signal(Job job, int number) {
+        try {
+            session.call(
+                    JobsGrpc.getSignalJobMethod(),
+                    SignalJobRequest.newBuilder()
+                            .setHeader(session.header("").toBuilder().setTenant(job.getTenant()))
+                            .setJob(job.getUid())
+                            .setSignal(Integer.toString(number))
+                            .build());
+        } catch (SurestateException refused) {
+            context.err().println("srun: warning: signal " + number + " was not delivered: " + refused.detail().getMessage());
         }
     }
 

@@ -1,5 +1,10 @@
 package io.surestate.cli.slurm;
 
+import io.surestate.cli.slurm.batch.Distribution;
+import io.surestate.cli.slurm.batch.MultiProgram;
+import io.surestate.cli.slurm.step.SrunSignals;
+import io.surestate.cli.slurm.step.Immediate;
+import io.surestate.cli.slurm.batch.ExportedEnvironment;
 import io.surestate.api.JobNumbers;
 import io.surestate.api.StepProtocol;
 import io.surestate.api.v1.Job;
@@ -33,7 +38,7 @@ import picocli.CommandLine.Command;
         preprocessor = SlurmCommand.RawArguments.class,
         description = {
             "Start tasks on the nodes of the surrounding sbatch job, or else as a new job.",
-            "Options: those of sbatch, and -l, -K, -W, -r, --overlap, --gpu-bind=none, --jobid, --pty, --mpi, --het-group. A colon before options such as -n and another command separates components.",
+            "Options: those of sbatch, and -l, -u, -K, -W, -r, -m, -O, -I, -X, --multi-prog, --task-prolog, --task-epilog, --overlap, --gpu-bind=none, --jobid, --pty, --mpi, --het-group. A colon before options such as -n and another command separates components.",
             "Containers: --container-image, --container-mounts, --container-workdir, --container-name, --container-env, --container-mount-home, --container-readonly, --container-remap-root, --container-entrypoint."
         },
         footer = {"", "Examples:", "  ssctl slurm srun -N 2 -l hostname", "  ssctl slurm srun --gres=gpu:1 --pty bash"})
@@ -50,8 +55,7 @@ final class Srun extends SlurmCommand {
             "gpu-bind",
             "input",
             "wait",
-            "propagate",
-            ContainerOptions.AS_TASKS);
+            "propagate", "unbuffered", "task-prolog", "task-epilog", "multi-prog", "distribution", "overcommit", "job-name", ContainerOptions.AS_TASKS);
 
     Srun(CliContext context, Connection connection) {
         super(context, connection);
@@ -59,6 +63,10 @@ final class Srun extends SlurmCommand {
 
     @Override
     int run(List<String> words) {
+return SlurmErrors.withExitCode(context.environment(), () -> launch(words));
+}
+
+private int launch(List<String> words) {
         SlurmOptions options = Components.parseStep(words, context.environment().containsKey("SLURM_HET_SIZE"));
         if (options.has("surestate-components")) {
             JobAllocation.find(context.environment())
@@ -66,14 +74,18 @@ final class Srun extends SlurmCommand {
                             JobComponents.read(job, connection).describe().forEach(context.out()::println));
             return ExitCode.DONE;
         }
-        if (options.components().stream()
-                .anyMatch(component -> component.operands().isEmpty())) {
+        if (options.get("mpi").equals(Optional.of("list"))) {
+            context.out().println("MPI plugin types are...\n\tnone\n\tpmi2\n\tpmix");
+            return ExitCode.DONE;
+        }
+        if (options.components().stream() .anyMatch(component -> component.operands().isEmpty())) {
             throw CliException.usage("COMMAND: missing (expected: a program and its arguments)");
         }
         Submitter submitter = Submitter.of(context, "srun");
         SbatchOptions.completeForSrun(options, submitter);
-        if (needsOwnProcess(options)) {
-            context.caller().requireOwnProcess();
+        if (needsOwnProcess(options)) { context.caller().requireOwnProcess(); }
+        if (!context.environment().containsKey(StepProtocol.SRUN_JOB_VARIABLE)) {
+            log(options).listOptions();
         }
         Optional<JobAllocation> allocation = JobAllocation.find(context.environment())
                 .filter(own -> options.get("jobid").map(own::hasId).orElse(true));
@@ -120,8 +132,8 @@ final class Srun extends SlurmCommand {
         Stream.of("ntasks", "nodes", "ntasks-per-node")
                 .filter(name -> !options.list(name).equals(List.of("1")))
                 .forEach(name -> options.refuse(name, "1" + reason));
-        Stream.of("input", "output", "error", "chdir").forEach(name -> options.refuse(name, "none" + reason));
-        if (options.list("export").stream().anyMatch(item -> !item.matches("(?i)ALL|NONE"))) {
+        Stream.of("input", "output", "error", "chdir", "multi-prog", "task-prolog", "task-epilog").forEach(name -> options.refuse(name, "none" + reason));
+        if (ExportedEnvironment.items(options).stream().anyMatch(item -> !item.matches("(?i)ALL|NONE"))) {
             options.refuse("export", "no variables" + reason);
         }
     }
@@ -130,6 +142,15 @@ final class Srun extends SlurmCommand {
         if (new ContainerOptions(options, submitter).describeTasks()) {
             options.put(ContainerOptions.AS_TASKS, "");
         }
+        MultiProgram.of(options, context.caller()).ifPresent(file -> {
+            file.addTasksTo(options);
+            options.count("ntasks").ifPresent(file::requireTasks);
+        });
+        if (options.has("pty")) {
+            Stream.of("multi-prog", "task-prolog", "task-epilog").forEach(name -> options.refuse(name, "none with --pty outside a job"));
+        } else {
+            options.put(SbatchJob.SRUN_JOB, "");
+        }
         List<String> onTerminal = options.has("pty") ? oneCommand("srun", options, submitter) : List.of();
         Script script = Script.of(
                 options.operands().get(0), options.has("pty") ? InteractiveJob.SCRIPT : SbatchJob.SRUN_SCRIPT);
@@ -137,25 +158,29 @@ final class Srun extends SlurmCommand {
         if (options.get("input").filter(JobInput::isLocalFile).isPresent()) {
             options.remove("input");
         }
-        List<String> arguments = commands(options.components(), submitter);
+        List<String> arguments = commands(options.components(), submission.isStrict(), submitter);
         options.remove("input");
         input.ifPresent(forwarded -> options.put(SbatchJob.STREAMED_INPUT, ""));
-        Job job = submission.send(submission.translateAttached(script, options, arguments, submitter), options);
+        Job job = submission.send(submission.translateAttached(script, options, arguments, submitter), log(options));
         if (options.has("test-only")) {
             return ExitCode.DONE;
         }
-        return ExitGuard.run(context, () -> submission.cancel(job, "srun ended"), () -> {
-            if (options.has("pty")) {
-                return enterOnceRunning(session, job, onTerminal);
-            }
+        AttachedJob attached = new AttachedJob(context, session, log(options), job);
+        return ExitGuard.run(context, () -> revoke(submission, job, attached), () -> {
+            if (options.has("pty")) { return enterOnceRunning(session, job, attached, onTerminal); }
             input.ifPresent(forwarded -> forwarded.forward(session, job, submission));
+            if (attached.awaitStart().isEmpty()) {
+                return giveUp(submission, job);
+            }
+            SrunSignals signals = new SrunSignals(context, options, JobNumbers.of(job.getUid()) + ".0", number -> submission.signal(job, number), () -> submission.cancel(job, "srun was interrupted"));
+            signals.trap(submission.isStrict());
             try {
                 OutputFollower.followFirstTask(context, session, job.getUid());
             } finally {
                 // It is the cause if the job was cancelled before it had any output.
                 input.ifPresent(JobInput::rethrowFailure);
             }
-            return submission.awaitTasks(job);
+            return signals.exitCode(attached.awaitEnd());
         });
     }
 
@@ -172,25 +197,40 @@ final class Srun extends SlurmCommand {
             group.clearOutput();
             OutputFollower.requireFollowable(group.getCount(), "more need --output");
         }
-        Job job = submission.send(request, options);
+        Job job = submission.send(request, log(options));
         if (options.has("test-only")) {
             return ExitCode.DONE;
         }
-        return ExitGuard.run(context, () -> submission.cancel(job, "srun ended"), () -> {
-            if (options.has("pty")) {
-                return enterOnceRunning(session, job, options.operands());
+        AttachedJob attached = new AttachedJob(context, session, log(options), job);
+        return ExitGuard.run(context, () -> revoke(submission, job, attached), () -> {
+            if (options.has("pty")) { return enterOnceRunning(session, job, attached, options.operands()); }
+            if (attached.awaitStart().isEmpty()) {
+                return giveUp(submission, job);
             }
             if (!options.has("output")) {
                 OutputFollower.followAllTasks(context, session, job.getUid());
             }
-            return submission.awaitTasks(job);
+            return attached.awaitEnd();
         });
     }
 
-    private int enterOnceRunning(Session session, Job job, List<String> command) {
+    private int enterOnceRunning(Session session, Job job, AttachedJob attached, List<String> command) {
         InteractiveJob interactive = new InteractiveJob(context, session, job);
-        interactive.awaitStart(connection);
-        return interactive.run(command, true);
+        return interactive.awaitStart(connection, attached) ? interactive.run(command, true) : giveUp(new SlurmSubmission(context, session), job);
+    }
+
+    private int giveUp(SlurmSubmission submission, Job job) {
+        submission.cancel(job, "--immediate has passed");
+        return Immediate.refuse(context, "srun", "Unable to allocate resources");
+    }
+
+    private static void revoke(SlurmSubmission submission, Job job, AttachedJob attached) {
+        submission.cancel(job, "srun ended");
+        attached.announceRevocation();
+    }
+
+    private Verbosity log(SlurmOptions options) {
+        return new Verbosity("srun", options, context.err());
     }
 
     /** Runs the command once, as {@code job exec} does. */
@@ -217,19 +257,26 @@ final class Srun extends SlurmCommand {
     }
 
     /** What the new job's own srun is to run. */
-    private static List<String> commands(List<SlurmOptions> components, Submitter submitter) {
+    private static List<String> commands(List<SlurmOptions> components, boolean strict, Submitter submitter) {
         List<String> words = new ArrayList<>();
         for (int at = 0; at < components.size(); at++) {
             SlurmOptions component = components.get(at);
             if (components.size() > 1) {
                 words.add("--het-group=" + at);
             }
-            (at == 0 ? STEP_OPTIONS : List.of("gpu-bind", "output", "error", "open-mode"))
+            (at == 0 ? STEP_OPTIONS : List.of("gpu-bind", "output", "error", "open-mode", "distribution", "overcommit", "task-prolog", "task-epilog"))
                     .forEach(name -> component
                             .get(name)
                             .ifPresent(value -> words.add("--" + name + (value.isEmpty() ? "" : "=" + value))));
-            if (ContainerOptions.areGiven(component)) {
-                words.add("--" + ContainerOptions.OWN_JOB);
+            if (component.has("verbose")) {
+                words.add("--verbose");
+            }
+            if (Distribution.of(component).isArbitrary()) {
+                words.add("--nodelist=" + String.join(",", component.hostsInOrder("nodelist")));
+                component.get("ntasks").ifPresent(count -> words.add("--ntasks=" + count));
+            }
+            component.get("cpus-per-task").filter(count -> strict).ifPresent(count -> words.add("--cpus-per-task=" + count));
+            if (ContainerOptions.areGiven(component)) { words.add("--" + ContainerOptions.OWN_JOB);
                 words.addAll(new ContainerOptions(component, submitter).removeForSrun());
             }
             boolean last = at == components.size() - 1;

@@ -1,5 +1,6 @@
 package io.surestate.agent.core;
 
+import io.surestate.api.limits.StepLimits;
 import io.surestate.agent.driver.TaskStates;
 import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.DeviceHealth;
@@ -98,11 +99,12 @@ final class Reports {
     private Optional<StatusReport> difference(
             List<TaskReport> current, NodeSnapshot snapshot, Optional<HealthReport> hooks, long nowMillis) {
         List<TaskReport> changed = new ArrayList<>();
-        for (TaskReport report : current) {
-            if (changed.size() < AgentLimits.REPORTS_PER_MESSAGE_MAX
+        long stepBytes = 0;
+for (TaskReport report : current) { if (changed.size() < AgentLimits.REPORTS_PER_MESSAGE_MAX && stepBytes < StepLimits.MESSAGE_BYTES_MAX
                     && !report.equals(acknowledged.get(report.getAllocationId()))
                     && isDue(report, nowMillis)) {
                 changed.add(report);
+stepBytes += report.getSteps().getSerializedSize();
             }
         }
         StatusReport.Builder report = StatusReport.newBuilder().addAllTasks(changed);

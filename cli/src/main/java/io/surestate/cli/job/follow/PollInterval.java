@@ -3,17 +3,17 @@ package io.surestate.cli.job.follow;
 import java.time.Duration;
 
 /** The pauses between reads of a job: short at first, since many jobs start or end at once. Not thread-safe. */
-final class PollInterval {
+public final class PollInterval {
     private static final Duration FIRST = Duration.ofMillis(10);
 
     private final Duration longest;
     private Duration next = FIRST;
 
-    PollInterval(Duration longest) {
+    public PollInterval(Duration longest) {
         this.longest = longest;
     }
 
-    Duration next() {
+    public Duration next() {
         Duration now = next;
         Duration longer = now.multipliedBy(5).dividedBy(4);
         next = longer.compareTo(longest) < 0 ? longer : longest;

@@ -56,7 +56,7 @@ public record CallerLimits(Optional<String> umask, Map<String, String> soft, Opt
         String prefix = UMASK_VARIABLE + "=";
         Stream.concat(
                         Stream.of(submitter.environment().getOrDefault(UMASK_VARIABLE, "")),
-                        options.list("export").stream()
+                        ExportedEnvironment.items(options).stream()
                                 .filter(item -> item.startsWith(prefix))
                                 .map(item -> item.substring(prefix.length())))
                 .filter(mask -> !mask.isEmpty() && !mask.matches(UMASK))

@@ -290,6 +290,12 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
         return meta().getQueueSettings().getStrictSlurm();
     }
 
+    /** Whether the cluster or a node has this consumable resource. */
+    public boolean hasConsumable(String name) {
+        return Stream.concat(meta().getCountablesList().stream(), hardware().values().stream().flatMap(node -> node.getCountablesList().stream()))
+                .anyMatch(consumable -> consumable.getName().equals(name));
+    }
+
     private ClusterMeta meta() {
         if (meta == null) {
             meta = session.status().getMeta();

@@ -47,7 +47,9 @@ public final class Components {
             "mpi",
             "kill-on-bad-exit",
             "wait",
-            "overlap");
+            "overlap",
+            "unbuffered",
+            "immediate");
     /** A job has one file of each, but each component of a step may have its own. */
     private static final List<String> FILES = List.of("output", "error");
     /** Options that a component takes from the first unless it has its own. */
@@ -123,7 +125,7 @@ public final class Components {
     private static void share(SlurmOptions first, List<String> common, Submitter submitter) {
         for (SlurmOptions later : first.components().stream().skip(1).toList()) {
             for (SlurmOptions component : List.of(first, later)) {
-                Stream.of("array", "pty", "jobid")
+                Stream.of("array", "pty", "jobid", "multi-prog")
                         .forEach(name -> component.refuse(name, "none with several components"));
             }
             for (String name : common) {

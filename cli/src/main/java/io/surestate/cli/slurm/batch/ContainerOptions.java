@@ -91,7 +91,7 @@ public record ContainerOptions(SlurmOptions options, Submitter submitter) {
     }
 
     private Optional<String> home() {
-        return Optional.ofNullable(ExportedEnvironment.named(options.list("export"), Map.of())
+        return Optional.ofNullable(ExportedEnvironment.named(ExportedEnvironment.items(options), Map.of())
                         .getOrDefault("HOME", submitter.environment().get("HOME")))
                 .filter(home -> options.has(HOME));
     }

@@ -1,5 +1,7 @@
 package io.surestate.cli.slurm.batch;
 
+import java.util.HexFormat;
+import io.surestate.api.StepProtocol;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.surestate.api.Names;
@@ -20,10 +22,14 @@ import java.util.regex.Pattern;
 public final class ExportedEnvironment {
     /** What describes the submitter's session, account or connection to the cluster. */
     private static final Pattern LOCAL = Pattern.compile(
-            "(SURESTATE|SSCTL|SLURMD?|SSH|XDG_SESSION)_.*|_|PWD|OLDPWD|SHLVL|HOSTNAME|HOME|USER|LOGNAME|TMPDIR|DISPLAY|XDG_RUNTIME_DIR|DBUS_SESSION_BUS_ADDRESS|KRB5CCNAME|LS_COLORS|.*_VISIBLE_DEVICES");
+            "(SURESTATE|SSCTL|SLURMD|SSH|XDG_SESSION)_.*|_|PWD|OLDPWD|SHLVL|HOSTNAME|HOME|USER|LOGNAME|TMPDIR|DISPLAY|XDG_RUNTIME_DIR|DBUS_SESSION_BUS_ADDRESS|KRB5CCNAME|LS_COLORS|.*_VISIBLE_DEVICES");
+    /** What describes a job or step, and so must not reach another job. */
+    private static final Pattern OF_SLURM_JOB = Pattern.compile(
+            "SLURM_((JOB|STEP|ARRAY|SUBMIT|TOPOLOGY|SRUN|SURESTATE|HET|LAUNCH)_.*|.*_HET_GROUP_.*|JOBID|STEPID|PROCID|LOCALID|NODEID|GTIDS|NODELIST|NNODES|NPROCS|NTASKS.*|TASKS_PER_NODE|TASK_PID|[CG]PUS.*|GPU_BIND|MEM_PER_.*|RESTART_COUNT|CLUSTER_NAME|UMASK|CONF|JWT)");
+
     /** What the agent gave to the job from which this one is submitted. */
     private static final Pattern OF_PARENT_JOB = Pattern.compile(
-            "(OMPI|PRTE)_MCA_(plm.*|ras|.*_hostfile)|(HYDRA|CUDA_MPS|PET)_.*|PMI_(FD|RANK|SIZE)|PMIX_(NAMESPACE|RANK)|MASTER_(ADDR|PORT)|(LOCAL_|NODE_|GROUP_)?(RANK|WORLD_SIZE)|JAX_(COORDINATOR_ADDRESS|LOCAL_DEVICE_IDS)|JOB_COMPLETION_INDEX");
+            "SLURM_(OPEN_MODE|OVERCOMMIT|DISTRIBUTION|DIST_PLANESIZE|ARBITRARY_NODELIST|EXPORT_ENV)|(OMPI|PRTE)_MCA_(plm.*|ras|schizo|.*_hostfile)|(HYDRA|CUDA_MPS|PET)_.*|PMI_(FD|RANK|SIZE|JOBID)|PMIX_(NAMESPACE|RANK)|MASTER_(ADDR|PORT)|(LOCAL_|NODE_|GROUP_)?(RANK|WORLD_SIZE)|JAX_(COORDINATOR_ADDRESS|LOCAL_DEVICE_IDS)|JOB_COMPLETION_INDEX");
 
     private static final String RANK_TABLE_OF_PARENT_JOB = "/.surestate/hccl.json";
 
@@ -32,6 +38,8 @@ public final class ExportedEnvironment {
     private static final Pattern URL_WITH_PASSWORD = Pattern.compile("://[^/\\s:@]*+:[^/\\s@]++@");
     private static final Pattern SURESTATE_TOKEN = Pattern.compile("ss[tj]_\\p{XDigit}{16}");
     private static final Pattern BASH_FUNCTION = Pattern.compile("BASH_FUNC_(\\w+)(?:%%|\\(\\))");
+
+    private static final Pattern EXPORT_ITEM = Pattern.compile("(?:\"[^\"]*+\"|'[^']*+'|[^,\"']++|[\"'])++");
 
     private ExportedEnvironment() {}
 
@@ -42,10 +50,8 @@ public final class ExportedEnvironment {
         boolean inJob = submitter.environment().containsKey("SURESTATE_JOB_UID");
         if (exportsAll(export)) {
             withFunctions(submitter.environment()).forEach((name, value) -> {
-                Matcher function = BASH_FUNCTION.matcher(name);
-                // surestate-batch restores exported functions, such as module.
-                String stored = function.matches() ? "SLURM_BASH_FUNC_" + function.group(1) : name;
-                if (LOCAL.matcher(name).matches()
+                String stored = storedName(name);
+if (LOCAL.matcher(name).matches() || OF_SLURM_JOB.matcher(name).matches()
                         || (inJob && OF_PARENT_JOB.matcher(name).matches())
                         || (inJob && value.endsWith(RANK_TABLE_OF_PARENT_JOB))
                         || Names.envNameProblem("", stored).isPresent()
@@ -61,9 +67,9 @@ public final class ExportedEnvironment {
                 }
             });
         }
-        named(export, submitter.environment())
-                .forEach((name, value) -> chosen.put(name, checked("--export", name, value, submitter)));
-        withheld.removeAll(chosen.keySet());
+        named(export, withFunctions(submitter.environment()))
+                .forEach((name, value) -> chosen.put(storedName(name), checked("--export", name, value, submitter)));
+        withheld.removeIf(name -> chosen.containsKey(storedName(name)));
         if (!withheld.isEmpty()) {
             submitter.warn(
                     "likely secrets were not exported, because everyone who can read the job would see them; to export them, use sbatch --export=ALL,"
@@ -72,7 +78,27 @@ public final class ExportedEnvironment {
         return chosen;
     }
 
-    /** Adds the exported Bash functions that the launcher of ssctl saved. */
+    /** The agent's programs restore the names that a job cannot store, such as that of the function {@code module}. */
+    private static String storedName(String name) {
+        Matcher function = BASH_FUNCTION.matcher(name);
+        if (function.matches()) {
+            return "SLURM_BASH_FUNC_" + function.group(1);
+        }
+        return name.isEmpty() || Names.envNameProblem("", name).isEmpty()
+                ? name
+                : StepProtocol.ENCODED_VARIABLE_PREFIX + HexFormat.of().formatHex(name.getBytes(UTF_8));
+    }
+
+    /** The items of {@code --export}. As in Slurm, a comma within quotes ends none, and the quotes stay in the value. */
+    public static List<String> items(SlurmOptions options) {
+        return EXPORT_ITEM.matcher(options.get("export").orElse(""))
+                .results()
+                .map(item -> item.group().strip())
+                .filter(item -> !item.isEmpty())
+                .toList();
+    }
+
+    /** Adds what the launcher of ssctl saved from its shell: exported Bash functions, and other names that a shell drops. */
     public static Map<String, String> withFunctions(Map<String, String> environment) {
         Map<String, String> all = new TreeMap<>(environment);
         String saved = new String(

@@ -15,6 +15,11 @@ public final class FileNames {
         return FIELD.matcher(pattern).results().anyMatch(field -> "tnN".contains(field.group(2)));
     }
 
+    /** A backslash keeps all letters from being replaced, and is dropped. */
+    static String withoutEscapes(String pattern) {
+        return pattern.contains("\\") ? pattern.replace("\\", "").replace("%", "%%") : pattern;
+    }
+
     /** Letters without a value stay as they are. */
     public static String expand(String pattern, Map<String, String> values) {
         return FIELD.matcher(pattern).replaceAll(field -> {

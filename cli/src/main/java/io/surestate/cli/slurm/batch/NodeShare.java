@@ -1,5 +1,10 @@
 package io.surestate.cli.slurm.batch;
 
+import java.util.Collections;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.function.IntFunction;
 import io.surestate.api.v1.NodeUsage;
 import io.surestate.cli.input.Values;
 import java.util.ArrayList;
@@ -17,10 +22,15 @@ import java.util.stream.IntStream;
  * @param memoryBytes 0 = not requested
  */
 record NodeShare(int nodes, int tasks, int cpus, long memoryBytes, List<Gres> gres) {
-    private static final Pattern NODES = Pattern.compile("([0-9]+)(?:-([0-9]+))?");
+    private static final int COUNT_MAX = 1_000_000;
+    private static final Pattern NODES = Pattern.compile("([0-9]{1,9}[kK]?)(?:-([0-9]{1,9}[kK]?))?");
 
-    /** Takes the fewest nodes that the options allow and on which the job fits; without --nodes, at least the partition's minimum. */
-    static NodeShare of(SlurmOptions options, List<NodeUsage> cluster, int partitionMin) {
+    /** Takes the fewest nodes that the options allow and on which the job fits; without --nodes, at least the partition's minimum.
+     * In strict Slurm mode, it takes as many of a range as are free now. */
+    static NodeShare of(SlurmOptions options, List<NodeUsage> cluster, int partitionMin, boolean strict) {
+        if (Distribution.of(options).isArbitrary()) {
+            return ofHostList(options, strict);
+        }
         Optional<Integer> tasks = options.count("ntasks");
         int needed = tasks.flatMap(all -> options.count("ntasks-per-node").map(each -> Values.divideUp(all, each)))
                 .orElse(1);
@@ -39,11 +49,27 @@ record NodeShare(int nodes, int tasks, int cpus, long memoryBytes, List<Gres> gr
         int floor = options.has("nodes") ? 1 : partitionMin;
         int most = Math.max(floor, Math.min(max, tasks.orElse(max)));
         int fewest = Math.max(floor, Math.min(min, most));
-        return IntStream.rangeClosed(fewest, Math.min(most, cluster.size()))
-                .mapToObj(count -> on(count, options))
-                .filter(share -> cluster.stream().filter(share::fits).count() >= share.nodes())
-                .findFirst()
-                .orElseGet(() -> on(fewest, options));
+        boolean overcommits = options.has("overcommit");
+        IntFunction<NodeShare> sized = count -> on(count, options, overcommits && strict);
+        int possible = Math.min(most, cluster.size());
+        boolean widest = strict && options.has("nodes") && !options.has("use-min-nodes");
+        Stream<NodeShare> free = IntStream.iterate(widest ? possible : 0, count -> count > fewest, count -> count - 1)
+                .mapToObj(sized)
+                .filter(share -> cluster.stream().filter(share::isFreeOn).count() >= share.nodes());
+        Stream<NodeShare> fitting = IntStream.rangeClosed(fewest, possible)
+                .mapToObj(sized)
+                .filter(share -> cluster.stream().filter(share::fits).count() >= share.nodes());
+        return Stream.concat(free, fitting).findFirst().orElseGet(() -> on(fewest, options, overcommits));
+    }
+
+    /** Every node gets the share of the one that the list names most often. */
+    private static NodeShare ofHostList(SlurmOptions options, boolean strict) {
+        Map<String, Long> counts = options.hostsInOrder("nodelist").stream()
+                .collect(Collectors.groupingBy(host -> host, Collectors.counting()));
+        SlurmOptions even = new SlurmOptions();
+        even.putAll(options);
+        even.put("ntasks", Long.toString(Collections.max(counts.values()) * counts.size()));
+        return on(counts.size(), even, strict && options.has("overcommit"));
     }
 
     /** The lower (1) or upper (2) bound of {@code --nodes}. */
@@ -53,11 +79,17 @@ record NodeShare(int nodes, int tasks, int cpus, long memoryBytes, List<Gres> gr
             if (!range.matches()) {
                 throw Values.bad(option, text, "a number, or a range such as 2-4");
             }
-            return Values.count(option, Objects.requireNonNullElse(range.group(bound), range.group(1)), 1);
+            String count = Objects.requireNonNullElse(range.group(bound), range.group(1));
+            long nodes = count.matches(".*[kK]") ? Long.parseLong(count.replaceAll("[kK]", "")) << 10 : Long.parseLong(count);
+            if (nodes > COUNT_MAX) {
+                throw Values.bad(option, text, "at most " + COUNT_MAX).inSlurm("More processors requested than permitted");
+            }
+            return Values.count(option, Long.toString(nodes), 1);
         });
     }
 
-    private static NodeShare on(int nodes, SlurmOptions options) {
+    /** @param overcommitted whether the tasks of a node share the CPUs of one */
+    private static NodeShare on(int nodes, SlurmOptions options, boolean overcommitted) {
         List<Gres> total = gpus(options, "gpus");
         List<Gres> perTask = gpus(options, "gpus-per-task");
         List<Gres> gres = new ArrayList<>(gpusPerNode(options));
@@ -74,7 +106,7 @@ record NodeShare(int nodes, int tasks, int cpus, long memoryBytes, List<Gres> gr
         options.get("gres", Gres::parse).orElse(List.of()).stream()
                 .filter(other -> !other.isGpu())
                 .forEach(gres::add);
-        long forTasks = (long) tasksPerNode * options.count("cpus-per-task").orElse(1);
+        long forTasks = (overcommitted ? 1L : tasksPerNode) * options.count("cpus-per-task").orElse(1);
         long forGpus = (long) gpus * options.count("cpus-per-gpu").orElse(0);
         int cpus = Values.count(
                 "CPUs per node",
@@ -117,6 +149,12 @@ record NodeShare(int nodes, int tasks, int cpus, long memoryBytes, List<Gres> gr
 
     long millicores() {
         return cpus * 1_000L;
+    }
+
+    private boolean isFreeOn(NodeUsage node) {
+        return node.getCpuMillicoresFree() >= millicores()
+                && node.getMemoryBytesFree() >= memoryBytes
+                && node.getDevicesFree() >= Gres.gpus(gres);
     }
 
     boolean fits(NodeUsage node) {

@@ -1,5 +1,8 @@
 package io.surestate.cli.slurm.batch;
 
+import java.util.stream.Collectors;
+import java.util.Comparator;
+import java.util.HashMap;
 import io.surestate.cli.CliException;
 import io.surestate.cli.input.Values;
 import io.surestate.manifest.NearestKey;
@@ -16,18 +19,19 @@ import java.util.regex.Pattern;
  * next word as an optional value, and refuses values that look like options. Immutable.
  */
 public final class OptionSyntax {
-    private static final Pattern DECLARATION = Pattern.compile("([\\w|-]+)([=?+]?)");
+    private static final Pattern DECLARATION = Pattern.compile("([\\w|-]+)([=?+*]?)");
     private final Map<String, Declared> byName = new TreeMap<>();
 
     private final Set<String> refused;
 
-    private record Declared(String name, boolean needsValue, boolean takesValue, boolean addsUp) {}
+    private record Declared(String name, boolean needsValue, boolean takesValue, boolean addsUp, boolean counts) {}
 
     /**
      * Declares the options.
      *
      * @param declarations such as {@code nodes|N= hold|H exclusive?}: the name and its aliases, then {@code =} for a
-     *     required value, {@code ?} for an optional one, or {@code +} for a list to which each repetition adds
+     *     required value, {@code ?} for an optional one, {@code +} for a list to which each repetition adds, or {@code *}
+     *     for a flag whose value is how often it is given
      */
     public OptionSyntax(String declarations) {
         this(declarations, "");
@@ -41,14 +45,31 @@ public final class OptionSyntax {
             Declared option = new Declared(
                     names.get(0),
                     match.group(2).matches("[=+]"),
-                    !match.group(2).isEmpty(),
-                    match.group(2).equals("+"));
+                    match.group(2).matches("[=?+]"), match.group(2).equals("+"), match.group(2).equals("*"));
             names.forEach(name -> byName.put((name.length() == 1 ? "-" : "--") + name, option));
         });
     }
 
     public boolean declares(String name) {
         return byName.containsKey("--" + name);
+    }
+
+    /** Whether the option is declared, and takes no value. */
+    boolean isFlag(String name) {
+        Declared option = byName.get("--" + name);
+        return option != null && !option.takesValue() && !option.counts();
+    }
+
+    /** Such as {@code [-N|--nodes=VALUE] [--usage]}, without the options that are refused. */
+    private String synopsis() {
+        Map<Declared, String> letters = new HashMap<>();
+        byName.forEach((spelling, option) -> letters.merge(option, spelling.length() == 2 ? spelling + "|" : "", String::concat));
+        return letters.keySet().stream()
+                .filter(option -> !refused.contains("--" + option.name()) && !option.name().startsWith("surestate-"))
+                .sorted(Comparator.comparing(Declared::name))
+                .map(option -> "[" + letters.get(option) + "--" + option.name()
+                        + (option.needsValue() ? "=VALUE" : option.takesValue() ? "[=VALUE]" : "") + "]")
+                .collect(Collectors.joining(" ", "", " [--help] [--usage] [-V|--version]"));
     }
 
     /** Options end at the first operand, which is a program or script with its own. */
@@ -107,7 +128,11 @@ public final class OptionSyntax {
     }
 
     private static void set(Declared option, String value, String where, SlurmOptions options) {
-        String earlier = options.get(option.name())
+        if (option.counts()) {
+options.put(option.name(), Integer.toString(options.count(option.name()).orElse(0) + 1), where);
+return;
+}
+String earlier = options.get(option.name())
                 .filter(list -> option.addsUp())
                 .map(list -> list + ",")
                 .orElse("");
@@ -126,7 +151,10 @@ public final class OptionSyntax {
         if (exact != null) {
             return exact;
         }
-        List<Declared> matches = byName.entrySet().stream()
+        if (where.isEmpty() && typed.matches("--usage|--help")) {
+throw new UsageRequested(synopsis());
+}
+List<Declared> matches = byName.entrySet().stream()
                 .filter(entry -> entry.getKey().startsWith(typed))
                 .map(Map.Entry::getValue)
                 .distinct()

@@ -1,5 +1,6 @@
 package io.surestate.cli.slurm.batch;
 
+import io.surestate.cli.CliException;
 import io.surestate.api.Names;
 import io.surestate.api.v1.JobClass;
 import io.surestate.api.v1.NodeSpec;
@@ -23,6 +24,15 @@ record PartitionChoice(String jobClass, String qos, List<String> pools, List<Job
                 || cluster.hardware().values().stream().anyMatch(node -> node.getJobClassesCount() > 0);
         Map<String, JobClass> classes = mayMatter ? cluster.classes() : Map.of();
         List<String> named = options.list("partition");
+        if (!named.isEmpty() && cluster.isStrictSlurm()) {
+            named.stream()
+                    .filter(name -> !name.equals("all") && !classes.containsKey(name) && !cluster.pools().contains(name))
+                    .findFirst()
+                    .ifPresent(name -> {
+                        throw CliException.refused("INVALID_ARGUMENT: " + Names.message("--partition", name, "one that sinfo lists"))
+                                .inSlurm("invalid partition specified: " + Names.shown(name) + ": Invalid partition name specified");
+                    });
+        }
         if (named.contains("all") && !classes.containsKey("all")) {
             named = List.of();
         }

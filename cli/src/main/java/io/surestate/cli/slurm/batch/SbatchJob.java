@@ -45,6 +45,9 @@ public final class SbatchJob {
     /** An option that only srun sets: it sends the script's standard input. */
     public static final String STREAMED_INPUT = "streamed-input";
 
+    /** Another such option: the script is {@link #SRUN_SCRIPT}. */
+    public static final String SRUN_JOB = "srun-job";
+
     /** The script of a job that is one step, with the arguments of srun. */
     public static final String SRUN_SCRIPT = "#!/bin/sh\nexec srun \"$@\"\n";
 
@@ -164,7 +167,7 @@ public final class SbatchJob {
     /** The job of an srun with {@code --container-image}, whose tasks run the command instead of the script. */
     public JobSpec containerTasks(List<String> command) {
         JobSpec.Builder spec = onNodes(List.of(), Map.of());
-        int tasks = NodeShare.of(options, List.copyOf(nodes().values()), choice().minNodes())
+        int tasks = NodeShare.of(options, List.copyOf(nodes().values()), choice().minNodes(), cluster.isStrictSlurm())
                 .tasks();
         new ContainerJob(options, submitter).applyToTasks(spec.getGroupsBuilder(0), tasks, command);
         return spec.build();
@@ -172,7 +175,7 @@ public final class SbatchJob {
 
     private JobSpec.Builder onNodes(List<String> arguments, Map<String, String> variables) {
         Map<String, NodeUsage> nodes = nodes();
-        NodeShare share = NodeShare.of(options, List.copyOf(nodes.values()), choice().minNodes());
+        NodeShare share = NodeShare.of(options, List.copyOf(nodes.values()), choice().minNodes(), cluster.isStrictSlurm());
         JobSpec.Builder spec = scheduling()
                 .setJobClass(choice().jobClass())
                 .setQos(choice().qos())
@@ -192,7 +195,10 @@ public final class SbatchJob {
         }
         files(group);
         CallerLimits limits = CallerLimits.read(submitter.caller(), submitter.environment());
-        Map<String, String> environment = environment(share);
+        Map<String, String> environment = ExportedEnvironment.of(ExportedEnvironment.items(options), submitter);
+        environment.putAll(RequestVariables.of(options, share, name(), cluster.isStrictSlurm(), submitter));
+        // Otherwise Perl, which starts the script, complains of a locale that the node lacks.
+        environment.putIfAbsent("PERL_BADLANG", "0");
         limits.umask().ifPresent(mask -> environment.putIfAbsent("SLURM_UMASK", mask));
         environment.putAll(variables);
         environment.forEach((name, value) -> group.addEnvBuilder().setName(name).setValue(value));
@@ -201,7 +207,7 @@ public final class SbatchJob {
                         share,
                         UnsetVariables.of(
                                 environment.keySet(),
-                                Stream.of(List.of(script.text()), arguments, options.list("export"))
+                                Stream.of(List.of(script.text()), arguments, ExportedEnvironment.items(options))
                                         .flatMap(List::stream)
                                         .toList()),
                         limits))
@@ -295,6 +301,8 @@ public final class SbatchJob {
                         ? submitter.absolute(script.source())
                         : "(null)"));
         options.get("comment").ifPresent(comment -> notes.put(COMMENT, comment));
+        Stream.of("mincpus", "cpus-per-task", "ntasks-per-node").forEach(name -> options.get(name).ifPresent(value -> notes.put("slurm/" + name, value)));
+        Stream.of("mem", "mem-per-cpu").forEach(name -> options.get(name, Values::bytes).ifPresent(bytes -> notes.put("slurm/" + name, Long.toString(bytes / Values.MEBIBYTE))));
         MailOptions.request(options, submitter).ifPresent(mail -> notes.put(SlurmMail.ANNOTATION, mail));
         notes.put(USER, ClusterQueries.localUser(submitter.environment(), submitter.caller()));
         return notes;
@@ -356,41 +364,14 @@ public final class SbatchJob {
 
     private void files(TaskGroup.Builder group) {
         group.setSubmitDir(submitter.directory().toString())
-                .setOutput(options.get("output").orElse(options.has("array") ? "slurm-%A_%a.out" : "slurm-%j.out"));
-        options.get("error").ifPresent(group::setError);
+                .setOutput(options.get("output").map(SbatchJob::fileOrNull).orElse(options.has("array") ? "slurm-%A_%a.out" : "slurm-%j.out"));
+        options.get("error").map(SbatchJob::fileOrNull).ifPresent(group::setError);
         options.get("chdir").map(submitter::absolute).ifPresent(group::setWorkingDir);
         options.get("open-mode", SbatchOptions::appends).ifPresent(group::setAppendOutput);
     }
 
-    private Map<String, String> environment(NodeShare share) {
-        Map<String, String> env = ExportedEnvironment.of(options.list("export"), submitter);
-        // Otherwise Perl, which starts the script, complains of a locale that the node lacks.
-        env.putIfAbsent("PERL_BADLANG", "0");
-        env.put("SLURM_JOB_NAME", name());
-        Segments.addVariable(options, env);
-        env.put("SLURM_SUBMIT_HOST", submitter.host());
-        env.put("SLURM_CLUSTER_NAME", "surestate");
-        env.put("SLURM_JOB_PARTITION", options.get("partition").orElse("all"));
-        env.put("SLURM_TASKS_PER_NODE", TaskCounts.format(TaskCounts.distribute(share.tasks(), share.nodes())));
-        if (share.tasks() > share.nodes() || options.has("ntasks") || options.has("ntasks-per-node")) {
-            env.put("SLURM_NTASKS", Integer.toString(share.tasks()));
-            env.put("SLURM_NPROCS", Integer.toString(share.tasks()));
-        }
-        for (String name : List.of(
-                "ntasks-per-node",
-                "ntasks-per-gpu",
-                "cpus-per-task",
-                "cpus-per-gpu",
-                "gpus",
-                "gpus-per-node",
-                "gpus-per-task",
-                "gpu-bind")) {
-            options.get(name).ifPresent(value -> env.put(SbatchOptions.variable("SLURM_", name), value));
-        }
-        Map.of("mem", "NODE", "mem-per-cpu", "CPU", "mem-per-gpu", "GPU")
-                .forEach((name, unit) -> options.get(name, Values::bytes)
-                        .ifPresent(bytes -> env.put("SLURM_MEM_PER_" + unit, Long.toString(bytes / Values.MEBIBYTE))));
-        return env;
+    private static String fileOrNull(String name) {
+        return name.equalsIgnoreCase("none") ? "/dev/null" : name;
     }
 
     private List<String> supervisor(NodeShare share, List<String> unset, CallerLimits limits) {

@@ -1,5 +1,6 @@
 package io.surestate.cli.slurm.batch;
 
+import io.surestate.api.StepProtocol;
 import io.surestate.cli.input.Submitter;
 import io.surestate.cli.input.Values;
 import java.util.ArrayList;
@@ -19,86 +20,24 @@ public final class SbatchOptions {
     nodes|N= ntasks|n= ntasks-per-node|tasks-per-node= ntasks-per-gpu= cpus-per-task|c= cpus-per-gpu= mincpus=
     mem= mem-per-cpu= mem-per-gpu= gres= gpus|G= gpus-per-node= gpus-per-task= gpu-bind= licenses|L= exclusive?
     constraint|cons|C= nodelist|w= exclude|x= time|t= begin|b= deadline= dependency|d= hold|H nice? priority=
-    job-name|J= comment= chdir|workdir|D= output|o= error|e= open-mode= export= signal= test-only quiet|Q verbose|v
+    job-name|J= comment= chdir|workdir|D= output|o= error|e= open-mode= export= signal= test-only quiet|Q verbose|v*
     input|i= propagate? nodefile|F= tres-per-task= stop-grace= stall-timeout= type= image-pull-secret= segment=
-    ports= resv-ports? mail-type= mail-user=
+    ports= resv-ports? mail-type= mail-user= distribution|m= overcommit|O use-min-nodes
     """ + ContainerOptions.DECLARATIONS;
     public static final OptionSyntax SBATCH = new OptionSyntax(
             SHARED + UnsupportedOptions.IGNORED_BY_SBATCH
                     + "array|a= attempts= requeue no-requeue wrap= parsable wait|W wait-all-nodes= ignore-pbs",
             UnsupportedOptions.REFUSED_BY_SBATCH);
     public static final OptionSyntax SALLOC = new OptionSyntax(
-            SHARED + UnsupportedOptions.IGNORED_BY_SBATCH + "no-shell no-bell wait-all-nodes=",
+            SHARED + UnsupportedOptions.IGNORED_BY_SBATCH + "no-shell bell no-bell wait-all-nodes= immediate|I? kill-command|K?",
             UnsupportedOptions.REFUSED_BY_SBATCH);
     public static final OptionSyntax SRUN = new OptionSyntax(
             SHARED + UnsupportedOptions.IGNORED_BY_SRUN
-                    + "label|l unbuffered|u kill-on-bad-exit|K? wait|W= overcommit|O overlap exact whole jobid= relative|r= mpi= pty preserve-env|E het-group|pack-group= surestate-components surestate-own-job surestate-as-tasks",
+                    + "label|l unbuffered|u kill-on-bad-exit|K? wait|W= overlap exact whole jobid= relative|r= mpi= pty preserve-env|E het-group|pack-group= immediate|I? task-prolog= task-epilog= multi-prog disable-status|X quit-on-interrupt surestate-components surestate-own-job surestate-as-tasks",
             UnsupportedOptions.REFUSED_BY_SRUN);
-    /** The options of srun that are read from variables. Those that describe the job are read where they are used. */
-    public static final Map<String, String> SRUN_VARIABLES = Map.ofEntries(
-            Map.entry("SLURM_OPEN_MODE", "open-mode"),
-            Map.entry("SLURM_LABELIO", "label"),
-            Map.entry("SLURM_WAIT", "wait"),
-            Map.entry("SLURM_TASK_PROLOG", "task-prolog"),
-            Map.entry("SLURM_TASK_EPILOG", "task-epilog"),
-            Map.entry("SRUN_CONTAINER", "container"),
-            Map.entry("SRUN_EXPORT_ENV", "export"),
-            Map.entry("SRUN_INPUT", "input"),
-            Map.entry("SRUN_OUTPUT", "output"),
-            Map.entry("SRUN_ERROR", "error"),
-            Map.entry("SLURM_MPI_TYPE", "mpi"),
-            Map.entry("SRUN_SEGMENT_SIZE", Segments.OPTION));
 
     private static final Pattern PER_TASK = Pattern.compile("cpu[:=]([0-9]+)|gres[:/]gpu(:[\\w.+-]+)??[:=]([0-9]+)");
     private static final List<String> GPU_OPTIONS = List.of("gpus", "gpus-per-node", "gpus-per-task");
-    /** Options that the variable {@code SBATCH_NAME} sets. */
-    private static final List<String> FROM_VARIABLES = List.of(
-            "account",
-            "partition",
-            "qos",
-            "job-name",
-            "constraint",
-            "gres",
-            "gpus",
-            "gpus-per-node",
-            "gpus-per-task",
-            "cpus-per-gpu",
-            "mem",
-            "mem-per-cpu",
-            "mem-per-gpu",
-            "time",
-            "array",
-            "output",
-            "error",
-            "open-mode",
-            "export",
-            "signal",
-            "exclusive",
-            "requeue",
-            "no-requeue",
-            "input",
-            "wait",
-            "gpu-bind",
-            "gpus-per-socket",
-            "tres-per-task",
-            "distribution",
-            "container",
-            "stop-grace",
-            "stall-timeout",
-            "segment",
-            "type");
-
-    private static final Map<String, String> IRREGULAR_VARIABLES = Map.of(
-            "mem",
-            "mem-per-node",
-            "time",
-            "timelimit",
-            "array",
-            "array-inx",
-            "type",
-            "job-type",
-            "segment",
-            "segment-size");
 
     private SbatchOptions() {}
 
@@ -115,12 +54,12 @@ public final class SbatchOptions {
                 throw Values.bad(directive.where(), line.operands().get(0), "an option, or # before a comment");
             }
         }
-        return mergeComponents(inScript, "SBATCH_", commandLine, submitter);
+        return mergeComponents(inScript, "SBATCH_", SBATCH, commandLine, submitter);
     }
 
     /** The command line wins over {@code SALLOC_*} variables. */
     public static SlurmOptions mergeForSalloc(SlurmOptions commandLine, Submitter submitter) {
-        SlurmOptions options = mergeComponents(List.of(), "SALLOC_", commandLine, submitter);
+        SlurmOptions options = mergeComponents(List.of(), "SALLOC_", SALLOC, commandLine, submitter);
         Stream.of("input", "output", "error", "array").forEach(name -> options.refuse(name, "none with salloc"));
         Stream.of("container-image", "container-name")
                 .forEach(name -> options.refuse(name, "none with salloc; use srun --pty"));
@@ -128,12 +67,12 @@ public final class SbatchOptions {
     }
 
     private static SlurmOptions mergeComponents(
-            List<SlurmOptions> inScript, String prefix, SlurmOptions commandLine, Submitter submitter) {
+            List<SlurmOptions> inScript, String prefix, OptionSyntax syntax, SlurmOptions commandLine, Submitter submitter) {
         List<SlurmOptions> given = commandLine.components();
         List<SlurmOptions> merged = IntStream.range(0, Math.max(inScript.size(), given.size()))
                 .mapToObj(at -> mergeOne(
                         at < inScript.size() ? inScript.get(at) : new SlurmOptions(),
-                        variables(prefix, submitter.environment()),
+                        InputVariables.ofJob(prefix, syntax, submitter.environment()),
                         at < given.size() ? given.get(at) : new SlurmOptions(),
                         submitter))
                 .toList();
@@ -154,22 +93,13 @@ public final class SbatchOptions {
                 .forEach(submitter::warn);
         override(all, variables);
         override(all, commandLine);
-        respell(all);
+        respell(all, submitter);
         checkValues(all, submitter);
         UnsupportedOptions.check(
                 all, UnsupportedOptions.IGNORED_BY_SBATCH, UnsupportedOptions.REFUSED_BY_SBATCH, submitter);
         return all;
     }
 
-    private static SlurmOptions variables(String prefix, Map<String, String> environment) {
-        SlurmOptions options = new SlurmOptions();
-        for (String name : FROM_VARIABLES) {
-            String variable = variable(prefix, IRREGULAR_VARIABLES.getOrDefault(name, name));
-            Optional.ofNullable(environment.get(variable))
-                    .ifPresent(value -> options.put(name, value, variable + ": "));
-        }
-        return options;
-    }
 
     public static String variable(String prefix, String option) {
         return prefix + option.toUpperCase(Locale.ROOT).replace('-', '_');
@@ -191,11 +121,19 @@ public final class SbatchOptions {
 
     /** Adds what variables say to the command line of srun, and checks the result. */
     public static void completeForSrun(SlurmOptions options, Submitter submitter) {
-        options.addDefaults(submitter.environment(), SRUN_VARIABLES);
+        Map<String, String> environment = submitter.environment();
+        // The srun that has submitted this job has read them.
+        if (!environment.containsKey(StepProtocol.SRUN_JOB_VARIABLE)) {
+            boolean newJob = !environment.containsKey("SURESTATE_JOB_UID") && !options.has("jobid");
+            if (newJob && environment.containsKey("SLURM_JOB_ID")) {
+                submitter.warn("SLURM_JOB_ID and the variables that describe that job are ignored; to enter a job, use --jobid");
+            }
+            InputVariables.addToSrun(options, environment, newJob && !environment.containsKey("SLURM_JOB_ID"));
+        }
         for (SlurmOptions component : options.components()) {
             component.conflicts().forEach(submitter::warn);
             ContainerOptions.addDefaults(component, submitter.environment());
-            respell(component);
+            respell(component, submitter);
             checkValues(component, submitter);
             UnsupportedOptions.check(
                     component, UnsupportedOptions.IGNORED_BY_SRUN, UnsupportedOptions.REFUSED_BY_SRUN, submitter);
@@ -205,11 +143,16 @@ public final class SbatchOptions {
 
     private static void checkValues(SlurmOptions options, Submitter submitter) {
         OptionValues.check(options.readingFilesOf(submitter.caller()));
+
         CallerLimits.checkUmask(options, submitter);
     }
 
     /** Replaces the options that are other spellings of supported ones. */
-    private static void respell(SlurmOptions options) {
+    private static void respell(SlurmOptions options, Submitter submitter) {
+        for (String stream : List.of("input", "output", "error")) {
+            options.get(stream).map(FileNames::withoutEscapes).ifPresent(name -> options.put(stream, name));
+        }
+        Distribution.addDefaults(options, submitter.environment());
         options.get("nodefile").ifPresent(file -> options.put("nodelist", file.contains("/") ? file : "./" + file));
         for (String item : options.list("tres-per-task")) {
             Matcher amount = PER_TASK.matcher(item);

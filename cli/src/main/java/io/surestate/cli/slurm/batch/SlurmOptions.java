@@ -1,5 +1,9 @@
 package io.surestate.cli.slurm.batch;
 
+import java.util.regex.Pattern;
+import java.util.regex.Matcher;
+import java.util.Collections;
+import io.surestate.cli.CliException;
 import io.surestate.api.Text;
 import io.surestate.api.limits.NodeLimits;
 import io.surestate.cli.Caller;
@@ -23,6 +27,9 @@ import java.util.stream.Stream;
 /** Parsed options of a Slurm command, by long name, and its operands. The last value wins. Not thread-safe. */
 public final class SlurmOptions {
     private static final int HOST_FILE_BYTES_MAX = 1 << 20;
+    private static final int HOSTS_MAX = 1_000_000;
+    /** A comma within brackets does not end it. */
+    private static final Pattern HOST_ITEM = Pattern.compile("(?:[^,\\s\\[]++|\\[[^]]*+]?)++");
     /** Each of these options replaces the others of its set. */
     private static final List<Set<String>> ALTERNATIVES = List.of(
             Set.of("mem", "mem-per-cpu", "mem-per-gpu"),
@@ -65,8 +72,7 @@ public final class SlurmOptions {
      *
      * @param optionsByVariable such as {@code SQUEUE_STATES} for {@code state}
      */
-    public void addDefaults(Map<String, String> environment, Map<String, String> optionsByVariable) {
-        new TreeMap<>(optionsByVariable).forEach((variable, name) -> {
+    public void addDefaults(Map<String, String> environment, Map<String, String> optionsByVariable) { new TreeMap<>(optionsByVariable).forEach((variable, name) -> {
             boolean given = has(name)
                     || ALTERNATIVES.stream()
                             .filter(set -> set.contains(name))
@@ -135,7 +141,13 @@ public final class SlurmOptions {
     /** Parses a value; the parser gets the option's name with its file and line, for messages. */
     public <T> Optional<T> get(String name, BiFunction<String, String, T> parser) {
         return Optional.ofNullable(values.get(name))
-                .map(given -> parser.apply(given.where() + "--" + name, given.value()));
+                .map(given -> {
+                    try {
+                        return parser.apply(given.where() + "--" + name, given.value());
+                    } catch (CliException bad) {
+                        throw bad.inSlurm("Invalid --" + name + " specification");
+                    }
+                });
     }
 
     /** Throws a usage error if the option is given. */
@@ -157,13 +169,29 @@ public final class SlurmOptions {
 
     /** As in Slurm, a value with a slash names a file of hosts. */
     public List<String> hosts(String name) {
-        return get(
-                        name,
-                        (option, text) ->
-                                expandHosts(option, text.contains("/") ? hostFile(option, text) : text).stream()
-                                        .distinct()
-                                        .toList())
+        return hostsInOrder(name).stream().distinct().toList();
+    }
+
+    /** The same with repetitions, for which {@code HOST*COUNT} is short. */
+    public List<String> hostsInOrder(String name) {
+        return get(name, (option, text) -> repeated(option, text.contains("/") ? hostFile(option, text) : text))
                 .orElse(List.of());
+    }
+
+    private static List<String> repeated(String option, String text) {
+        List<String> hosts = new ArrayList<>();
+        Matcher item = HOST_ITEM.matcher(text);
+        while (item.find()) {
+            String[] parts = item.group().split("\\*", 2);
+            int copies = parts.length == 2 ? Values.count(option, parts[1], 1) : 1;
+            for (String host : expandHosts(option, parts[0])) {
+                if (hosts.size() + copies > HOSTS_MAX) {
+                    throw Values.bad(option, text, "at most " + HOSTS_MAX + " entries");
+                }
+                hosts.addAll(Collections.nCopies(copies, host));
+            }
+        }
+        return hosts;
     }
 
     /** Lets {@link #hosts} read files. */

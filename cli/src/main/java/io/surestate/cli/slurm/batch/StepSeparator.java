@@ -26,7 +26,7 @@ final class StepSeparator {
         SlurmOptions next;
         try {
             next = SbatchOptions.SRUN.parseUntilOperand(command.subList(colon + 1, command.size()));
-        } catch (CliException optionOfTheProgram) {
+        } catch (CliException | UsageRequested optionOfTheProgram) {
             return false;
         }
         if (next.operands().isEmpty()) {

@@ -12,21 +12,21 @@ import java.util.stream.Stream;
 final class UnsupportedOptions {
     private static final String IGNORED = """
     account|A= partition|p= qos|q= reservation= clusters|cluster|M= cluster-constraint= wckey= mcs-label=
-    hint= distribution|m= mem-bind= cpu-freq= gpu-freq= gres-flags=
+    hint= mem-bind= cpu-freq= gpu-freq= gres-flags=
     sockets-per-node= cores-per-socket= threads-per-core= extra-node-info|B= ntasks-per-core= ntasks-per-socket=
     core-spec|S= thread-spec= oversubscribe|share|s contiguous spread-job|spread switches=
-    consolidate-segments spread-segments network= prefer= use-min-nodes time-min= tmp= no-kill|k? reboot delay-boot= power= profile=
+    consolidate-segments spread-segments network= prefer= time-min= tmp= no-kill|k? reboot delay-boot= power= profile=
     acctg-freq= extra= oom-kill-step?
     """;
-    static final String IGNORED_BY_SBATCH = IGNORED + "overcommit|O get-user-env? batch= kill-on-invalid-dep= stepmgr ";
-    static final String IGNORED_BY_SRUN = IGNORED + "cpu-bind|cpu_bind= accel-bind= slurmd-debug= ";
+    static final String IGNORED_BY_SBATCH = IGNORED + "get-user-env? batch= kill-on-invalid-dep= stepmgr ";
+    static final String IGNORED_BY_SRUN = IGNORED + "cpu-bind|cpu_bind= accel-bind= slurmd-debug= threads|T= ";
 
     private static final String REFUSED = """
     container= container-id= container-save= container-unshare= uid= gid= bb= bbf=
     gpus-per-socket= tres-bind= x11?
     """;
     static final String REFUSED_BY_SBATCH = REFUSED + "export-file= ";
-    static final String REFUSED_BY_SRUN = REFUSED + "immediate|I? task-prolog= task-epilog= bcast? ";
+    static final String REFUSED_BY_SRUN = REFUSED + "prolog= epilog= bcast? ";
 
     /** By a part of the refused option's name. */
     private static final Map<String, String> ADVICE = Map.of(
@@ -34,7 +34,7 @@ final class UnsupportedOptions {
             "gpus-per-socket", "use --gpus-per-node",
             "tres-bind", "use --gpus-per-task",
             "export-file", "use --export",
-            "task-", "run it in a script around the program",
+            "log", "run it before or after srun, or use --task-prolog and --task-epilog",
             "bcast", "put the program on a shared file system");
     /** Slurm derives the number of tasks from these if nothing else gives it. */
     private static final List<String> TASKS_BY_SOCKET =
@@ -50,8 +50,8 @@ final class UnsupportedOptions {
         if (Stream.of("ntasks", "ntasks-per-node", "ntasks-per-gpu").noneMatch(options::has)) {
             TASKS_BY_SOCKET.forEach(name -> options.refuse(name, "only with --ntasks or --ntasks-per-node"));
         }
-        if (!options.get("distribution").orElse("").matches("(?i)(block|\\*|pack|nopack|)([:,].*)?")) {
-            options.refuse("distribution", "block, since ranks fill one node after another");
+        if (Distribution.of(options).bindsCpus()) {
+            submitter.warn("tasks are not bound to CPUs, ignored: what follows the colon in --distribution");
         }
         boolean nearest = options.list("gpu-bind").contains("closest");
         if (!nearest

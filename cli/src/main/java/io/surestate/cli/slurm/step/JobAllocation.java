@@ -83,6 +83,11 @@ public record JobAllocation(Map<String, String> environment, Path state, List<Ho
         return environment.getOrDefault(name, "");
     }
 
+    /** Whether the job was submitted in strict Slurm mode. */
+    boolean isStrict() {
+        return environment.containsKey(StepProtocol.STRICT_VARIABLE);
+    }
+
     public boolean hasId(String id) {
         return JobNumbers.of(id).equals(JobNumbers.of(variable("SURESTATE_JOB_UID")));
     }

@@ -1,5 +1,8 @@
 package io.surestate.cli.slurm.step;
 
+import io.surestate.cli.Caller;
+import java.util.Optional;
+import io.surestate.cli.slurm.batch.MultiProgram;
 import io.surestate.api.BatchSupervisor;
 import io.surestate.api.HostRanges;
 import io.surestate.api.v1.DeviceRequest;
@@ -145,12 +148,16 @@ public record JobComponents(List<JobAllocation> all) {
                             + " so limit the others with --nodes; or -- before a command that has : as an argument)");
                 }
                 JobAllocation job = new JobAllocation(whole.environment(), whole.state(), free);
-                StepRequest request = StepRequest.of(options, job);
+                Optional<MultiProgram> programs = MultiProgram.of(options, Caller.SELF);
+programs.ifPresent(file -> file.addTasksTo(options));
+StepRequest request = StepRequest.of(options, job);
+int tasks = request.ranks().stream().mapToInt(List::size).sum();
+programs.ifPresent(file -> file.requireTasks(tasks));
                 if (components.size() > 1) {
                     request = request.onFirstCandidates();
                 }
                 used.addAll(request.candidates());
-                parts.add(new StepPart(job, options, request));
+                parts.add(new StepPart(job, options, request, programs));
             }
         }
         return parts;

@@ -44,7 +44,7 @@ final class OpenMpiDetection {
             // In an image, the node looks for it.
             Optional<String> launcher = ContainerOptions.areGiven(part.options())
                     ? Optional.of("").filter(any -> isNamedBy(mpi))
-                    : launcherFor(part.options().operands(), mpi);
+                    : launcherFor(part.command(), mpi);
             if (launcher.isPresent()) {
                 List<List<Integer>> tasks =
                         parts.stream().map(each -> each.request().tasks()).toList();

@@ -1,5 +1,7 @@
 package io.surestate.cli.slurm.step;
 
+import java.util.stream.Collectors;
+import com.google.common.collect.Comparators;
 import io.surestate.api.StepProtocol;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.ExitCode;
@@ -36,6 +38,7 @@ final class PmiExchange implements AutoCloseable {
     private final CliContext context;
     private final List<Slots.Share> shares;
     private final List<String> openMpi;
+    private final String mapping;
     private final String secret;
     private final Optional<ServerSocket> listener;
     private final Map<Integer, Socket> nodes = new HashMap<>();
@@ -58,6 +61,7 @@ final class PmiExchange implements AutoCloseable {
         this.openMpi = openMpi;
         this.context = context;
         this.shares = shares;
+this.mapping = mapping(shares);
         byte[] random = new byte[SECRET_BYTES];
         context.random().nextBytes(random);
         this.secret = HexFormat.of().formatHex(random);
@@ -81,8 +85,12 @@ final class PmiExchange implements AutoCloseable {
         if (!openMpi.isEmpty()) {
             fields.addAll(openMpi);
             fields.add("mpirun-node " + node);
+            List<Integer> nodeOfRank = node == 0 ? Slots.Share.nodeOfEachRank(shares) : List.of();
+            if (!Comparators.isInOrder(nodeOfRank, Integer::compare)) {
+                fields.add("mpirun-nodes " + nodeOfRank.stream().map(String::valueOf).collect(Collectors.joining(" ")));
+            }
         }
-        Optional.of(mapping())
+        Optional.of(mapping)
                 .filter(mapping -> mapping.length() < StepProtocol.PMI_VALUE_BYTES_MAX)
                 .ifPresent(mapping -> fields.add("pmi-mapping " + mapping));
         listener.ifPresent(socket -> fields.add(
@@ -91,18 +99,30 @@ final class PmiExchange implements AutoCloseable {
     }
 
     /** Which ranks share a node: runs of first node, number of nodes and ranks on each. */
-    private String mapping() {
+    private static String mapping(List<Slots.Share> shares) {
         StringJoiner runs = new StringJoiner(",", "(vector,", ")");
-        int first = 0;
-        for (int next = 1; next <= shares.size(); next++) {
-            if (next == shares.size()
-                    || shares.get(next).tasks() != shares.get(first).tasks()) {
-                runs.add("(" + first + "," + (next - first) + ","
-                        + shares.get(first).tasks() + ")");
-                first = next;
+        List<Integer> nodeOfRank = Slots.Share.nodeOfEachRank(shares);
+        int rank = 0;
+        while (rank < nodeOfRank.size()) {
+            int first = nodeOfRank.get(rank);
+            int ranksOnEach = consecutive(nodeOfRank, rank);
+            int nodesInRun = 0;
+            while (rank < nodeOfRank.size() && nodeOfRank.get(rank) == first + nodesInRun && consecutive(nodeOfRank, rank) == ranksOnEach) {
+                rank += ranksOnEach;
+                nodesInRun++;
             }
+            runs.add("(" + first + "," + nodesInRun + "," + ranksOnEach + ")");
         }
         return runs.toString();
+    }
+
+    /** The number of ranks from this one on that share its node. */
+    private static int consecutive(List<Integer> nodeOfRank, int rank) {
+        int end = rank;
+        while (end < nodeOfRank.size() && nodeOfRank.get(end).equals(nodeOfRank.get(rank))) {
+            end++;
+        }
+        return end - rank;
     }
 
     /** Completes with the step's exit code if it must end. */

@@ -115,6 +115,26 @@ final class RemoteTasks {
         return new RemoteCommand(context, session).run(target, List.of("terminal", step), true, true);
     }
 
+    /** Sends a request of {@code surestate-step-control}, at most once. A cancellation that fails becomes a stop. */
+    void control(String request) {
+        ExecStart start = target.toBuilder()
+                .clearCommand()
+                .addAllCommand(List.of(StepProtocol.CONTROL_PROGRAM, step))
+                .addAllCommand(List.of(request.split(" ", -1)))
+                .build();
+        String failure;
+        try (ExecCall call = session.exec(start)) {
+            failure = copyOutput(call, context.out()) == 0 ? "" : "expected: an agent of version 0.5.0 or newer";
+        } catch (SurestateException refused) {
+            failure = refused.code() == ErrorCode.ERROR_CODE_ILLEGAL_STATE ? "" : refused.detail().getMessage();
+        }
+        if (!failure.isEmpty() && request.equals("cancel")) {
+            stop();
+        } else if (!failure.isEmpty()) {
+            context.err().println("srun: warning: " + node + ": " + request + " was not delivered (" + failure + ")");
+        }
+    }
+
     void stop() {
         stopped = true;
         try (ExecCall call = session.exec(

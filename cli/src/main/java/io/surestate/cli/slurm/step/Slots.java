@@ -1,5 +1,10 @@
 package io.surestate.cli.slurm.step;
 
+import com.google.common.primitives.Ints;
+import java.util.function.IntPredicate;
+import java.util.Objects;
+import java.nio.charset.StandardCharsets;
+import java.nio.ByteBuffer;
 import io.surestate.api.StepProtocol;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -16,17 +21,34 @@ import java.util.stream.IntStream;
  */
 final class Slots implements AutoCloseable {
     private static final long PER_KIND = 1 << 20;
+    private static final int NUMBER_DIGITS = 10;
+
     private final FileChannel file;
     private final boolean overlap;
     private final List<FileLock> held = new ArrayList<>();
 
     /** A step's part of one node; {@code gpus} are indexes among the job's there. */
-    record Share(JobAllocation.Host host, int firstRank, int tasks, List<Integer> gpus) {}
+    record Share(JobAllocation.Host host, List<Integer> ranks, int cpus, List<Integer> gpus) {
+        int tasks() {
+            return ranks.size();
+        }
+
+        /** For each rank of a step, the position of its node among these. */
+        static List<Integer> nodeOfEachRank(List<Share> shares) {
+            Integer[] nodes = new Integer[shares.stream().mapToInt(Share::tasks).sum()];
+            for (int node = 0; node < shares.size(); node++) {
+                for (int rank : shares.get(node).ranks()) {
+                    nodes[rank] = node;
+                }
+            }
+            return List.of(nodes);
+        }
+    }
 
     /** @param overlap whether to ignore other steps */
     Slots(Path state, boolean overlap) throws IOException {
         this.file = FileChannel.open(
-                state.resolve(StepProtocol.SLOTS_FILE), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+                state.resolve(StepProtocol.SLOTS_FILE), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
         this.overlap = overlap;
     }
 
@@ -47,11 +69,28 @@ final class Slots implements AutoCloseable {
         }
     }
 
+    /** Returns the first number from the last one on that can be claimed. The content of the file is the next to try. */
+    int nextNumber(int least, IntPredicate claim) throws IOException {
+        FileLock turn = file.lock(0, 1, false);
+        try {
+            ByteBuffer content = ByteBuffer.allocate(NUMBER_DIGITS);
+            String stored = new String(content.array(), 0, Math.max(0, file.read(content, 0)), StandardCharsets.US_ASCII);
+            int number = Math.max(least, Objects.requireNonNullElse(Ints.tryParse(stored), 0));
+            while (!claim.test(number)) {
+                number++;
+            }
+            file.write(StandardCharsets.US_ASCII.encode(Integer.toString(number + 1)), 0);
+            return number;
+        } finally {
+            turn.release();
+        }
+    }
+
     private boolean take(StepRequest request, List<Share> shares) throws IOException {
         int first = shares.size();
-        int rank = shares.stream().mapToInt(Share::tasks).sum();
+        int firstRank = shares.stream().mapToInt(Share::tasks).sum();
         for (JobAllocation.Host host : request.candidates()) {
-            int tasks = request.tasks().get(shares.size() - first);
+            int tasks = request.ranks().get(shares.size() - first).size();
             int cpus = (int) Math.min(host.cpus(), (long) tasks * request.cpusPerTask());
             int before = held.size();
             long start = 1 + 2 * PER_KIND * host.index();
@@ -61,9 +100,8 @@ final class Slots implements AutoCloseable {
                 releaseFrom(before);
                 continue;
             }
-            shares.add(new Share(host, rank, tasks, gpus));
-            rank += tasks;
-            if (shares.size() - first == request.tasks().size()) {
+            shares.add(new Share(host, request.ranks().get(shares.size() - first).stream().map(rank -> firstRank + rank).toList(), cpus, gpus));
+            if (shares.size() - first == request.ranks().size()) {
                 return true;
             }
         }

@@ -1,5 +1,6 @@
 package io.surestate.cli.slurm.step;
 
+import java.util.stream.Collectors;
 import com.google.protobuf.ByteString;
 import io.surestate.api.StepProtocol;
 import io.surestate.cli.CliContext;
@@ -89,29 +90,38 @@ public final class Step {
                         || job.environment().containsKey("SURESTATE_STEP")
                         || job.variable("SLURM_OVERLAP").equals("1"))) {
             List<Slots.Share> shares = slots.tryTake(requests);
+            Optional<Integer> patience = options.get("immediate").map(seconds -> Integer.valueOf("0" + seconds));
             for (int polls = 0; shares.isEmpty(); polls++) {
+                if (patience.isPresent() && POLL_INTERVAL.multipliedBy(polls).toSeconds() >= patience.get()) {
+                    return Immediate.refuse(context, "srun", "Unable to create step for job " + job.variable("SLURM_JOB_ID"));
+                }
                 if (polls == StepProtocol.SLOT_SILENT_POLLS) {
                     context.err().println(StepProtocol.SLOT_WAIT_MESSAGE);
                 }
                 context.pause().sleep(POLL_INTERVAL);
                 shares = slots.tryTake(requests);
             }
-            return launch(parts, shares);
+            StepJournal journal = new StepJournal(job, slots, context.time());
+            int code = ExitCode.REFUSED;
+            try {
+                code = launch(parts, shares, journal);
+                return code;
+            } finally {
+                journal.end(code);
+            }
         } catch (IOException | UncheckedIOException failed) {
             throw CliException.refused("srun: " + failed.getMessage());
         }
     }
 
-    private int launch(List<StepPart> parts, List<Slots.Share> shares) throws IOException {
-        int number = claimNumber();
+    private int launch(List<StepPart> parts, List<Slots.Share> shares, StepJournal journal) throws IOException {
         List<StepPlan> plans = parts.stream()
-                .map(part -> new StepPlan(part, container(part), shares, number))
-                .toList();
+                .map(part -> new StepPlan(part, container(part), shares, journal.number())).toList();
+        journal.start(plans.get(0).name(), shares, plans.get(0).timeLimit().orElse(Duration.ZERO));
         boolean single = shares.size() == 1 && shares.get(0).tasks() == 1;
         String mpi = options.get("mpi").orElse("").toLowerCase(Locale.ROOT);
-        boolean servesMpi = !single && !mpi.equals("none");
-        List<String> openMpi = servesMpi
-                ? new OpenMpiDetection(job.variable("PATH"), plans.get(0).directory()).fields(parts, mpi)
+        boolean servesMpi = single ? mpi.equals("pmi2") : !mpi.equals("none");
+        List<String> openMpi = servesMpi && !single ? new OpenMpiDetection(job.variable("PATH"), plans.get(0).directory()).fields(parts, mpi)
                 : List.of();
         if (!options.has("pty")) {
             List<Integer> partOfNode = partOfNode(parts);
@@ -123,19 +133,26 @@ public final class Step {
                 || shares.stream().anyMatch(share -> !job.isLocal(share.host()))
                 || parts.stream().anyMatch(part -> container(part).isPresent());
         session = needsSession ? Optional.of(job.connect(connection)) : Optional.empty();
-        try {
-            if (!startContainers(parts, shares, number)) {
+        ControlRelay relay = ControlRelay.start(
+                context, journal, shares.stream().filter(share -> !job.isLocal(share.host())).map(share -> remote(share, journal)).toList());
+        try (relay) {
+            if (options.has("verbose")) {
+                shares.forEach(share -> context.err().println("srun: launching StepId=" + journal.slurmId() + " on host "
+                        + share.host().name() + ", " + share.tasks() + " tasks: "
+                        + share.ranks().stream().map(String::valueOf).collect(Collectors.joining(","))));
+            }
+            if (!startContainers(parts, shares, journal)) {
                 return ExitCode.REFUSED;
             }
             if (options.has("pty")) {
-                return remote(shares.get(0), number).runOnTerminal(plans.get(0).encode(0, false, List.of()));
+                return remote(shares.get(0), journal).runOnTerminal(plans.get(0).encode(0, false, List.of()));
             }
             if (!servesMpi) {
-                return runTasks(plans, partOfNode(parts), shares, number, Optional.empty());
+                return runTasks(plans, partOfNode(parts), shares, journal, Optional.empty());
             }
             try (PmiExchange pmi = new PmiExchange(context, shares, openMpi)) {
                 pmi.start();
-                return runTasks(plans, partOfNode(parts), shares, number, Optional.of(pmi));
+                return runTasks(plans, partOfNode(parts), shares, journal, Optional.of(pmi));
             }
         } finally {
             session.ifPresent(Session::close);
@@ -155,17 +172,17 @@ public final class Step {
                 .toList();
     }
 
-    private RemoteTasks remote(Slots.Share share, int number) {
-        return new RemoteTasks(context, session.orElseThrow(), job, share.host(), id(number));
+    private RemoteTasks remote(Slots.Share share, StepJournal journal) {
+        return new RemoteTasks(context, session.orElseThrow(), job, share.host(), journal.id());
     }
 
     /** Returns whether all run, so that no task starts in a step whose image fails on one node. */
-    private boolean startContainers(List<StepPart> parts, List<Slots.Share> shares, int number) {
+    private boolean startContainers(List<StepPart> parts, List<Slots.Share> shares, StepJournal journal) {
         List<Integer> partOfNode = partOfNode(parts);
         List<ContainerStart> starts = IntStream.range(0, shares.size())
                 .boxed()
                 .flatMap(node -> container(parts.get(partOfNode.get(node))).stream()
-                        .map(container -> new ContainerStart(context, remote(shares.get(node), number), container)))
+                        .map(container -> new ContainerStart(context, remote(shares.get(node), journal), container)))
                 .toList();
         return starts.isEmpty() || ContainerStart.runAll(context, starts);
     }
@@ -174,7 +191,7 @@ public final class Step {
             List<StepPlan> plans,
             List<Integer> partOfNode,
             List<Slots.Share> shares,
-            int number,
+            StepJournal journal,
             Optional<PmiExchange> pmi) {
         StepPlan plan = plans.get(0);
         boolean single = shares.size() == 1 && shares.get(0).tasks() == 1;
@@ -187,8 +204,11 @@ public final class Step {
                 direct || !plan.forwardsInput() ? Optional.empty() : Optional.of(openInput(plan));
         Optional<ByteString> whole = chunks.flatMap(InputChunks::whole);
         boolean streamed = chunks.isPresent() && whole.isEmpty();
-        return ExitGuard.run(context, this::stopAndWait, () -> {
+        SrunSignals signals = new SrunSignals(context, options, journal.slurmId(), signal -> journal.request("signal " + signal), () -> cancel(journal));
+        return ExitGuard.run(context, () -> cancel(journal), () -> {
+            signals.trap(job.isStrict());
             List<InputFeed> feeds = new ArrayList<>();
+            ByteString running = ByteString.copyFromUtf8(allLocal ? "" : "running-steps " + journal.runningSteps() + "\0");
             for (int node = 0; node < shares.size(); node++) {
                 JobAllocation.Host host = shares.get(node).host();
                 int own = node;
@@ -198,21 +218,21 @@ public final class Step {
                         .orElse(List.of());
                 ByteString encoded = plans.get(part).encode(node, streamed, pmiFields);
                 if (job.isLocal(host)) {
-                    startLocal(number, encoded, whole);
-                    feeds.add(InputFeed.local(program(), id(number)));
+                    startLocal(journal, encoded, whole);
+                    feeds.add(InputFeed.local(program(), journal.id()));
                 } else {
-                    RemoteTasks remote = remote(shares.get(node), number);
+                    RemoteTasks remote = remote(shares.get(node), journal);
                     stops.add(remote::stop);
                     results.add(CompletableFuture.supplyAsync(
-                            () -> remote.run(encoded, whole.orElse(ByteString.EMPTY)), this::spawn));
-                    feeds.add(InputFeed.remote(context, session.orElseThrow(), job.taskOn(host), id(number)));
+                            () -> remote.run(running.concat(encoded), whole.orElse(ByteString.EMPTY)), this::spawn));
+                    feeds.add(InputFeed.remote(context, session.orElseThrow(), job.taskOn(host), journal.id()));
                 }
                 pmi.ifPresent(exchange -> results.get(own).thenAccept(code -> exchange.ended(own, code)));
             }
             if (streamed) {
                 stream(chunks.orElseThrow(), feeds);
             }
-            return awaitAll(plan, pmi.map(PmiExchange::aborted).orElseGet(CompletableFuture::new));
+            return signals.exitCode(awaitAll(plan, pmi.map(PmiExchange::aborted).orElseGet(CompletableFuture::new)));
         });
     }
 
@@ -240,37 +260,14 @@ public final class Step {
         context.err().println("srun: warning: " + warning);
     }
 
-    /** Unique in the job, although every node can start steps. */
-    private String id(int number) {
-        return job.variable("SURESTATE_GROUP") + "." + job.variable("SURESTATE_INDEX") + "." + number;
-    }
-
-    private Path directory(int number) {
-        return job.state().resolve(StepProtocol.STEP_DIRECTORY_PREFIX + id(number));
-    }
-
-    private int claimNumber() throws IOException {
-        int number = 0;
-        while (!directory(number).toFile().mkdir()) {
-            if (!Files.isDirectory(directory(number))) {
-                throw new IOException(directory(number) + ": cannot be created");
-            }
-            number++;
-        }
-        return number;
-    }
-
     private Path program() {
         return Path.of(job.variable("SURESTATE_SCRIPTS"), StepProtocol.STEP_PROGRAM);
     }
 
-    private void startLocal(int number, ByteString plan, Optional<ByteString> input) {
-        Path directory = directory(number);
-        write(directory.resolve(StepProtocol.PLAN_FILE), plan);
-        input.ifPresent(data -> write(directory.resolve(StepProtocol.INPUT_FILE), data));
-        stops.add(() -> write(directory.resolve(StepProtocol.STOP_FILE), ByteString.EMPTY));
+    private void startLocal(StepJournal journal, ByteString plan, Optional<ByteString> input) {
+        write(journal.file(StepProtocol.PLAN_FILE), plan); input.ifPresent(data -> write(journal.file(StepProtocol.INPUT_FILE), data)); stops.add(() -> write(journal.file(StepProtocol.STOP_FILE), ByteString.EMPTY));
         try {
-            results.add(new ProcessBuilder(program().toString(), "run", id(number))
+            results.add(new ProcessBuilder(program().toString(), "run", journal.id())
                     .inheritIO()
                     .start()
                     .onExit()
@@ -318,6 +315,17 @@ public final class Step {
         } catch (CompletionException failed) {
             throw failed.getCause() instanceof RuntimeException cause ? cause : failed;
         }
+    }
+
+    /** The process may end as soon as this returns. */
+    private void cancel(StepJournal journal) {
+        journal.cancel();
+        stopAndWait();
+        journal.end(results.stream()
+                .filter(result -> result.isDone() && !result.isCompletedExceptionally())
+                .mapToInt(CompletableFuture::join)
+                .max()
+                .orElse(0));
     }
 
     private void stopAndWait() {

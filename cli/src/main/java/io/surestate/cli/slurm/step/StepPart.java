@@ -1,6 +1,14 @@
 package io.surestate.cli.slurm.step;
 
+import java.util.Optional;
+import java.util.List;
+import io.surestate.cli.slurm.batch.MultiProgram;
 import io.surestate.cli.slurm.batch.SlurmOptions;
 
 /** One component of a step: a command, and what it needs of one component of the job. Most steps have one. */
-record StepPart(JobAllocation job, SlurmOptions options, StepRequest request) {}
+record StepPart(JobAllocation job, SlurmOptions options, StepRequest request, Optional<MultiProgram> programs) {
+    /** That of its first rank. */
+    List<String> command() {
+        return programs.map(file -> file.command(0)).orElseGet(options::operands);
+    }
+}

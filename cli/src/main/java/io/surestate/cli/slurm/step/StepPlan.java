@@ -1,5 +1,6 @@
 package io.surestate.cli.slurm.step;
 
+import io.surestate.cli.slurm.batch.Distribution;
 import com.google.protobuf.ByteString;
 import io.surestate.api.HostRanges;
 import io.surestate.api.StepProtocol;
@@ -29,8 +30,15 @@ import java.util.stream.Stream;
 
 /** Describes a step's tasks on each node, in the format of the agent's {@code surestate-step}. Immutable. */
 final class StepPlan {
+    private static final List<String> HOOKS = List.of("task-prolog", "task-epilog");
+
+    /** What an agent runs that would otherwise pass over the commands of ranks, or their hooks. */
+    private static final List<String> OUTDATED_AGENT = List.of(
+            "sh", "-c", "echo 'srun: --multi-prog, --task-prolog and --task-epilog need an agent of version 0.5.0' >&2; exit 1");
+
     private final JobAllocation job;
     private final SlurmOptions options;
+    private final StepPart part;
     private final StepRequest request;
     private final List<Slots.Share> shares;
     private final int id;
@@ -40,7 +48,8 @@ final class StepPlan {
 
     /** @param shares of all parts of the step */
     StepPlan(StepPart part, Optional<ContainerOptions> container, List<Slots.Share> shares, int id) {
-        this.job = part.job();
+        this.part = part;
+this.job = part.job();
         this.options = part.options();
         this.request = part.request();
         this.container = container;
@@ -62,7 +71,16 @@ final class StepPlan {
      */
     ByteString encode(int node, boolean streamed, List<String> pmi) {
         List<String> fields = new ArrayList<>(pmi);
-        options.operands().forEach(word -> fields.add("word " + word));
+        (hasCommandPerRank() ? OUTDATED_AGENT : options.operands()).forEach(word -> fields.add("word " + word));
+        if (hasCommandPerRank()) {
+            fields.add("program " + part.command().get(0));
+        }
+        for (String hook : HOOKS) {
+            hook(hook).ifPresent(program -> fields.add(hook + " " + program));
+        }
+        if (options.has("unbuffered")) {
+            fields.add("unbuffered 1");
+        }
         // A task's own directory exists on its node only.
         if (job.isLocal(shares.get(node).host())
                 || !job.state().equals(directory().resolve(StepProtocol.STATE_DIRECTORY))) {
@@ -83,20 +101,37 @@ final class StepPlan {
             fields.addAll(given.stepFields());
             fields.add("first-host " + shares.get(0).host().address());
         });
+        (pmi.isEmpty() || tasks == 1 ? SingletonGuard.WITHOUT_GUARD : SingletonGuard.variables(id))
+                .forEach((name, value) -> fields.add("variable " + name + "=" + value));
         if (!pmi.isEmpty()) {
-            SingletonGuard.variables(id).forEach((name, value) -> fields.add("variable " + name + "=" + value));
-            fields.add("variable PMI_SIZE=" + tasks);
+            String slurmId = job.variable("SLURM_JOB_ID") + "." + id;
+            fields.addAll(List.of("variable PMI_SIZE=" + tasks, "variable PMI_JOBID=" + slurmId, "pmi-job-id " + slurmId));
         }
         for (int local = 0; local < shares.get(node).tasks(); local++) {
             addRank(fields, node, local);
             if (!pmi.isEmpty()) {
-                fields.add("variable PMI_RANK=" + (shares.get(node).firstRank() + local));
+                fields.add("variable PMI_RANK=" + (shares.get(node).ranks().get(local)));
             }
         }
         return ByteString.copyFromUtf8(String.join("\0", fields) + "\0");
     }
 
-    private Optional<Duration> timeLimit() {
+    private boolean hasCommandPerRank() {
+        return part.programs().isPresent() || HOOKS.stream().anyMatch(name -> hook(name).isPresent());
+    }
+
+    private Optional<String> hook(String option) {
+        return options.get(option)
+                .filter(program -> !program.isEmpty() && !program.equals("none"))
+                .map(program -> Files.isRegularFile(Path.of(program)) ? Path.of(program).toAbsolutePath().toString() : program);
+    }
+
+    /** Its {@code --job-name}, or else its program. */
+    String name() {
+        return options.get("job-name").orElse(options.operands().get(0).replaceFirst("(?s).*/", ""));
+    }
+
+    Optional<Duration> timeLimit() {
         return options.get("time", Times::limitMillis)
                 .filter(millis -> millis > 0)
                 .map(Duration::ofMillis);
@@ -123,11 +158,11 @@ final class StepPlan {
     private Map<String, String> environment(int node) {
         Map<String, String> env = ExportedEnvironment.withFunctions(job.environment());
         env.keySet().removeAll(Set.of(StepProtocol.OUTER_STEP_VARIABLES.split(" ", -1)));
-        List<String> export = options.list("export");
+        List<String> export = ExportedEnvironment.items(options);
         if (!ExportedEnvironment.exportsAll(export)) {
             env.keySet().removeIf(name -> !name.matches("SLURM.*|SSCTL.*|CUDA_DEVICE_ORDER|PATH|HOME|USER"));
         }
-        env.putAll(ExportedEnvironment.named(export, job.environment()));
+        env.putAll(ExportedEnvironment.named(export, ExportedEnvironment.withFunctions(job.environment())));
         Map.of(
                         "NTASKS NPROCS STEP_NUM_TASKS",
                         Integer.toString(tasks),
@@ -147,10 +182,16 @@ final class StepPlan {
                 "SLURM_STEP_NODELIST",
                 HostRanges.of(shares.stream().map(each -> each.host().address()).toList()));
         env.put("SLURM_NODEID", Integer.toString(node));
+        env.put("SLURM_STEP_ID", Integer.toString(id));
+        env.put("SLURM_STEPID", Integer.toString(id));
+        env.put("SLURM_SRUN_COMM_HOST", job.variable("SLURMD_NODENAME"));
+        env.putAll(Distribution.of(options).variables());
+        if (options.has("overcommit")) {
+            env.put("SLURM_OVERCOMMIT", "1");
+        }
         env.put(
                 "SLURM_GTIDS",
-                IntStream.range(share.firstRank(), share.firstRank() + share.tasks())
-                        .mapToObj(Integer::toString)
+                share.ranks().stream().map(String::valueOf)
                         .collect(Collectors.joining(",")));
         env.put("SLURM_LAUNCH_NODE_IPADDR", job.variable("SLURMD_NODENAME"));
         return env;
@@ -158,8 +199,14 @@ final class StepPlan {
 
     private void addRank(List<String> fields, int node, int local) {
         Slots.Share share = shares.get(node);
-        String rank = Integer.toString(share.firstRank() + local);
+        String rank = Integer.toString(share.ranks().get(local));
         fields.addAll(List.of("rank " + rank, "variable SLURM_PROCID=" + rank, "variable SLURM_LOCALID=" + local));
+        if (hasCommandPerRank()) {
+            part.programs()
+                    .map(file -> file.command(share.ranks().get(local)))
+                    .orElseGet(options::operands)
+                    .forEach(word -> fields.add("word " + word));
+        }
         if (options.has("label")) {
             fields.add("label " + " ".repeat(Integer.toString(tasks - 1).length() - rank.length()) + rank + ": ");
         } else if (tasks > 1 && options.has(ContainerOptions.AS_TASKS)) {
@@ -198,7 +245,7 @@ final class StepPlan {
     }
 
     private Optional<String> mode(String stream) {
-        return options.get(stream).or(() -> options.get("output").filter(mode -> stream.equals("error")));
+        return options.get(stream).or(() -> options.get("output").filter(mode -> stream.equals("error"))).map(mode -> mode.equals("-") ? "all" : mode);
     }
 
     private boolean isTask(String mode) {
@@ -230,7 +277,7 @@ final class StepPlan {
         Slots.Share share = shares.get(node);
         return mode(stream)
                 .filter(mode ->
-                        !mode.equals("all") && !(isTask(mode) && Integer.parseInt(mode) == share.firstRank() + local))
+                        !mode.equals("all") && !(isTask(mode) && Integer.parseInt(mode) == share.ranks().get(local)))
                 .map(pattern -> pattern.equals("none") || isTask(pattern)
                         ? "/dev/null"
                         : FileNames.expand(
@@ -245,6 +292,6 @@ final class StepPlan {
                                         Map.entry("u", job.variable("USER")),
                                         Map.entry("N", share.host().name()),
                                         Map.entry("n", Integer.toString(node)),
-                                        Map.entry("t", Integer.toString(share.firstRank() + local)))));
+                                        Map.entry("t", Integer.toString(share.ranks().get(local))))));
     }
 }

@@ -15,39 +15,17 @@ import java.util.stream.Stream;
  * What a step needs of its job's allocation.
  *
  * @param candidates the nodes that it may use
- * @param tasks how many run on each node that it uses
+ * @param ranks of each node that it uses
  * @param gpusPerTask GPUs that only one task sees; 0 = none
  * @param gpusPerNode GPUs that the tasks of a node share; 0 = they see all and reserve none
  */
 record StepRequest(
-        List<JobAllocation.Host> candidates, List<Integer> tasks, int cpusPerTask, int gpusPerTask, int gpusPerNode) {
+        List<JobAllocation.Host> candidates, List<List<Integer>> ranks, int cpusPerTask, int gpusPerTask, int gpusPerNode) {
     static StepRequest of(SlurmOptions options, JobAllocation job) {
-        List<JobAllocation.Host> candidates = candidates(options, job.hosts());
-        Optional<Integer> requested =
-                options.get("nodes", (option, text) -> Values.count(option, text.replaceFirst("-[0-9]+$", ""), 1));
-        int available = requested.orElse(candidates.size());
-        if (available == 0 || available > candidates.size()) {
-            throw Values.bad(
-                    "--nodes",
-                    Integer.toString(available),
-                    "1 or more of the " + candidates.size() + " that this step can use");
-        }
-        Optional<Integer> perNode = options.count("ntasks-per-node");
-        int tasks = options.count("ntasks")
-                .or(() -> perNode.map(each -> Values.count("--ntasks", Long.toString((long) each * available), 1)))
-                .orElse(candidates.stream()
-                        .limit(available)
-                        .mapToInt(JobAllocation.Host::tasks)
-                        .sum());
-        int needed = perNode.map(each -> Values.divideUp(tasks, each)).orElse(available);
-        if (needed > available) {
-            throw Values.bad(
-                    "--ntasks",
-                    Integer.toString(tasks),
-                    "no more than --ntasks-per-node on " + Words.counted(available, "node"));
-        }
-        int nodes = Math.min(tasks, requested.orElse(needed));
-        int most = Values.divideUp(tasks, nodes);
+        TaskLayout layout = TaskLayout.of(options, job);
+        List<JobAllocation.Host> candidates = layout.candidates();
+        int nodes = layout.ranks().size();
+        int most = layout.ranks().stream().mapToInt(List::size).max().orElseThrow();
         int cpus = candidates.stream().mapToInt(JobAllocation.Host::cpus).min().orElseThrow();
         // Where nodes differ, the most that enough of them have.
         int gpus =
@@ -72,7 +50,7 @@ record StepRequest(
         require("GPUs", gpusNeeded, gpus);
         return new StepRequest(
                 candidates.stream().filter(host -> host.gpus() >= gpusNeeded).toList(),
-                TaskCounts.distribute(tasks, nodes),
+                layout.ranks(),
                 cpusPerTask,
                 gpusPerTask,
                 gpusPerNode);
@@ -83,20 +61,6 @@ record StepRequest(
                 .orElseGet(() -> Gres.gpus(Gres.parseGpus("SLURM_GPUS_PER_TASK", job.variable("SLURM_GPUS_PER_TASK"))));
     }
 
-    private static List<JobAllocation.Host> candidates(SlurmOptions options, List<JobAllocation.Host> hosts) {
-        Set<String> wanted = Set.copyOf(options.hosts("nodelist"));
-        Set<String> excluded = Set.copyOf(options.hosts("exclude"));
-        for (String name : wanted) {
-            if (hosts.stream().noneMatch(host -> host.isIn(List.of(name)))) {
-                throw Values.bad("--nodelist", name, "nodes of this job");
-            }
-        }
-        return hosts.stream()
-                .skip(options.get("relative", (option, text) -> Values.count(option, text, 0))
-                        .orElse(0))
-                .filter(host -> (wanted.isEmpty() || host.isIn(wanted)) && !host.isIn(excluded))
-                .toList();
-    }
 
     private static Optional<Integer> gpus(SlurmOptions options, String name) {
         return options.get(name, Gres::parseGpus).map(Gres::gpus);
@@ -104,12 +68,17 @@ record StepRequest(
 
     private static void require(String what, long needed, int held) {
         if (needed > held) {
-            throw CliException.usage(what + " per node: " + needed + " (expected: at most the job's " + held + ")");
+            throw CliException.usage(what + " per node: " + needed + " (expected: at most the job's " + held + ")").inSlurm(what.equals("CPUs") ? "Unable to create step: More processors requested than permitted" : "");
         }
     }
 
     StepRequest onFirstCandidates() {
-        return new StepRequest(candidates.subList(0, tasks.size()), tasks, cpusPerTask, gpusPerTask, gpusPerNode);
+        return new StepRequest(candidates.subList(0, ranks.size()), ranks, cpusPerTask, gpusPerTask, gpusPerNode);
+    }
+
+    /** How many run on each node that it uses. */
+    List<Integer> tasks() {
+        return ranks.stream().map(List::size).toList();
     }
 
     int gpusFor(int tasksOnNode) {
