@@ -8,6 +8,8 @@ import io.surestate.api.v1.Label;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.TaskGroup;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** What servers, the scheduler and clients all need to know of job classes. Apply calls this. Pure. */
 public final class JobClasses {
@@ -19,6 +21,8 @@ public final class JobClasses {
 
     /** The annotation in which sbatch names the account that called it. */
     public static final String USER_ANNOTATION = "slurm/user";
+
+    private static final String PARTITION_VARIABLE = "SLURM_JOB_PARTITION";
 
     /** Whose jobs a limit of a class counts together. */
     public enum Scope {
@@ -101,5 +105,32 @@ public final class JobClasses {
     /** Whether the node is in the partition of the group's job. */
     public static boolean admits(TaskGroup group, NodeSpec node) {
         return group.getJobClass().isEmpty() || node.getJobClassesList().contains(group.getJobClass());
+    }
+
+    /** The job with this partition and QOS; empty = none. */
+    public static Job assign(Job job, String partition, String qos) {
+        Job.Builder classed = job.toBuilder();
+        for (TaskGroup.Builder group :
+                classed.getSpecBuilder().setJobClass(partition).setQos(qos).getGroupsBuilderList()) {
+            setVariables(group.setJobClass(partition), qos);
+        }
+        return classed.build();
+    }
+
+    /** Slurm's commands set the variable of the partition, but cannot know which classes their job gets. */
+    private static void setVariables(TaskGroup.Builder group, String qos) {
+        Map<String, String> env = new TreeMap<>();
+        group.getEnvList().forEach(variable -> env.put(variable.getName(), variable.getValue()));
+        if (!env.containsKey(PARTITION_VARIABLE)) {
+            return;
+        }
+        if (!group.getJobClass().isEmpty()) {
+            env.put(PARTITION_VARIABLE, group.getJobClass());
+        }
+        if (!qos.isEmpty()) {
+            env.put("SLURM_JOB_QOS", slurmName(qos));
+        }
+        group.clearEnv();
+        env.forEach((name, value) -> group.addEnvBuilder().setName(name).setValue(value));
     }
 }

@@ -62,8 +62,13 @@ public final class JobGates {
                 && status.getStartedMillis() == 0;
     }
 
-    /** Whether the job is held, or waits for its start time or its dependencies. */
+    /** Whether the job waits for {@link #hasOwnGate something of its own}, or for a place in its array. */
     public static boolean isWaiting(Job job) {
+        return hasOwnGate(job) || job.getStatus().getThrottled();
+    }
+
+    /** Whether the job is held, or waits for its start time or its dependencies. */
+    public static boolean hasOwnGate(Job job) {
         return job.getSpec().getHeld() || job.getStatus().getDeferred() || hasOpenDependencies(job);
     }
 

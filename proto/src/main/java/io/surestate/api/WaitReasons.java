@@ -30,10 +30,16 @@ public final class WaitReasons {
             return Optional.of(of(prolog ? WaitCode.WAIT_CODE_HELD_AFTER_PROLOG : WaitCode.WAIT_CODE_HELD));
         }
         if (JobGates.hasOpenDependencies(job)) {
-            return Optional.of(of(WaitCode.WAIT_CODE_DEPENDENCY));
+            return Optional.of(of(
+                    status.hasNeverSatisfied()
+                            ? WaitCode.WAIT_CODE_DEPENDENCY_NEVER_SATISFIED
+                            : WaitCode.WAIT_CODE_DEPENDENCY));
         }
         if (status.getDeferred()) {
             return Optional.of(of(WaitCode.WAIT_CODE_START_TIME));
+        }
+        if (status.getThrottled()) {
+            return Optional.of(of(WaitCode.WAIT_CODE_ARRAY_LIMIT));
         }
         return JobGates.isGated(job)
                 ? Optional.of(of(WaitCode.WAIT_CODE_REGION, status.getRouting().getRegion()))

@@ -27,8 +27,17 @@ public final class GateReason {
         if (job.getStatus().getDeferred()) {
             reasons.add("its start time, " + Instant.ofEpochMilli(job.getSpec().getNotBeforeMillis()));
         }
-        Dependency.listOf(job.getStatus().getWaitingFor())
-                .forEach(one -> reasons.add("dependency " + new Dependency(one.kind(), name(state, one.job()))));
+        List<Dependency> never = Dependency.listOf(job.getStatus().getNeverSatisfied());
+        String separator = job.getSpec().getDependencies().getAny() ? " or " : "; ";
+        if (job.getStatus().hasWaitingFor()) {
+            reasons.add(Dependency.listOf(job.getStatus().getWaitingFor()).stream()
+                    .map(one -> "dependency " + one.on(name(state, one.job()))
+                            + (never.contains(one) ? ", which can no longer be satisfied" : ""))
+                    .collect(Collectors.joining(separator)));
+        }
+        if (reasons.isEmpty() && job.getStatus().getThrottled()) {
+            reasons.add("a place among the elements that its array lets run");
+        }
         if (reasons.isEmpty() && JobGates.isGated(job)) {
             reasons.add(region(state, job));
         }

@@ -3,6 +3,7 @@ package io.surestate.scheduler.cluster;
 import io.surestate.api.JobTypes;
 import io.surestate.api.Names;
 import io.surestate.api.Roles;
+import io.surestate.api.TimeLimits;
 import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
@@ -49,6 +50,11 @@ public final class JobFacts {
         return job.getSpec().getTimeLimitMillis() == 0
                 ? QueuedJob.UNLIMITED
                 : job.getSpec().getTimeLimitMillis();
+    }
+
+    /** Returns the shortest limit with which the job may start. */
+    static long shortestLimit(Job job) {
+        return TimeLimits.canBeLowered(job.getSpec()) ? job.getSpec().getMinTimeLimitMillis() : limit(job);
     }
 
     /**

@@ -82,7 +82,7 @@ final class PendingJobs {
                         SuspectNodes.at(job, clusterMillis),
                         rules.hasPreemption() ? job.getSpec().getQos() : ""),
                 key -> new RequestClass(key, classesCreated++));
-        requests.add(JobFacts.limit(job));
+        requests.add(JobFacts.shortestLimit(job));
         LimitedRequest limited =
                 byAccounts.computeIfAbsent(new LimitedRequest.Key(requests, rules.accounts(job)), LimitedRequest::new);
         limited.jobs++;
@@ -108,7 +108,7 @@ final class PendingJobs {
         }
         byId.remove(entry.id());
         queue.remove(entry.id());
-        entry.requests().remove(JobFacts.limit(entry.job()));
+        entry.requests().remove(JobFacts.shortestLimit(entry.job()));
         if (--entry.limited().jobs == 0) {
             byAccounts.remove(entry.limited().key);
         }

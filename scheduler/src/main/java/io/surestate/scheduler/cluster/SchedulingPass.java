@@ -1,10 +1,13 @@
 package io.surestate.scheduler.cluster;
 
 import io.surestate.api.GroupSize;
+import io.surestate.api.TimeLimits;
 import io.surestate.api.WaitReasons;
+import io.surestate.api.limits.JobLimits;
 import io.surestate.api.limits.LedgerLimits;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
+import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.WaitCode;
 import io.surestate.api.v1.WaitReason;
 import io.surestate.scheduler.DefaultScheduler;
@@ -27,6 +30,7 @@ import io.surestate.scheduler.view.NodeSignals;
 import io.surestate.scheduler.view.PlacementViews;
 import io.surestate.statemachine.ledger.NodeEligibility;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -39,6 +43,7 @@ import java.util.stream.Stream;
 /** Offers the nodes of a cluster as the capacity for one pass of the queue. Single use. */
 final class SchedulingPass implements Capacity, Reservation {
     private static final int GANGS_PER_PLAN_MAX = 256;
+    private static final int LOWER_LIMITS_TRIED = 4;
 
     /**
      * The collaborators that outlive a pass.
@@ -141,6 +146,37 @@ final class SchedulingPass implements Capacity, Reservation {
     @Override
     public boolean tryPlace(QueuedJob job) {
         PendingJobs.Entry entry = parts.pending().of(job);
+        if (tryPlace(entry, job)) {
+            return true;
+        }
+        JobSpec spec = entry.job().getSpec();
+        if (!TimeLimits.canBeLowered(spec)) {
+            return false;
+        }
+        for (long limit : lowerLimits(entry.requests(), job, spec)) {
+            if (tryPlace(entry, job.withLimit(limit))) {
+                found = found.map(gang -> gang.toBuilder().setTimeLimitMillis(limit).build());
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the limits, the longest first, with which the job would end before a reservation that is in its way. */
+    private List<Long> lowerLimits(RequestClass requests, QueuedJob job, JobSpec spec) {
+        return Stream.concat(
+                        closedTo(requests, job.requested()).stream().map(Window::start),
+                        head.stream().flatMap(reservation -> reservation.start().stream().boxed()))
+                .map(start -> Math.min(start - now, JobLimits.TIME_LIMIT_MILLIS_MAX))
+                .filter(gap -> TimeLimits.canBeLoweredTo(spec, gap))
+                .map(gap -> TimeLimits.within(spec, gap))
+                .distinct()
+                .sorted(Comparator.reverseOrder())
+                .limit(LOWER_LIMITS_TRIED)
+                .toList();
+    }
+
+    private boolean tryPlace(PendingJobs.Entry entry, QueuedJob job) {
         RequestClass requests = entry.requests();
         if (entry.limited().isHeldBack(tracker, quota, planned.size())
                 || isBlocked(requests, restrictions(requests, job))) {
@@ -153,7 +189,7 @@ final class SchedulingPass implements Capacity, Reservation {
             parts.budget().skipped();
         }
         found = !full && withinBudget && isCurrent(entry.job())
-                ? search(entry, restrictions(requests, job))
+                ? search(entry, job.requested(), restrictions(requests, job))
                 : Optional.empty();
         if (found.isEmpty() && isBlocked(requests)) {
             open.remove(requests);
@@ -199,13 +235,12 @@ final class SchedulingPass implements Capacity, Reservation {
                 quotaKey);
     }
 
-    private Optional<GangPlacement> search(PendingJobs.Entry entry, Restrictions restrictions) {
+    private Optional<GangPlacement> search(PendingJobs.Entry entry, long limit, Restrictions restrictions) {
         if (!shown) {
             shown = true;
             parts.scheduler().show(PlacementViews.of(tracker.state(), signals, Reserved.NOTHING));
         }
         RequestClass requests = entry.requests();
-        long limit = JobFacts.limit(entry.job());
         NodeScope permitted = scopes.computeIfAbsent(
                 restrictions,
                 same -> NodeScope.of(NodeFilters.ofJob(
@@ -368,8 +403,9 @@ final class SchedulingPass implements Capacity, Reservation {
     }
 
     @Override
-    public void take(QueuedJob job, long time) {
+    public void take(QueuedJob queued, long time) {
         GangPlacement placement = found.orElseThrow();
+        QueuedJob job = placement.getTimeLimitMillis() == 0 ? queued : queued.withLimit(placement.getTimeLimitMillis());
         Quantities taken = tracker.measure(placement);
         QuotaAccounts accounts = parts.pending().of(job).accounts();
         shares.charge(accounts, taken);

@@ -33,7 +33,6 @@ import io.surestate.scheduler.tenant.ClassLimit;
 import io.surestate.scheduler.tenant.TenantTree;
 import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.scheduler.view.PlacementViews;
-import io.surestate.scheduler.virtual.ClusterRefusal;
 import io.surestate.scheduler.virtual.VirtualCluster;
 import io.surestate.statemachine.ledger.NodeEligibility;
 import io.surestate.statemachine.state.ClusterState;
@@ -129,7 +128,10 @@ public final class Explainer {
         times.add(OptionalLong.of(job.getSpec().getNotBeforeMillis()));
         times.add(OptionalLong.of(
                 status.getNotBeforeMillis() + snapshot.state().meta().getWallOffsetMillis()));
-        if (!job.getSpec().getHeld() && times.stream().allMatch(OptionalLong::isPresent)) {
+        boolean unknown = status.hasNeverSatisfied()
+                || status.getThrottled()
+                || (job.getSpec().getDependencies().getAny() && !dependencies.isEmpty());
+        if (!job.getSpec().getHeld() && !unknown && times.stream().allMatch(OptionalLong::isPresent)) {
             explanation
                     .setExpectedStartMillis(
                             times.stream().mapToLong(OptionalLong::getAsLong).reduce(snapshot.now(), Math::max))
@@ -144,7 +146,10 @@ public final class Explainer {
         if (!dependencies.isEmpty()) {
             return "dependencies";
         }
-        return job.getStatus().getDeferred() ? "notBefore" : "retry";
+        if (job.getStatus().getDeferred()) {
+            return "notBefore";
+        }
+        return job.getStatus().getThrottled() ? "maxRunning" : "retry";
     }
 
     /** Returns when each dependency is expected to be satisfied. */

@@ -8,21 +8,17 @@ import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobClass;
 import io.surestate.api.v1.JobSpec;
-import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.TenantLimits;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /** Gives a submitted job its partition, its QOS and its default time limit, or refuses it. Pure. */
 public final class ClassAdmission {
-    private static final String PARTITION_VARIABLE = "SLURM_JOB_PARTITION";
-
     private final ClusterState state;
     private final Map<String, JobClass> classes;
     private final Job job;
@@ -43,7 +39,7 @@ public final class ClassAdmission {
     public static Job admit(ClusterState state, Job job) {
         JobSpec spec = job.getSpec();
         if (spec.getJobClass().equals(JobClasses.NONE)) {
-            return withClasses(job, "", "");
+            return JobClasses.assign(job, "", "");
         }
         if (ResourceKinds.JOB_CLASS.in(state).isEmpty() && JobClasses.of(spec).isEmpty()) {
             return job;
@@ -57,7 +53,7 @@ public final class ClassAdmission {
             throw refused;
         });
         Optional<JobClass> partition = partition(qos);
-        Job classed = withClasses(
+        Job classed = JobClasses.assign(
                 job,
                 partition.map(JobClass::getName).orElse(""),
                 qos.map(JobClass::getName).orElse(""));
@@ -172,31 +168,5 @@ public final class ClassAdmission {
                 .filter(millis -> millis > 0)
                 .min()
                 .orElse(0);
-    }
-
-    private static Job withClasses(Job job, String partition, String qos) {
-        Job.Builder classed = job.toBuilder();
-        for (TaskGroup.Builder group :
-                classed.getSpecBuilder().setJobClass(partition).setQos(qos).getGroupsBuilderList()) {
-            setVariables(group.setJobClass(partition), qos);
-        }
-        return classed.build();
-    }
-
-    /** Slurm's commands set the variable of the partition, but cannot know which classes their job gets. */
-    private static void setVariables(TaskGroup.Builder group, String qos) {
-        Map<String, String> env = new TreeMap<>();
-        group.getEnvList().forEach(variable -> env.put(variable.getName(), variable.getValue()));
-        if (!env.containsKey(PARTITION_VARIABLE)) {
-            return;
-        }
-        if (!group.getJobClass().isEmpty()) {
-            env.put(PARTITION_VARIABLE, group.getJobClass());
-        }
-        if (!qos.isEmpty()) {
-            env.put("SLURM_JOB_QOS", JobClasses.slurmName(qos));
-        }
-        group.clearEnv();
-        env.forEach((name, value) -> group.addEnvBuilder().setName(name).setValue(value));
     }
 }

@@ -68,6 +68,12 @@ public record QueuedJob(
         return requested < UNLIMITED;
     }
 
+    /** Returns the job with a shorter time limit. */
+    public QueuedJob withLimit(long time) {
+        return new QueuedJob(
+                id, tenant, share, priority, user, kind, submitted, time, Math.min(predicted, time), processors);
+    }
+
     QueuedJob withPredicted(long time) {
         return new QueuedJob(id, tenant, share, priority, user, kind, submitted, requested, time, processors);
     }

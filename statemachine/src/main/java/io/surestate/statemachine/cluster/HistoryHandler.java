@@ -56,6 +56,9 @@ public final class HistoryHandler {
         if (command.getDeletionsBefore() != meta.getHistoryDeletions()) {
             return stale("deletions", command.getDeletionsBefore(), meta.getHistoryDeletions());
         }
+        if (command.getRequeuesBefore() != meta.getHistoryRequeues()) {
+            return stale("requeues", command.getRequeuesBefore(), meta.getHistoryRequeues());
+        }
         txn.add(new Change.HistoryDeleted(command.getRowsList(), command.getBytes()));
         txn.add(new Change.MetaPut(meta.toBuilder()
                 .setHistoryDeletions(meta.getHistoryDeletions() + 1)

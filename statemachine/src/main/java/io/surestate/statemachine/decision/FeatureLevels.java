@@ -170,6 +170,18 @@ public final class FeatureLevels {
     /** Jobs have classes, nodes list their partitions, and fair share can extend to users and to imported usage. */
     public static final int JOB_CLASSES = 10;
 
+    /** Queued elements and more fields of a job can be changed, and an element that is held gives up its place in its array. */
+    public static final int ELEMENT_CHANGES = 10;
+
+    /** A job that has finished can be requeued. */
+    public static final int REQUEUE_FINISHED = 10;
+
+    /** Dependencies can be alternatives or have a delay, and a job can stay pending when they cannot be satisfied. */
+    public static final int DEPENDENCY_OPTIONS = 10;
+
+    /** The time limit of a job with a minimum is lowered at its start. */
+    public static final int MIN_TIME_LIMIT = 10;
+
     /** Highest level whose entries this build applies; of new clusters. */
     public static final int NEWEST = 10;
 

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
  * from the apply thread. After the store is closed every call throws {@link IllegalStateException}.
  */
 public interface HistoryReader {
-    /** A finished job. */
+    /** A finished job, or the last end of one that was requeued since. */
     Optional<Job> job(String uid);
 
     /** The newest finished job that had this name. */

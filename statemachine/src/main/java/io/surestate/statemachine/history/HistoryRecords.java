@@ -12,6 +12,7 @@ import io.surestate.statemachine.store.Family;
 import io.surestate.statemachine.store.StateStore;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Reads history for its deletion, oldest first. As {@link HistoryReader}, never on the apply thread. */
 public final class HistoryRecords {
@@ -19,8 +20,10 @@ public final class HistoryRecords {
 
     private final StateStore store;
     private final long revision;
+    private final Predicate<String> isLive;
 
-    HistoryRecords(StateStore store, long revision) {
+    HistoryRecords(StateStore store, long revision, Predicate<String> isLive) {
+        this.isLive = isLive;
         this.store = store;
         this.revision = revision;
     }
@@ -35,7 +38,10 @@ public final class HistoryRecords {
         ByteString from = uid.isEmpty() ? ByteString.EMPTY : after(HistoryRows.job(uid));
         store.scan(Family.HISTORY, HistoryRows.jobs(), from, (key, value) -> {
             if (HistoryRows.revision(value) <= revision) {
-                heads.add(Head.of(job(value)));
+                Head head = Head.of(job(value));
+                if (!isLive.test(head.uid)) {
+                    heads.add(head);
+                }
             }
             return heads.size() < JOBS_READ;
         });

@@ -27,8 +27,9 @@ import java.util.function.Predicate;
  * Reads history from the state store as of one revision.
  *
  * @param revision rows written later are not seen
+ * @param isLive by uid; a finished job that was requeued still has its row, which lists leave out
  */
-public record StoredHistory(StateStore store, long revision) implements HistoryReader {
+public record StoredHistory(StateStore store, long revision, Predicate<String> isLive) implements HistoryReader {
     @Override
     public Optional<Job> job(String uid) {
         return store.get(Family.HISTORY, HistoryRows.job(uid))
@@ -84,13 +85,16 @@ public record StoredHistory(StateStore store, long revision) implements HistoryR
     public List<Job> jobsBefore(String uid, int limit) {
         List<Job> page = new ArrayList<>();
         ByteString before = uid.isEmpty() ? ByteString.EMPTY : HistoryRows.job(uid);
-        StateStore.RowVisitor collect = collect(page, Job.parser(), limit);
         long[] bytes = {0};
         store.scanBack(Family.HISTORY, HistoryRows.jobs(), before, (key, value) -> {
-            int count = page.size();
-            boolean more = collect.row(key, value);
-            bytes[0] += page.size() > count ? HeapSize.of(page.get(count)) : 0;
-            return more && bytes[0] < ApiLimits.PAGE_BYTES_MAX;
+            if (page.size() < limit && visible(value)) {
+                Job job = parse(Job.parser(), value);
+                if (!isLive.test(job.getUid())) {
+                    page.add(job);
+                    bytes[0] += HeapSize.of(job);
+                }
+            }
+            return page.size() < limit && bytes[0] < ApiLimits.PAGE_BYTES_MAX;
         });
         return List.copyOf(page);
     }
@@ -183,7 +187,7 @@ public record StoredHistory(StateStore store, long revision) implements HistoryR
 
     @Override
     public HistoryRecords records() {
-        return new HistoryRecords(store, revision);
+        return new HistoryRecords(store, revision, isLive);
     }
 
     private List<String> ids(ByteString prefix, ByteString after, int limit) {

@@ -18,17 +18,33 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Changes the time limit, priority or hold of a live job, or of an array and its elements. Idempotent. */
+/** Changes the time limit, priority, hold or {@link FurtherChanges further fields} of a live job, or of an array and its elements. Idempotent. */
 public final class AmendJobHandler {
     public Outcome decide(StateTransaction txn, AmendJob command) {
         if (!txn.hasLevel(FeatureLevels.JOB_CHANGES)) {
             return Outcomes.needsLevel(txn.state().meta(), FeatureLevels.JOB_CHANGES);
         }
-        return LiveJobs.change(
-                txn,
-                command.getTenant(),
-                command.getJob(),
-                job -> refusal(txn, job, command).orElseGet(() -> amendAll(txn, job, command)));
+        return LiveJobs.change(txn, command.getTenant(), command.getJob(), (within, job) -> decide(within, job, command));
+    }
+
+    /** A new time limit must suit the new class and deadline, and the reverse, so each is checked with the other in place. */
+    private static Outcome decide(StateTransaction txn, Job job, AmendJob command) {
+        if (!command.hasChanges() || !txn.hasLevel(FeatureLevels.ELEMENT_CHANGES) || JobTimers.isEnding(job)) {
+            return refusal(txn, job, command).orElseGet(() -> amendAll(txn, job, command));
+        }
+        FurtherChanges further = new FurtherChanges(txn.branch(), command.getChanges());
+        Optional<Outcome> refused = further.refusal(job);
+        if (refused.isPresent()) {
+            return refused.get();
+        }
+        Job changed = further.applyTo(job);
+        Outcome outcome = refusal(further.txn(), changed, command)
+                .orElseGet(() -> amendAll(further.txn(), changed, command));
+        refused = outcome.hasRejected() ? Optional.of(outcome) : further.refusalOfResult(outcome.getJob());
+        if (refused.isEmpty()) {
+            txn.take(further.txn());
+        }
+        return refused.orElse(outcome);
     }
 
     private static Optional<Outcome> refusal(StateTransaction txn, Job job, AmendJob command) {

@@ -22,6 +22,11 @@ final class ClassBounds {
 
     /** Not RESOURCE_EXHAUSTED, which clients retry at once. */
     static Optional<Outcome> submissionRefusal(ClusterState state, Job job) {
+        return countRefusal(state, job, Backlog.ofSubmitted(job.getSpec()).jobs());
+    }
+
+    /** @param more how many jobs join its classes */
+    static Optional<Outcome> countRefusal(ClusterState state, Job job, long more) {
         for (JobClass one : classesOf(state, job)) {
             for (JobClasses.Scope scope : JobClasses.Scope.values()) {
                 ClassLimits limits = scope.limits(one);
@@ -29,8 +34,7 @@ final class ClassBounds {
                     continue;
                 }
                 String holder = scope.holder(one.getName(), job);
-                long after = state.classJobs(holder)
-                        + Backlog.ofSubmitted(job.getSpec()).jobs();
+                long after = state.classJobs(holder) + more;
                 if (after > limits.getSubmittedJobs()) {
                     return Optional.of(Outcomes.rejected(
                             ErrorCode.ERROR_CODE_ILLEGAL_STATE,

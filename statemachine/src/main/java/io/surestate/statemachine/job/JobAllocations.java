@@ -1,12 +1,15 @@
 package io.surestate.statemachine.job;
 
 import io.surestate.api.DeviceCondition;
+import io.surestate.api.Ranges;
+import io.surestate.api.TimeLimits;
 import io.surestate.api.Words;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEventKind;
 import io.surestate.api.v1.JobPhase;
+import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.NodeStatus;
 import io.surestate.api.v1.Task;
@@ -95,7 +98,8 @@ public final class JobAllocations {
         if (grows) {
             edit.job().setGeneration(entry.job().getGeneration() + 1);
         } else if (txn.hasLevel(FeatureLevels.BATCH_JOBS)) {
-            long limit = entry.job().getSpec().getTimeLimitMillis();
+            fitDeadline(txn, edit);
+            long limit = edit.job().getSpec().getTimeLimitMillis();
             edit.status().clearSchedulerReason().setExpiresMillis(limit == 0 ? 0 : txn.timeMillis() + limit);
             if (txn.hasLevel(FeatureLevels.TENANTS)) {
                 edit.status().setAllocatedMillis(txn.timestampMillis());
@@ -108,6 +112,28 @@ public final class JobAllocations {
                 grows ? JobEventKind.JOB_EVENT_KIND_GREW : JobEventKind.JOB_EVENT_KIND_ALLOCATED,
                 describe(txn, entry, allocations));
         edit.commit();
+    }
+
+    /** Lowers the time limit of a job that is about to be placed, as its plan asks. */
+    public static JobEntry lowerTimeLimit(StateTransaction txn, JobEntry entry, long millis) {
+        JobEdit edit = new JobEdit(txn, entry.job());
+        lowerTimeLimit(edit, millis, "to start earlier");
+        return LiveJobs.entry(txn, edit.commit());
+    }
+
+    private static void fitDeadline(StateTransaction txn, JobEdit edit) {
+        JobSpec spec = edit.job().getSpec();
+        long limit = TimeLimits.within(spec, spec.getDeadlineMillis() - txn.timestampMillis());
+        if (txn.hasLevel(FeatureLevels.MIN_TIME_LIMIT)
+                && spec.getDeadlineMillis() != 0
+                && limit != spec.getTimeLimitMillis()) {
+            lowerTimeLimit(edit, limit, "to meet the deadline");
+        }
+    }
+
+    private static void lowerTimeLimit(JobEdit edit, long millis, String purpose) {
+        edit.job().getSpecBuilder().setTimeLimitMillis(millis);
+        edit.event(JobEventKind.JOB_EVENT_KIND_UPDATED, "timeLimit lowered to " + Ranges.describe(millis) + " " + purpose);
     }
 
     static boolean runs(Job job) {

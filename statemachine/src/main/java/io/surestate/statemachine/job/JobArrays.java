@@ -26,6 +26,9 @@ import java.util.stream.IntStream;
 
 /** An array is a job without tasks that counts its elements. An element is an index in it until it becomes a job of its own. */
 public final class JobArrays {
+    /** The reason of the placeholder of a queued element. */
+    public static final String QUEUED = "queued in its array";
+
     private static final int UNSUCCESSFUL_LISTED_MAX = 100;
 
     private JobArrays() {}
@@ -44,11 +47,8 @@ public final class JobArrays {
 
     /** How many more elements may become jobs now. */
     public static int freeSlots(Job array) {
-        int limit = array.getSpec().getArray().getMaxRunning();
-        return JobGates.isGated(array)
-                ? 0
-                : Math.min(limit == 0 ? Integer.MAX_VALUE : limit, JobLimits.ARRAY_ACTIVE_MAX)
-                        - array.getStatus().getArray().getActive();
+        int room = 2 * JobLimits.ARRAY_ACTIVE_MAX - array.getStatus().getArray().getActive();
+        return JobGates.isGated(array) ? 0 : Math.min(ArrayThrottle.free(array), room);
     }
 
     static void createElements(StateTransaction txn, Job array, List<Integer> indices) {
@@ -72,12 +72,15 @@ public final class JobArrays {
         edit.commit();
     }
 
-    private static Job.Builder element(Job array, IndexSet all, int index) {
+    static Job.Builder element(Job array, IndexSet all, int index) {
         JobSpec.Builder spec = array.getSpec().toBuilder().clearArray().clearDependencies();
         array.getStatus()
                 .getWaitingFor()
                 .getAfterCorrespondingList()
                 .forEach(other -> spec.getDependenciesBuilder().addAfterOk(new ElementName(other, index).toString()));
+        if (spec.hasDependencies() && array.getSpec().getDependencies().getKeepPending()) {
+            spec.getDependenciesBuilder().setKeepPending(true);
+        }
         Job.Builder element = array.hasLogin() ? Job.newBuilder().setLogin(array.getLogin()) : Job.newBuilder();
         return element.setName(new ElementName(array.getName(), index).toString())
                 .setTenant(array.getTenant())
@@ -135,7 +138,7 @@ public final class JobArrays {
         commit(txn, edit);
     }
 
-    /** Updates the arrays whose elements started or finished in this transaction. */
+    /** Updates the arrays whose elements started, finished or were held in this transaction. */
     public static void settle(StateTransaction txn) {
         Map<String, JobEdit> edits = new TreeMap<>();
         for (Change change : txn.changes()) {
@@ -148,6 +151,9 @@ public final class JobArrays {
             }
         }
         edits.values().forEach(edit -> commit(txn, edit));
+        if (txn.hasLevel(FeatureLevels.ELEMENT_CHANGES)) {
+            ArrayThrottle.settle(txn);
+        }
     }
 
     private static boolean isFirstToStart(StateTransaction txn, Job job) {
@@ -161,13 +167,14 @@ public final class JobArrays {
                 element.getElement().getArrayUid(), uid -> new JobEdit(txn, arrayOf(txn, element)));
     }
 
-    private static Job arrayOf(StateTransaction txn, Job element) {
+    static Job arrayOf(StateTransaction txn, Job element) {
         return txn.state().job(element.getElement().getArrayUid()).orElseThrow().job();
     }
 
     private static void count(ArrayStatus.Builder counts, Job element) {
         JobPhase phase = element.getStatus().getPhase();
-        counts.setActive(counts.getActive() - 1);
+        counts.setActive(counts.getActive() - 1)
+                .setThrottled(counts.getThrottled() - (element.getStatus().getThrottled() ? 1 : 0));
         switch (phase) {
             case JOB_PHASE_SUCCEEDED -> counts.setSucceeded(counts.getSucceeded() + 1);
             case JOB_PHASE_FAILED -> counts.setFailed(counts.getFailed() + 1);
@@ -176,6 +183,29 @@ public final class JobArrays {
         if (phase != JobPhase.JOB_PHASE_SUCCEEDED) {
             listUnsuccessful(counts, IntStream.of(element.getElement().getIndex()));
         }
+    }
+
+    /** Takes back what was counted for a finished element, which is queued again: as a throttled job if it had one. */
+    static void uncount(StateTransaction txn, Job element, boolean hadJob) {
+        Job array = arrayOf(txn, element);
+        int index = element.getElement().getIndex();
+        JobEdit edit = new JobEdit(txn, array);
+        ArrayStatus.Builder counts = edit.status().getArrayBuilder();
+        switch (element.getStatus().getPhase()) {
+            case JOB_PHASE_SUCCEEDED -> counts.setSucceeded(counts.getSucceeded() - 1);
+            case JOB_PHASE_FAILED -> counts.setFailed(counts.getFailed() - 1);
+            default -> counts.setCancelled(counts.getCancelled() - 1);
+        }
+        counts.setUnsuccessful(IndexSet.parse(counts.getUnsuccessful())
+                .minus(IndexSet.of(IntStream.of(index)))
+                .toString());
+        if (hadJob) {
+            counts.setActive(counts.getActive() + 1).setThrottled(counts.getThrottled() + 1);
+        } else {
+            counts.setQueued(IndexSet.of(IntStream.concat(queued(array).stream(), IntStream.of(index)))
+                    .toString());
+        }
+        edit.commit();
     }
 
     private static void listUnsuccessful(ArrayStatus.Builder counts, IntStream more) {

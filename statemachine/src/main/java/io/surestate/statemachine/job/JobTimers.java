@@ -1,10 +1,12 @@
 package io.surestate.statemachine.job;
 
 import io.surestate.api.JobGates;
+import io.surestate.api.TimeLimits;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobStatus;
+import io.surestate.statemachine.decision.FeatureLevels;
 
 /**
  * When a live job's timers are due, in cluster time. The first two depend on the wall clock.
@@ -32,9 +34,10 @@ public record JobTimers(long notBefore, long deadline, long timeLimit, long rest
                 || (status.hasArray() && status.getArray().getQueued().isEmpty())) {
             return NEVER;
         }
-        return job.getSpec().getDeadlineMillis()
-                - meta.getWallOffsetMillis()
-                - (hasYetToStart(job) ? job.getSpec().getTimeLimitMillis() : 0);
+        long needed = meta.getFeatureLevel() >= FeatureLevels.MIN_TIME_LIMIT
+                ? TimeLimits.shortest(job.getSpec())
+                : job.getSpec().getTimeLimitMillis();
+        return job.getSpec().getDeadlineMillis() - meta.getWallOffsetMillis() - (hasYetToStart(job) ? needed : 0);
     }
 
     static boolean hasYetToStart(Job job) {

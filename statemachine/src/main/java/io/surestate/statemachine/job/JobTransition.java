@@ -44,6 +44,8 @@ public enum JobTransition {
     EVICT(EnumSet.of(RUNNING, COMPLETING), RESTARTING),
     /** A user ends the attempt. That is also possible in the grace period after a time limit. */
     REQUEUE(EnumSet.of(RUNNING, FAILING), RESTARTING),
+    /** A user queues a job again that has finished, or an array because of one of its elements. */
+    REQUEUE_FINISHED(EnumSet.of(SUCCEEDED, FAILED, CANCELLED), PENDING),
     /** A restart in place begins. */
     KEEP_ALLOCATIONS(EnumSet.of(RESTARTING), RESTARTING_IN_PLACE),
     /** A restart in place is abandoned while the old tasks are still stopping. */

@@ -1,7 +1,9 @@
 package io.surestate.statemachine.job;
 
+import io.surestate.api.Dependency;
 import io.surestate.api.ElementName;
 import io.surestate.api.JobGates;
+import io.surestate.api.v1.Dependencies;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Job;
 import io.surestate.log.v1.Outcome;
@@ -13,7 +15,7 @@ import io.surestate.statemachine.state.Ids;
 import io.surestate.statemachine.state.JobEntry;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
 /** Looks up the live job that a command names, and builds the errors for a failed lookup. */
 final class LiveJobs {
@@ -30,20 +32,26 @@ final class LiveJobs {
                                         tenant, new ElementName(array.job().getName(), element.index()).toString()))));
     }
 
-    /** Decides on the live job; refuses any other, and an element that has no job yet. */
-    static Outcome change(StateTransaction txn, String tenant, String job, Function<Job, Outcome> decision) {
+    /** Decides on the live job or the queued element, and refuses any other. The decision must use the transaction that it is given. */
+    static Outcome change(StateTransaction txn, String tenant, String job, BiFunction<StateTransaction, Job, Outcome> decision) {
         return find(txn.state(), tenant, job)
                 .map(entry -> isOutOfReach(txn, entry.job())
                         ? illegal(entry.job(), "a job that is not in another region")
-                        : decision.apply(entry.job()))
+                        : decision.apply(txn, entry.job()))
                 .or(() -> ElementName.parse(job)
-                        .flatMap(element -> arrayQueueing(txn.state(), tenant, element))
-                        .map(array -> Outcomes.rejected(
-                                ErrorCode.ERROR_CODE_ILLEGAL_STATE,
-                                "job",
-                                job,
-                                "the array " + array.getName() + ", in which this element is still queued")))
+                        .flatMap(element -> arrayQueueing(txn.state(), tenant, element)
+                                .map(array -> txn.hasLevel(FeatureLevels.ELEMENT_CHANGES)
+                                        ? QueuedElements.change(txn, array, element.index(), decision)
+                                        : stillQueued(job, array))))
                 .orElseGet(() -> notFound(txn, tenant, job));
+    }
+
+    private static Outcome stillQueued(String element, Job array) {
+        return Outcomes.rejected(
+                ErrorCode.ERROR_CODE_ILLEGAL_STATE,
+                "job",
+                element,
+                "the array " + array.getName() + ", in which this element is still queued");
     }
 
     /** Whether the job is in another region, and this feature level leaves such jobs unchanged. */
@@ -74,6 +82,14 @@ final class LiveJobs {
         return find(state, tenant, element.array())
                 .map(JobEntry::job)
                 .filter(array -> JobArrays.queued(array).contains(element.index()));
+    }
+
+    /** The entries that a job with these dependencies waits for. */
+    static List<Dependency> pin(ClusterState state, String tenant, Dependencies given) {
+        return Dependency.listOf(given).stream()
+                .map(one -> one.on(pin(state, tenant, one.job())))
+                .distinct()
+                .toList();
     }
 
     /** Replaces the name of a live job or array by its uid, since names are reused. Other names mean finished jobs. */

@@ -50,7 +50,7 @@ public final class ReconcileJobsHandler {
                     JobTimers.hasYetToStart(job) ? "did not start in time for its deadline" : "deadline exceeded");
         } else if (timers.restart() <= txn.timeMillis()) {
             InPlaceRestart.timeIsUp(txn, job);
-        } else if (!found.getUnsatisfiable().isEmpty()) {
+        } else if (!found.getUnsatisfiable().isEmpty() && isCurrent(txn, job, found) && !keepsPending(txn, job)) {
             Job.Builder doomed = job.toBuilder();
             doomed.getStatusBuilder().setEndCause(EndCause.END_CAUSE_DEPENDENCY);
             cancel.stop(
@@ -58,15 +58,39 @@ public final class ReconcileJobsHandler {
                     doomed.build(),
                     CancelJob.newBuilder().setReason(found.getUnsatisfiable()).build());
         } else if (found.getCreateElementsCount() > 0 && job.getStatus().hasArray()) {
-            JobArrays.createElements(txn, job, found.getCreateElementsList());
+            ArrayThrottle.admit(txn, job, found.getCreateElementsList());
+            JobArrays.createElements(txn, LiveJobs.entry(txn, job).job(), found.getCreateElementsList());
         } else {
-            List<Dependency> satisfied = Dependency.listOf(found.getSatisfied());
             JobEdit edit = new JobEdit(txn, job);
-            edit.waitFor(Dependency.listOf(job.getStatus().getWaitingFor()).stream()
-                    .filter(one -> !satisfied.contains(one))
-                    .toList());
+            if (isCurrent(txn, job, found)) {
+                resolveDependencies(edit, found, keepsPending(txn, job));
+            }
             edit.status().setDeferred(job.getStatus().getDeferred() && timers.notBefore() > txn.timeMillis());
             edit.commit();
+        }
+    }
+
+    /** An update may have replaced the dependencies that the leader looked at. */
+    private static boolean isCurrent(StateTransaction txn, Job job, JobReconciliation found) {
+        return !txn.hasLevel(FeatureLevels.ELEMENT_CHANGES)
+                || found.getGeneration() == 0
+                || found.getGeneration() == job.getGeneration();
+    }
+
+    private static boolean keepsPending(StateTransaction txn, Job job) {
+        return txn.hasLevel(FeatureLevels.DEPENDENCY_OPTIONS)
+                && job.getSpec().getDependencies().getKeepPending();
+    }
+
+    private static void resolveDependencies(JobEdit edit, JobReconciliation found, boolean keepsPending) {
+        List<Dependency> satisfied = Dependency.listOf(found.getSatisfied());
+        edit.waitFor(Dependency.listOf(edit.status().getWaitingFor()).stream()
+                .filter(one -> !satisfied.contains(one))
+                .toList());
+        if (keepsPending && found.hasNeverSatisfied()) {
+            edit.status().setNeverSatisfied(found.getNeverSatisfied());
+        } else {
+            edit.status().clearNeverSatisfied();
         }
     }
 

@@ -15,7 +15,7 @@ import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.JobState;
 import java.util.Optional;
 
-/** Ends the attempt of a running job, or of an array's running elements, without a failure. A job that waits stays as it is. */
+/** Ends the attempt of a running job, or of an array's running elements, without a failure, or makes a finished job live again. A job that waits stays as it is. */
 public final class RequeueJobHandler {
     private static final String REASON = "requeued";
 
@@ -23,11 +23,23 @@ public final class RequeueJobHandler {
         if (!txn.hasLevel(FeatureLevels.JOB_CHANGES)) {
             return Outcomes.needsLevel(txn.state().meta(), FeatureLevels.JOB_CHANGES);
         }
-        return LiveJobs.change(
-                txn,
-                command.getTenant(),
-                command.getJob(),
-                job -> refusal(job).orElseGet(() -> requeueAll(txn, job, command.getHold())));
+        if (!command.hasFinished() || !txn.hasLevel(FeatureLevels.REQUEUE_FINISHED)) {
+            return LiveJobs.change(
+                    txn,
+                    command.getTenant(),
+                    command.getJob(),
+                    (within, job) -> refusal(job).orElseGet(() -> requeueAll(within, job, command)));
+        }
+        Job finished = command.getFinished().getJob();
+        StateTransaction branch = txn.branch();
+        Outcome outcome = refusal(finished)
+                .or(() -> FinishedRequeue.requeue(branch, command.getFinished()))
+                .orElseGet(() -> LiveJobs.change(
+                        branch, finished.getTenant(), finished.getUid(), (within, job) -> requeueAll(within, job, command)));
+        if (!outcome.hasRejected()) {
+            txn.take(branch);
+        }
+        return outcome;
     }
 
     private static Optional<Outcome> refusal(Job job) {
@@ -47,14 +59,27 @@ public final class RequeueJobHandler {
         return JobState.of(job) == JobState.FAILING && job.getStatus().getEndCause() == EndCause.END_CAUSE_TIME_LIMIT;
     }
 
-    private static Outcome requeueAll(StateTransaction txn, Job job, boolean hold) {
+    private static Outcome requeueAll(StateTransaction txn, Job job, RequeueJob command) {
         for (Job member : LiveJobs.members(txn, job)) {
             if (refusal(member).isEmpty()) {
-                requeue(txn, hold ? UpdateJobHandler.setHeld(txn, member, true) : member);
+                requeue(txn, hold(txn, member, command));
             }
         }
-        Job done = LiveJobs.entry(txn, job).job();
-        return Outcomes.job(hold ? UpdateJobHandler.setHeld(txn, done, true) : done);
+        return Outcomes.job(hold(txn, LiveJobs.entry(txn, job).job(), command));
+    }
+
+    /** Holds the job if the command asks for that. */
+    private static Job hold(StateTransaction txn, Job job, RequeueJob command) {
+        if (!command.getHold()) {
+            return job;
+        }
+        Job held = UpdateJobHandler.setHeld(txn, job, true);
+        if (!command.getSpecialExit() || !txn.hasLevel(FeatureLevels.REQUEUE_FINISHED)) {
+            return held;
+        }
+        JobEdit edit = new JobEdit(txn, held);
+        edit.status().setSpecialExit(true);
+        return edit.commit();
     }
 
     private static void requeue(StateTransaction txn, Job job) {

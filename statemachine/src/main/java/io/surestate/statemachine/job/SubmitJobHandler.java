@@ -1,6 +1,5 @@
 package io.surestate.statemachine.job;
 
-import io.surestate.api.Dependency;
 import io.surestate.api.GroupSize;
 import io.surestate.api.Words;
 import io.surestate.api.limits.JobLimits;
@@ -105,12 +104,17 @@ public final class SubmitJobHandler {
         }
         edit.event(JobEventKind.JOB_EVENT_KIND_SUBMITTED, Words.counted(taskCount(job), "task"));
         Job done = edit.commit();
+        addTasks(txn, done);
+        return done;
+    }
+
+    /** Adds the pending tasks of a job that has just become live. */
+    static void addTasks(StateTransaction txn, Job job) {
         for (TaskGroup group : job.getSpec().getGroupsList()) {
             for (int i = 0; i < group.getCount(); i++) {
-                txn.put(Tasks.pending(job.getUid(), group.getName(), i, 1));
+                txn.put(Tasks.pending(job.getUid(), group.getName(), i, job.getStatus().getAttempt()));
             }
         }
-        return done;
     }
 
     private static void gate(StateTransaction txn, JobEdit edit, Job request) {
@@ -128,10 +132,7 @@ public final class SubmitJobHandler {
         }
         edit.status().setDeferred(request.getSpec().getNotBeforeMillis() > txn.timestampMillis());
         if (request.getSpec().hasDependencies()) {
-            edit.waitFor(Dependency.listOf(request.getSpec().getDependencies()).stream()
-                    .map(one -> new Dependency(one.kind(), LiveJobs.pin(txn.state(), request.getTenant(), one.job())))
-                    .distinct()
-                    .toList());
+            edit.waitFor(LiveJobs.pin(txn.state(), request.getTenant(), request.getSpec().getDependencies()));
         }
     }
 

@@ -17,7 +17,7 @@ public final class UpdateJobHandler {
         if (!txn.hasLevel(FeatureLevels.BATCH_JOBS)) {
             return Outcomes.needsLevel(txn.state().meta(), FeatureLevels.BATCH_JOBS);
         }
-        return LiveJobs.change(txn, command.getTenant(), command.getJob(), job -> update(txn, job, command));
+        return LiveJobs.change(txn, command.getTenant(), command.getJob(), (within, job) -> update(within, job, command));
     }
 
     private static Outcome update(StateTransaction txn, Job job, UpdateJob command) {
@@ -37,6 +37,7 @@ public final class UpdateJobHandler {
         }
         JobEdit edit = new JobEdit(txn, held ? withoutNomination(txn, job) : job);
         edit.job().setGeneration(job.getGeneration() + 1).getSpecBuilder().setHeld(held);
+        edit.status().clearSpecialExit();
         edit.event(held ? JobEventKind.JOB_EVENT_KIND_HELD : JobEventKind.JOB_EVENT_KIND_RELEASED, "");
         return edit.commit();
     }

@@ -1,5 +1,7 @@
 package io.surestate.statemachine.ledger;
 
+import io.surestate.api.TimeLimits;
+import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.CommittedGang;
@@ -9,6 +11,7 @@ import io.surestate.api.v1.HeldGang;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.PlanConflict;
 import io.surestate.api.v1.Task;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.job.Evacuation;
 import io.surestate.statemachine.job.InPlaceRestart;
@@ -132,10 +135,29 @@ final class GangCommit {
         withJob(entry -> {
             new GangCheck(conflicts)
                     .check(entry.job(), requested(), commitContext.scheduler(), commitContext.caller(), txn);
+            JobEntry limited = conflicts.none() ? withTimeLimit(entry) : entry;
             if (conflicts.none()) {
-                placeTasks(JobAllocations.recordPrediction(txn, entry, gang.getPredictedRunMillis()));
+                placeTasks(JobAllocations.recordPrediction(txn, limited, gang.getPredictedRunMillis()));
             }
         });
+    }
+
+    private JobEntry withTimeLimit(JobEntry entry) {
+        long millis = gang.getTimeLimitMillis();
+        if (millis == 0 || !txn.hasLevel(FeatureLevels.MIN_TIME_LIMIT)) {
+            return entry;
+        }
+        if (!runs(txn, gang)
+                && millis <= JobLimits.TIME_LIMIT_MILLIS_MAX
+                && TimeLimits.canBeLoweredTo(entry.job().getSpec(), millis)) {
+            return JobAllocations.lowerTimeLimit(txn, entry, millis);
+        }
+        conflicts.add(
+                ConflictKind.CONFLICT_KIND_JOB,
+                "timeLimit",
+                millis + " ms",
+                "at least the minTimeLimit of a pending job, and less than its timeLimit");
+        return entry;
     }
 
     private void replace(JobEntry entry) {

@@ -188,6 +188,13 @@ public final class Conservation {
                 found,
                 job.getStatus().getArray().getActive() == state.elements(job).size(),
                 "elements of job " + uid);
+        expect(
+                found,
+                job.getStatus().getArray().getThrottled()
+                        == state.elements(job).stream()
+                                .filter(element -> element.job().getStatus().getThrottled())
+                                .count(),
+                "throttled elements of job " + uid);
     }
 
     private static void taskProblems(ClusterState state, JobEntry entry, Task task, List<String> found) {

@@ -24,7 +24,7 @@ public final class JobEntry {
     private final int wanted;
     private final int wantedSpares;
 
-    /** Estimated once: commands and environments never change. */
+    /** Estimated once: commands never change, and an update changes little else. */
     private final long heapBytes;
     /** The number of spares. */
     private final int spares;

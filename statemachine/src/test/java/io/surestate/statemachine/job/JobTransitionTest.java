@@ -42,9 +42,10 @@ class JobTransitionTest {
     }
 
     @Test
-    void onlyFinalStatesHaveNoWayOut() {
+    void onlyFinalStatesHaveNoWayOutButARequeue() {
         assertThat(Stream.of(JobState.values())
                         .filter(state -> Stream.of(JobTransition.values())
+                                .filter(transition -> transition != JobTransition.REQUEUE_FINISHED)
                                 .noneMatch(transition -> transition.from().contains(state))))
                 .containsExactly(JobState.SUCCEEDED, JobState.FAILED, JobState.CANCELLED);
     }
@@ -67,6 +68,7 @@ class JobTransitionTest {
     private static boolean isDrawn(JobTransition transition) {
         return transition != JobTransition.CANCEL
                 && transition != JobTransition.EXPIRE
+                && transition != JobTransition.REQUEUE_FINISHED
                 && !transition.name().startsWith("MIRROR_");
     }
 

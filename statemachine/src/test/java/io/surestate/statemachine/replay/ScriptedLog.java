@@ -8,6 +8,7 @@ import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskState;
 import io.surestate.log.v1.Envelope;
 import io.surestate.statemachine.CommittedEntry;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.fixture.Commands;
 import io.surestate.statemachine.fixture.Placer;
 import io.surestate.statemachine.fixture.Plans;
@@ -26,6 +27,10 @@ record ScriptedLog(TestCluster cluster) {
             log.moveCompletingGang();
             log.requeueAfterTimeLimit();
             log.outgrowLearnedSizeAtTimeLimit();
+            if (level >= FeatureLevels.REQUEUE_FINISHED) {
+                log.requeueFinished(TaskState.TASK_STATE_SUCCEEDED);
+                log.requeueFinished(TaskState.TASK_STATE_FAILED);
+            }
             return cluster.log();
         }
     }
@@ -70,6 +75,24 @@ record ScriptedLog(TestCluster cluster) {
         requeue.getRequeueJobBuilder().setTenant(Commands.TENANT).setJob(uid);
         cluster.run(requeue.build());
         cluster.reportAll(uid, TaskState.TASK_STATE_CANCELLED);
+    }
+
+    /** The job is requeued after this end of its task, and once more after a cancel. */
+    private void requeueFinished(TaskState end) {
+        JobSpec spec = Commands.gang(1, 500, 100).clearRetry().build();
+        String uid = cluster.start("again", spec).getUid();
+        cluster.reportAll(uid, end);
+        for (int time = 0; time < 2; time++) {
+            Envelope.Builder requeue = Envelope.newBuilder();
+            requeue.getRequeueJobBuilder()
+                    .setTenant(Commands.TENANT)
+                    .setJob(uid)
+                    .getFinishedBuilder()
+                    .setJob(cluster.finished(uid))
+                    .setRequeuesBefore(cluster.state().meta().getHistoryRequeues());
+            cluster.run(requeue.build());
+            cluster.run(Commands.cancel(uid));
+        }
     }
 
     private void outgrowLearnedSizeAtTimeLimit() {

@@ -27,5 +27,7 @@ public enum SimFeature {
     /** A service is changed, scaled and rolled out, also to versions that never become ready. */
     SERVICES,
     /** Jobs have two classes, of which one preempts the other. Their nodes and limits keep changing. */
-    JOB_CLASSES
+    JOB_CLASSES,
+    /** Queued elements are changed alone, throttles change, and finished jobs and elements are requeued. */
+    ELEMENT_CHANGES
 }

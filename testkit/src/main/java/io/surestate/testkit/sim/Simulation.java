@@ -89,6 +89,9 @@ public final class Simulation {
         if (settings.has(SimFeature.JOB_CHANGES)) {
             new SimJobChanges(world).begin();
         }
+        if (settings.has(SimFeature.ELEMENT_CHANGES)) {
+            new SimElementChanges(world).begin();
+        }
         if (settings.has(SimFeature.STALLS)) {
             new SimStalls(world).begin();
         }

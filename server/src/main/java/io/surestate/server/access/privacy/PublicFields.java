@@ -20,6 +20,7 @@ final class PublicFields {
             "movable",
             "labels",
             "time_limit_millis",
+            "min_time_limit_millis",
             "not_before_millis",
             "deadline_millis",
             "dependencies",

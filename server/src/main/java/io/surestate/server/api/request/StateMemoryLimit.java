@@ -106,7 +106,7 @@ public final class StateMemoryLimit {
     }
 
     private long limit(Envelope command) {
-        return command.hasSubmitJob() || command.hasPlanNode() || isOfUser(command)
+        return command.hasSubmitJob() || command.hasRequeueJob() || command.hasPlanNode() || isOfUser(command)
                 ? bytesMax
                 : bytesMax + bytesMax / HEADROOM_DIVISOR;
     }
@@ -115,6 +115,10 @@ public final class StateMemoryLimit {
     private static long growth(Envelope command) {
         return switch (command.getCommandCase()) {
             case SUBMIT_JOB -> HeapSize.ofSubmitted(command.getSubmitJob().getJob());
+            case REQUEUE_JOB ->
+                command.getRequeueJob().hasFinished()
+                        ? HeapSize.ofSubmitted(command.getRequeueJob().getFinished().getJob())
+                        : 0;
             case COMMIT_PLAN -> growth(command.getCommitPlan().getPlan());
             case HOLD_PLAN -> growth(command.getHoldPlan().getPlan());
             case PLAN_NODE, RESIZE_JOB, UPDATE_JOB, AMEND_JOB, SIGNAL_JOB -> HeapSize.ofEntity(command);

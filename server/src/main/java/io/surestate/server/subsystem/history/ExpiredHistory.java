@@ -52,7 +52,9 @@ final class ExpiredHistory {
         long endedBefore = age == 0 ? 0 : nowMillis + WallOffset.forRetention(meta, nowMillis) - age;
         long most = meta.getHistoryLimits().getBytes();
         long excess = most == 0 ? 0 : meta.getHistoryBytes() - most;
-        DeleteHistory.Builder command = DeleteHistory.newBuilder().setDeletionsBefore(meta.getHistoryDeletions());
+        DeleteHistory.Builder command = DeleteHistory.newBuilder()
+                .setDeletionsBefore(meta.getHistoryDeletions())
+                .setRequeuesBefore(meta.getHistoryRequeues());
         String reached = after;
         for (HistoryRecord record : inOrder) {
             // A record that a wrong clock dated in the future says nothing about those after it.

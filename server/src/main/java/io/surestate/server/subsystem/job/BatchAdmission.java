@@ -8,11 +8,14 @@ import io.surestate.api.ElementName;
 import io.surestate.api.IndexSet;
 import io.surestate.api.LabelSelector;
 import io.surestate.api.Names;
+import io.surestate.api.Ranges;
 import io.surestate.api.StagedFiles;
 import io.surestate.api.TaskSizes;
+import io.surestate.api.TimeLimits;
 import io.surestate.api.limits.ApiLimits;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.ClusterMeta;
+import io.surestate.api.v1.Dependencies;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobArray;
@@ -41,6 +44,13 @@ final class BatchAdmission {
             Problems.duration(
                     "timeLimit",
                     spec.getTimeLimitMillis(),
+                    JobLimits.TIME_LIMIT_MILLIS_MIN,
+                    JobLimits.TIME_LIMIT_MILLIS_MAX);
+        }
+        if (spec.getMinTimeLimitMillis() != 0) {
+            Problems.duration(
+                    "minTimeLimit",
+                    spec.getMinTimeLimitMillis(),
                     JobLimits.TIME_LIMIT_MILLIS_MIN,
                     JobLimits.TIME_LIMIT_MILLIS_MAX);
         }
@@ -82,6 +92,10 @@ final class BatchAdmission {
                 field(one), ElementName.parse(one.job()).map(ElementName::array).orElse(one.job()))));
         if (spec.getDependencies().getAfterCorrespondingCount() > 0 && !spec.hasArray()) {
             throw Problems.invalid("dependencies.afterCorresponding: set (expected: only in an array)");
+        }
+        if (spec.getDependencies().getAny()
+                && (spec.getDependencies().getAfterCorrespondingCount() > 0 || spec.getGroupsList().stream().anyMatch(group -> group.getInputsCount() > 0))) {
+            throw Problems.invalid("dependencies.any: true (expected: not with afterCorresponding or inputs)");
         }
     }
 
@@ -128,12 +142,25 @@ final class BatchAdmission {
         if (meta.getFeatureLevel() < levelFor(spec)) {
             return Problems.belowLevel(view, levelFor(spec));
         }
-        long earliestEnd = Math.max(spec.getNotBeforeMillis(), meta.getTimeMillis() + meta.getWallOffsetMillis())
-                + spec.getTimeLimitMillis();
-        if (spec.getDeadlineMillis() != 0 && spec.getDeadlineMillis() <= earliestEnd) {
-            return Optional.of(Problems.invalid("deadline: " + Instant.ofEpochMilli(spec.getDeadlineMillis())
-                    + " (expected: later than the earliest start plus timeLimit)"));
+        if (spec.getTimeLimitMillis() != 0 && spec.getMinTimeLimitMillis() > spec.getTimeLimitMillis()) {
+            return Optional.of(Problems.invalid("minTimeLimit: " + Ranges.describe(spec.getMinTimeLimitMillis())
+                    + " (expected: at most the timeLimit, " + Ranges.describe(spec.getTimeLimitMillis()) + ")"));
         }
+        return deadlineRefusal(meta, spec).or(() -> dependencyRefusal(view, job));
+    }
+
+    static Optional<Refused> deadlineRefusal(ClusterMeta meta, JobSpec spec) {
+        long earliestEnd = Math.max(spec.getNotBeforeMillis(), meta.getTimeMillis() + meta.getWallOffsetMillis())
+                + TimeLimits.shortest(spec);
+        return spec.getDeadlineMillis() != 0 && spec.getDeadlineMillis() <= earliestEnd
+                ? Optional.of(Problems.invalid("deadline: " + Instant.ofEpochMilli(spec.getDeadlineMillis())
+                        + " (expected: later than the earliest start plus "
+                        + (TimeLimits.canBeLowered(spec) ? "minTimeLimit)" : "timeLimit)")))
+                : Optional.empty();
+    }
+
+    static Optional<Refused> dependencyRefusal(StateView view, Job job) {
+        JobSpec spec = job.getSpec();
         JobResolver jobs = new JobResolver(view, job.getTenant());
         return spec.hasDependencies()
                 ? Dependency.listOf(spec.getDependencies()).stream()
@@ -142,7 +169,6 @@ final class BatchAdmission {
                 : Optional.empty();
     }
 
-    /** A job can depend only on older ones, so there are no cycles. */
     private static Optional<Refused> missing(JobResolver jobs, Dependency one) {
         boolean needsArray = one.kind() == DependencyKind.AFTER_CORRESPONDING;
         return jobs.find(one.job())
@@ -165,6 +191,15 @@ final class BatchAdmission {
 
     /** 0 = any. */
     static int levelFor(JobSpec spec) {
+        if (spec.getMinTimeLimitMillis() != 0) {
+            return FeatureLevels.MIN_TIME_LIMIT;
+        }
+        Dependencies dependencies = spec.getDependencies();
+        if (dependencies.getAny()
+                || dependencies.getKeepPending()
+                || dependencies.getAfterList().stream().anyMatch(entry -> entry.contains("+"))) {
+            return FeatureLevels.DEPENDENCY_OPTIONS;
+        }
         if (spec.hasStall()
                 || spec.getNotifyList().stream()
                         .anyMatch(call -> call.getEventsList().contains(NotifyOn.NOTIFY_ON_STALL))) {

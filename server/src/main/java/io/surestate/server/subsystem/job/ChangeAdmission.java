@@ -3,6 +3,7 @@ package io.surestate.server.subsystem.job;
 import io.surestate.api.Names;
 import io.surestate.api.Signals;
 import io.surestate.api.limits.JobLimits;
+import io.surestate.api.v1.Job;
 import io.surestate.api.v1.RequeueJobRequest;
 import io.surestate.api.v1.Role;
 import io.surestate.api.v1.SignalJobRequest;
@@ -17,22 +18,27 @@ import io.surestate.server.api.Authorizer;
 import io.surestate.server.api.Callers;
 import io.surestate.server.api.Problems;
 import io.surestate.server.error.Refused;
+import io.surestate.server.subsystem.job.batch.JobScope;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
 /** Validates the requests that change a live job, and makes their commands. Apply checks what depends on the state. */
 final class ChangeAdmission {
     private ChangeAdmission() {}
 
-    static Function<JobTarget, Envelope.Builder> update(UpdateJobRequest request) {
-        if (!request.hasTimeLimitMillis() && !request.hasPriority()) {
+    /** Makes the command for a job that was looked up in this view. May throw {@link Refused}. */
+    interface Command extends BiFunction<StateView, JobTarget, Envelope.Builder> {}
+
+    /** @param reviewed whether the cluster has a submit hook */
+    static Command update(UpdateJobRequest request, boolean reviewed) {
+        if (!request.hasTimeLimitMillis() && !request.hasPriority() && !request.hasChanges()) {
             UpdateJob.Builder hold = UpdateJob.newBuilder();
             if (request.hasHeld()) {
                 hold.setHeld(request.getHeld());
             }
-            return target -> Envelope.newBuilder()
+            return (view, target) -> Envelope.newBuilder()
                     .setUpdateJob(hold.setTenant(target.tenant()).setJob(target.job()));
         }
         AmendJob.Builder command = AmendJob.newBuilder()
@@ -59,27 +65,49 @@ final class ChangeAdmission {
                     JobLimits.PRIORITY_ABSOLUTE_MAX);
             command.setPriority(request.getPriority());
         }
-        return target -> Envelope.newBuilder()
-                .setAmendJob(command.setTenant(target.tenant()).setJob(target.job()));
+        if (request.hasChanges()) {
+            FurtherChangeAdmission.check(request.getChanges());
+            command.setChanges(request.getChanges());
+        }
+        return (view, target) -> {
+            AmendJob.Builder amend = command.clone().setTenant(target.tenant()).setJob(target.job());
+            if (amend.hasChanges() && target.refusal().isEmpty()) {
+                if (!Authorizer.region().isEmpty()) {
+                    throw Problems.invalid("changes: set (expected: none from a peer region)");
+                }
+                Job job = new JobScope(target.tenant(), false).require(view, target.job());
+                FurtherChangeAdmission.complete(view, job, amend.setJob(job.getUid()), reviewed);
+            }
+            return Envelope.newBuilder().setAmendJob(amend);
+        };
     }
 
-    static Function<JobTarget, Envelope.Builder> requeue(RequeueJobRequest request) {
+    static Command requeue(RequeueJobRequest request, RequeueAdmission finished) {
         Authorizer.requireJobOfToken(request.getJob());
-        return target -> Envelope.newBuilder()
-                .setRequeueJob(RequeueJob.newBuilder()
-                        .setTenant(target.tenant())
-                        .setJob(target.job())
-                        .setHold(request.getHold()));
+        if (request.getSpecialExit() && !request.getHold()) {
+            throw Problems.invalid("specialExit: true (expected: only with hold)");
+        }
+        return (view, target) -> {
+            RequeueJob.Builder command = RequeueJob.newBuilder()
+                    .setTenant(target.tenant())
+                    .setJob(target.job())
+                    .setHold(request.getHold())
+                    .setSpecialExit(request.getSpecialExit());
+            if (request.getIncludeFinished() && target.refusal().isEmpty()) {
+                finished.admit(view, target).ifPresent(command::setFinished);
+            }
+            return Envelope.newBuilder().setRequeueJob(command);
+        };
     }
 
-    static Function<JobTarget, Envelope.Builder> signal(SignalJobRequest request) {
+    static Command signal(SignalJobRequest request) {
         int number = Signals.number(request.getSignal())
                 .orElseThrow(() -> Problems.invalid(
                         Names.message("signal", request.getSignal(), "a signal such as SIGUSR1, or 1 to 31")));
         if (request.getTarget() == SignalTarget.UNRECOGNIZED) {
             throw Problems.invalid(Names.message("target", request.getTargetValue() + "", "SCRIPT, ALL or none"));
         }
-        return target -> Envelope.newBuilder()
+        return (view, target) -> Envelope.newBuilder()
                 .setSignalJob(SignalJob.newBuilder()
                         .setTenant(target.tenant())
                         .setJob(target.job())
@@ -100,6 +128,12 @@ final class ChangeAdmission {
 
     /** Checked before the proposal, since an older server does not know the command. */
     static Optional<Refused> belowLevel(StateView view, Envelope.Builder command) {
+        if (command.getAmendJob().hasChanges()) {
+            return Problems.belowLevel(view, FeatureLevels.ELEMENT_CHANGES);
+        }
+        if (command.getRequeueJob().hasFinished() || command.getRequeueJob().getSpecialExit()) {
+            return Problems.belowLevel(view, FeatureLevels.REQUEUE_FINISHED);
+        }
         return switch (command.getCommandCase()) {
             case UPDATE_JOB -> Problems.belowLevel(view, FeatureLevels.BATCH_JOBS);
             case AMEND_JOB, REQUEUE_JOB, SIGNAL_JOB -> Problems.belowLevel(view, FeatureLevels.JOB_CHANGES);

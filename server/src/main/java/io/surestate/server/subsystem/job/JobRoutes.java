@@ -46,7 +46,7 @@ public final class JobRoutes {
                 new Route<>(
                                 "POST /v1/jobs/{job}:update",
                                 JobsGrpc.getUpdateJobMethod(),
-                                "Hold or release a job, or change its time limit or priority")
+                                "Hold or release a job, or change some of its fields")
                         .bind("job")
                         .takes(Route.Body.ARGUMENTS)
                         .returns(Job.getDescriptor(), UpdateJobResponse::getJob),

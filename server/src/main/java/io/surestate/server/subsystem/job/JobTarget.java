@@ -71,13 +71,13 @@ record JobTarget(String tenant, String job, Optional<Refused> refusal) {
                 .map(one -> names.find(one.job()).isPresent()
                         ? one
                         : scope.find(view, one.job())
-                                .map(other -> new Dependency(one.kind(), other.getUid()))
+                                .map(other -> one.on(other.getUid()))
                                 .orElse(one))
                 .toList();
         return resolved.equals(given)
                 ? job
                 : job.toBuilder()
-                        .setSpec(job.getSpec().toBuilder().setDependencies(Dependency.toMessage(resolved)))
+                        .setSpec(job.getSpec().toBuilder().setDependencies(Dependency.replacing(job.getSpec().getDependencies(), resolved)))
                         .build();
     }
 }

@@ -10,6 +10,7 @@ import io.surestate.api.v1.TaskState;
 import io.surestate.api.v1.WaitCode;
 import io.surestate.api.v1.WaitReason;
 import io.surestate.scheduler.cluster.RestartReason;
+import io.surestate.statemachine.job.ArrayThrottle;
 import io.surestate.statemachine.job.JobArrays;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
@@ -61,15 +62,16 @@ record JobWaits(Function<Job, Optional<WaitReason>> queued) {
         return WaitReasons.ofGate(job).or(() -> job.getStatus().hasArray() ? array(state, job) : queued.apply(job));
     }
 
-    /** An array waits for what its first pending element waits for, or else for its limit, which gated elements use up too. */
+    /** An array waits for what its first pending element waits for, or else for its limit. */
     private Optional<WaitReason> array(ClusterState state, Job array) {
         ArrayStatus counts = array.getStatus().getArray();
         int limit = array.getSpec().getArray().getMaxRunning();
         boolean more = !counts.getQueued().isEmpty();
-        boolean full = more && limit > 0 && counts.getActive() >= limit;
+        boolean full = more && limit > 0 && ArrayThrottle.used(array) >= limit;
         Optional<Job> first = state.elements(array).stream()
                 .map(JobEntry::job)
                 .filter(element -> element.getStatus().getPhase() == JobPhase.JOB_PHASE_PENDING)
+                .filter(element -> !more || !element.getStatus().getThrottled())
                 .filter(element -> !full || WaitReasons.ofGate(element).isEmpty())
                 .findFirst();
         if (first.isPresent()) {

@@ -127,11 +127,11 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
             Q request,
             JobScope scope,
             String id,
-            Function<JobTarget, Envelope.Builder> command,
+            ChangeAdmission.Command command,
             Function<CommandOutcome, R> reply) {
         return mutations.submit(method, request, view -> scope.isLive(view, id), found -> {
             JobTarget target = JobTarget.of(found, scope, id);
-            Envelope.Builder envelope = command.apply(target).setTenant(target.tenant());
+            Envelope.Builder envelope = command.apply(found, target).setTenant(target.tenant());
             return new Mutations.Mutation<>(
                     method,
                     request,
@@ -157,7 +157,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                     request,
                     scope,
                     request.getJob(),
-                    target -> Envelope.newBuilder()
+                    (view, target) -> Envelope.newBuilder()
                             .setCancelJob(CancelJob.newBuilder()
                                     .setTenant(target.tenant())
                                     .setJob(target.job())
@@ -182,7 +182,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                     request,
                     scope,
                     request.getJob(),
-                    target -> Envelope.newBuilder()
+                    (view, target) -> Envelope.newBuilder()
                             .setResizeJob(ResizeJob.newBuilder()
                                     .setTenant(target.tenant())
                                     .setJob(target.job())
@@ -206,7 +206,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                         request,
                         request.getHeader(),
                         request.getJob(),
-                        ChangeAdmission.update(request),
+                        ChangeAdmission.update(request, submitter.hook().isPresent()),
                         propagation.update(request)));
     }
 
@@ -220,7 +220,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                         request,
                         request.getHeader(),
                         request.getJob(),
-                        ChangeAdmission.requeue(request),
+                        ChangeAdmission.requeue(request, new RequeueAdmission(submitter.submissions())),
                         propagation.requeue(request)));
     }
 
@@ -251,7 +251,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
                     request,
                     request.getHeader(),
                     request.getJob(),
-                    target -> Envelope.newBuilder()
+                    (view, target) -> Envelope.newBuilder()
                             .setUpdateJob(UpdateJob.newBuilder()
                                     .setTenant(target.tenant())
                                     .setJob(target.job())
@@ -265,7 +265,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
             Q request,
             RequestHeader header,
             String job,
-            Function<JobTarget, Envelope.Builder> command,
+            ChangeAdmission.Command command,
             ChangePropagation.Step afterCommit) {
         JobScope scope = JobScope.of(header.getTenant());
         Problems.length("job", job, ApiLimits.NAME_CHARS_MAX);
@@ -340,6 +340,7 @@ public final class JobsService extends JobsGrpc.JobsImplBase {
         if (leader.leading()) {
             // A pending array waits for what its first element waits for.
             Job queued = view.state().elements(reply.getJob()).stream()
+                    .filter(element -> !element.job().getStatus().getThrottled())
                     .findFirst()
                     .map(JobEntry::job)
                     .orElse(reply.getJob());

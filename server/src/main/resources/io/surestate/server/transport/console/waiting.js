@@ -11,8 +11,10 @@ export function reasonOf({ held, regions, status }, entry) {
   if (status.routing?.dispatchId) return `In region ${status.routing.region}`;
   if (!waits({ status })) return status.reason;
   if (held) return 'Held';
+  if (status.neverSatisfied) return 'Its dependencies can no longer be satisfied';
   if (status.waitingFor) return 'Waiting for other jobs';
   if (status.deferred) return 'Waiting for its start time';
+  if (status.throttled) return 'Waiting for a place in its array';
   if (regions?.length && !status.array && !status.routing?.region) return entry?.reason ?? 'Waiting for a region that takes it';
   return entry?.reason ?? status.schedulerReason ?? status.reason;
 }

@@ -114,7 +114,14 @@ public final class JobController implements Controller {
                 List<JobReconciliation> found = batch.stream()
                         .flatMap(job -> reconciler.reconcile(job).stream())
                         .toList();
-                at.proposals().onLoop(term, found.isEmpty() ? this::resume : () -> propose(batch, found));
+                at.proposals().onLoop(term, () -> {
+                    reconciler.wakeUps().forEach(queue::wakeAt);
+                    if (found.isEmpty()) {
+                        resume();
+                    } else {
+                        propose(batch, found);
+                    }
+                });
             } catch (RuntimeException unreadable) {
                 LOG.warn("Job controller could not read the store: {}", unreadable.getMessage());
                 at.proposals().onLoop(term, () -> retry(batch));

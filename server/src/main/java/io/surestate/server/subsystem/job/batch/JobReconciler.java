@@ -1,21 +1,24 @@
 package io.surestate.server.subsystem.job.batch;
 
 import io.surestate.api.Dependency;
-import io.surestate.api.DependencyKind;
 import io.surestate.api.GroupSize;
 import io.surestate.api.IndexSet;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
-import io.surestate.api.v1.JobStatus;
 import io.surestate.log.v1.JobReconciliation;
 import io.surestate.statemachine.StateView;
+import io.surestate.statemachine.decision.FeatureLevels;
+import io.surestate.statemachine.job.ArrayThrottle;
 import io.surestate.statemachine.job.JobArrays;
 import io.surestate.statemachine.job.JobTimers;
 import io.surestate.statemachine.state.HeapSize;
 import io.surestate.statemachine.state.JobEntry;
-import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /** Works out what has to change about live jobs at one revision. May read the store. Single use. */
@@ -23,6 +26,10 @@ final class JobReconciler {
     /** Tasks of an array's elements that wait in the queue; a larger gang waits alone. */
     private static final int PENDING_TASKS_MAX = 64;
 
+    /** Elements of one array that get a place in one command. */
+    private static final int ADMITTED_MAX = 256;
+
+    private final Map<String, Long> wakeUps = new HashMap<>();
     private final StateView view;
     private final long nowMillis;
     private long freeBytes;
@@ -40,61 +47,72 @@ final class JobReconciler {
             return Optional.empty();
         }
         JobReconciliation.Builder found = JobReconciliation.newBuilder();
-        checkDependencies(job, found);
-        if (!job.getStatus().getArray().getQueued().isEmpty()) {
+        boolean resolved = checkDependencies(job, found);
+        if (job.getStatus().hasArray()) {
             nextElements(job).forEach(found::addCreateElements);
         }
         boolean due = JobTimers.of(job, view.state().meta()).earliest() <= nowMillis;
-        return due || !found.build().equals(JobReconciliation.getDefaultInstance())
+        return due || resolved || found.getCreateElementsCount() > 0
                 ? Optional.of(found.setJobUid(job.getUid()).build())
                 : Optional.empty();
     }
 
-    private void checkDependencies(Job job, JobReconciliation.Builder found) {
-        JobResolver jobs = new JobResolver(view, job.getTenant());
-        List<Dependency> satisfied = new ArrayList<>();
-        for (Dependency one : Dependency.listOf(job.getStatus().getWaitingFor())) {
-            if (one.kind() == DependencyKind.AFTER_CORRESPONDING) {
-                continue;
-            }
-            Optional<Job> target = jobs.findPinned(one.job());
-            if (target.isEmpty()) {
-                found.setUnsatisfiable("dependency never satisfied: " + one + ", which does not exist");
-            } else if (isSatisfied(one.kind(), target.get().getStatus())) {
-                satisfied.add(one);
-            } else if (target.get().getStatus().getFinishedMillis() != 0) {
-                found.setUnsatisfiable("dependency never satisfied: "
-                        + new Dependency(one.kind(), target.get().getName()) + ", which ended as "
-                        + target.get().getStatus().getPhase().name().replace("JOB_PHASE_", ""));
-            }
-        }
-        if (!satisfied.isEmpty()) {
-            found.setSatisfied(Dependency.toMessage(satisfied));
-        }
+    /** When to look at each of these jobs again, by uid and in cluster time: the delay of a dependency then ends. */
+    Map<String, Long> wakeUps() {
+        return Map.copyOf(wakeUps);
     }
 
-    private static boolean isSatisfied(DependencyKind kind, JobStatus target) {
-        boolean finished = target.getFinishedMillis() != 0;
-        boolean succeeded = target.getPhase() == JobPhase.JOB_PHASE_SUCCEEDED;
-        return switch (kind) {
-            case AFTER -> finished || target.getStartedMillis() != 0;
-            case AFTER_OK, AFTER_CORRESPONDING -> succeeded;
-            case AFTER_ANY -> finished;
-            case AFTER_NOT_OK -> finished && !succeeded;
-        };
+    /** Returns whether apply has to act on the findings. */
+    private boolean checkDependencies(Job job, JobReconciliation.Builder found) {
+        if (!job.getStatus().hasWaitingFor()) {
+            return false;
+        }
+        DependencyCheck check = DependencyCheck.of(view, job, nowMillis);
+        check.dueMillis().ifPresent(due -> wakeUps.put(job.getUid(), due));
+        if (view.state().meta().getFeatureLevel() >= FeatureLevels.ELEMENT_CHANGES) {
+            found.setGeneration(job.getGeneration());
+        }
+        if (!check.satisfied().isEmpty()) {
+            found.setSatisfied(Dependency.toMessage(check.satisfied()));
+        }
+        found.setUnsatisfiable(check.problem());
+        if (!job.getSpec().getDependencies().getKeepPending()) {
+            return found.hasSatisfied() || !check.never().isEmpty();
+        }
+        if (!check.never().isEmpty()) {
+            found.setNeverSatisfied(Dependency.toMessage(check.never()));
+        }
+        return found.hasSatisfied()
+                || !found.getNeverSatisfied().equals(job.getStatus().getNeverSatisfied());
+    }
+
+    /** The elements that get the free places: throttled and queued ones alike, by priority and then by index. */
+    private IntStream nextElements(Job array) {
+        List<Job> live = view.state().elements(array).stream().map(JobEntry::job).toList();
+        Map<Integer, Integer> priorities = new TreeMap<>();
+        live.stream()
+                .filter(ArrayThrottle::wantsPlace)
+                .forEach(job -> priorities.put(job.getElement().getIndex(), job.getSpec().getPriority()));
+        if (!array.getStatus().getArray().getQueued().isEmpty()) {
+            nextQueued(array, live).forEach(index -> priorities.put(index, array.getSpec().getPriority()));
+        }
+        return priorities.entrySet().stream()
+                .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
+                .limit(Math.max(0, Math.min(ADMITTED_MAX, ArrayThrottle.free(array))))
+                .mapToInt(Map.Entry::getKey);
     }
 
     /** Keeps as many elements pending as run: a waiting array costs one more job, and one that fits doubles with each pass. */
-    private IntStream nextElements(Job array) {
-        List<JobEntry> live = view.state().elements(array);
+    private IntStream nextQueued(Job array, List<Job> live) {
         long pending = live.stream()
-                .map(JobEntry::job)
                 .filter(job -> job.getStatus().getPhase() == JobPhase.JOB_PHASE_PENDING
                         && !job.getSpec().getHeld()
+                        && !job.getStatus().getThrottled()
                         && job.getStatus().getNotBeforeMillis() <= nowMillis)
                 .count();
         int tasks = GroupSize.places(array.getSpec());
-        long window = Math.max(1, Math.min(PENDING_TASKS_MAX / tasks, live.size() - pending));
+        int used = ArrayThrottle.used(array);
+        long window = Math.max(1, Math.min(PENDING_TASKS_MAX / tasks, used - pending));
         long bytes = HeapSize.ofSubmitted(array);
         long affordable = Math.max(live.isEmpty() ? 1 : 0, freeBytes / bytes);
         long count = Math.min(Math.min(window - pending, JobArrays.freeSlots(array)), affordable);

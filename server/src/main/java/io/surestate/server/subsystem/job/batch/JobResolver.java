@@ -59,7 +59,7 @@ public record JobResolver(StateView view, String tenant) {
     /** Empty also for an element that was deleted from history. */
     private Optional<Job> placeholder(Job array, int index) {
         if (JobArrays.queued(array).contains(index)) {
-            return Optional.of(JobArrays.placeholder(array, index, "queued in its array"));
+            return Optional.of(JobArrays.placeholder(array, index, JobArrays.QUEUED));
         }
         return array.getStatus().getArray().getCancelled() > 0
                         && IndexSet.parse(array.getSpec().getArray().getIndices())

@@ -81,6 +81,15 @@ final class ReconcileQueue {
                         target, (same, uids) -> uids.remove(job.uid()) && uids.isEmpty() ? null : uids));
     }
 
+    /** Has a job that waits reconciled at this cluster time, unless it changes first. */
+    void wakeAt(String uid, long millis) {
+        Triggers job = byUid.get(uid);
+        if (job != null && !(byTime.contains(job) && job.dueMillis() <= millis)) {
+            unregister(job);
+            register(new Triggers(uid, millis, job.targets(), job.cancelledElements()));
+        }
+    }
+
     void retry(String uid) {
         ready.add(uid);
     }

@@ -219,7 +219,6 @@ class JobChangesTest {
         assertThat(Stream.of("a_0", "a_2", "a_199")
                         .map(name -> cluster.job(name).getSpec().getTimeLimitMillis()))
                 .containsExactly(MINUTE, 5 * MINUTE, 5 * MINUTE);
-        assertThat(limit("a_199", 1, false)).contains("still queued");
     }
 
     @Test

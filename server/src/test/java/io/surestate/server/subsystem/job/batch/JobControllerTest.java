@@ -282,7 +282,6 @@ class JobControllerTest {
         hold("a", true);
         cluster.running().forEach(cluster::succeed);
         assertThat(cluster.running()).isEmpty();
-        assertThat(hold("a_99", false).getRejected().getMessage()).contains("still queued");
         hold("a", false);
         assertThat(cluster.running()).containsExactly("a_4", "a_5", "a_6", "a_7");
     }
