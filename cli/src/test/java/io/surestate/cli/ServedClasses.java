@@ -48,6 +48,8 @@ final class ServedClasses {
                     "job.submit.UploadOption",
                     "oidc.LoginStore",
                     "slurm.InteractiveJob",
+                    "slurm.JobInspection",
+                    "slurm.LocalProcesses",
                     "slurm.step.InputChunks",
                     "slurm.step.InputFeed",
                     "slurm.step.JobAllocation",

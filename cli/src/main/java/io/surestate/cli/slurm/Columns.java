@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The fields that a command can print of each row, by letter and by name. */
 final class Columns<T> {
@@ -77,6 +78,13 @@ final class Columns<T> {
                             .collect(Collectors.joining(", ")));
         }
         return column;
+    }
+
+    /** A line of scontrol, such as {@code JobId=17 JobName=train}, for keys that are separated by spaces. */
+    String pairs(String keys, T row) {
+        return Stream.of(keys.split(" ", -1))
+                .map(key -> key + "=" + get(key).text(row))
+                .collect(Collectors.joining(" "));
     }
 
     /** Sorts by keys such as {@code t} or {@code -p}; numbers within texts compare by value. */

@@ -3,25 +3,22 @@ package io.surestate.cli.slurm;
 import io.surestate.api.HostRanges;
 import io.surestate.api.JobClasses;
 import io.surestate.api.JobNumbers;
-import io.surestate.api.v1.Dependencies;
 import io.surestate.api.v1.EnvVar;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.TaskUsage;
 import io.surestate.cli.input.Values;
 import io.surestate.cli.slurm.batch.ClusterQueries;
+import io.surestate.cli.slurm.batch.DependencyList;
 import io.surestate.cli.slurm.batch.FileNames;
 import io.surestate.cli.slurm.batch.SbatchJob;
 import io.surestate.cli.slurm.batch.SlurmOptions;
 import java.time.ZoneId;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
-import java.util.stream.Collectors;
 
 /** The fields of jobs in squeue, sacct and scontrol. */
 final class JobColumns {
@@ -119,7 +116,7 @@ final class JobColumns {
 
     private void identity() {
         columns.add("i JobID JobArrayID", "JOBID", -12, JobRecord::id);
-        columns.add("A JobIDRaw", "JOBID", -12, row -> JobNumbers.of(row.job().getUid()));
+        columns.add("A JobIDRaw", "JOBID", -12, JobRecord::number);
         columns.add("F ArrayJobID", "ARRAY_JOB_ID", JobRecord::arrayId);
         columns.add(
                 "K ArrayTaskID",
@@ -157,8 +154,8 @@ final class JobColumns {
     }
 
     private void status() {
-        columns.add("T State JobState", "STATE", JobRecord::state);
-        columns.add("t StateCompact", "ST", row -> row.state().code);
+        columns.add("T State JobState", "STATE", JobRecord::shownState);
+        columns.add("t StateCompact", "ST", row -> row.shownState().code);
         columns.add("r Reason", "REASON", row -> row.reason(reasons));
         columns.add(
                 "R ReasonList",
@@ -172,11 +169,11 @@ final class JobColumns {
         columns.add(
                 "p Q Priority PriorityLong",
                 "PRIORITY",
-                row -> row.job().getSpec().getPriority());
+                JobRecord::priority);
         columns.add(
                 "E Dependency",
                 "DEPENDENCY",
-                row -> dependencies(row.job().getStatus().getWaitingFor()));
+                row -> SlurmText.orNull(DependencyList.describe(row.job())));
         columns.add("Restarts RestartCnt", "RESTART_COUNT", row -> row.run().restarts());
         columns.add("ExitCode DerivedExitCode DerivedEC exit_code", "EXIT_CODE", 8, JobRecord::exitCode);
     }
@@ -323,23 +320,5 @@ final class JobColumns {
                         "x",
                         ClusterQueries.nameOf(row.job())));
         return name.isEmpty() || name.startsWith("/") || directory(row).isEmpty() ? name : directory(row) + "/" + name;
-    }
-
-    private static String dependencies(Dependencies open) {
-        Map<String, List<String>> byType = new TreeMap<>(Map.of(
-                "after",
-                open.getAfterList(),
-                "afterok",
-                open.getAfterOkList(),
-                "afterany",
-                open.getAfterAnyList(),
-                "afternotok",
-                open.getAfterNotOkList(),
-                "aftercorr",
-                open.getAfterCorrespondingList()));
-        return SlurmText.orNull(byType.entrySet().stream()
-                .flatMap(type ->
-                        type.getValue().stream().map(uid -> type.getKey() + ":" + JobNumbers.of(uid) + "(unfulfilled)"))
-                .collect(Collectors.joining(",")));
     }
 }

@@ -1,31 +1,41 @@
 package io.surestate.cli.slurm;
 
+import io.surestate.api.JobClasses;
+import io.surestate.api.JobNumbers;
+import io.surestate.api.Names;
+import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.RequestHeader;
 import io.surestate.api.v1.RequeueJobRequest;
 import io.surestate.api.v1.UpdateJobRequest;
+import io.surestate.api.v1.UpdateJobResponse;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.CliException;
 import io.surestate.cli.connect.Connection;
 import io.surestate.cli.connect.Session;
-import io.surestate.cli.input.Times;
 import io.surestate.cli.input.Values;
+import io.surestate.cli.job.change.Requeues;
+import io.surestate.cli.job.change.JobChangeLoop;
 import io.surestate.cli.slurm.batch.ClusterQueries;
-import io.surestate.cli.slurm.batch.SbatchJob;
 import io.surestate.cli.slurm.step.JobAllocation;
+import io.surestate.statemachine.decision.FeatureLevels;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiConsumer;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.ToIntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The subcommands of scontrol that change jobs. */
 final class JobControl {
-    private static final Pattern SETTING = Pattern.compile("(\\w+)([-+]?)=([-+]?)(.+)");
+    private static final Pattern BY_NAME = Pattern.compile("(?is)(?:job)?name=(.+)");
 
     private final CliContext context;
     private final Connection connection;
@@ -35,20 +45,48 @@ final class JobControl {
         this.connection = connection;
     }
 
-    void hold(String ids, boolean held) {
+    void hold(List<String> words, boolean held) {
         try (Session session = connection.open()) {
             JobChangeLoop.run(
                     context,
-                    find(session, ids),
-                    job -> session.call(
-                            JobsGrpc.getUpdateJobMethod(),
-                            updateOf(session, job).setHeld(held).build()));
+                    find(new ClusterQueries(session, context), words),
+                    job -> update(session, job, UpdateJobRequest.newBuilder().setHeld(held)));
+        }
+    }
+
+    /** @param words ids, and the options {@code Incomplete} and {@code State=SpecialExit} */
+    void requeue(List<String> words, boolean hold) {
+        List<String> ids = new ArrayList<>(words);
+        boolean incomplete = ids.removeIf("incomplete"::equalsIgnoreCase);
+        RequeueJobRequest.Builder request = RequeueJobRequest.newBuilder()
+                .setHold(hold)
+                .setSpecialExit(hold && ids.removeIf(word -> word.matches("(?i)state=(se|special_?exit)")));
+        if (requeuesItself(String.join(",", ids).replaceFirst("(?i)^job(id)?[=,]", ""), request)) {
+            return;
+        }
+        try (Session session = connection.open()) {
+            ClusterQueries cluster = new ClusterQueries(session, context);
+            if (request.getSpecialExit()) {
+                cluster.requireLevel(FeatureLevels.REQUEUE_FINISHED, "for State=SpecialExit");
+            }
+            Requeues requeues = new Requeues(session, cluster);
+            List<Map.Entry<String, String>> targets = new ArrayList<>();
+            for (Job job : find(cluster, ids)) {
+                boolean over = job.getStatus().getFinishedMillis() != 0;
+                if (!incomplete && JobSelection.isArray(job) && (over || cluster.isStrictSlurm())) {
+                    requeues.idsOf(job).forEach(id -> targets.add(Map.entry(job.getTenant(), id)));
+                } else if (!(incomplete && over)) {
+                    targets.add(Map.entry(job.getTenant(), job.getUid()));
+                }
+            }
+            request.setIncludeFinished(!incomplete);
+            JobChangeLoop.run(
+                    context, targets, target -> requeues.send(request.setJob(target.getValue()), target.getKey(), ""));
         }
     }
 
     /** A job requeues itself with its own token, so its account needs no credentials. */
-    void requeue(String ids, boolean hold) {
-        RequeueJobRequest.Builder request = RequeueJobRequest.newBuilder().setHold(hold);
+    private boolean requeuesItself(String ids, RequeueJobRequest.Builder request) {
         if (context.environment().containsKey("SURESTATE_HOSTFILE")) {
             context.caller().requireOwnProcess();
         }
@@ -61,92 +99,102 @@ final class JobControl {
                         JobsGrpc.getRequeueJobMethod(),
                         request.setHeader(header).setJob(own.get()).build());
             }
-            return;
         }
-        try (Session session = connection.open()) {
-            JobChangeLoop.run(context, find(session, ids), job -> {
-                request.setHeader(header(session, job.getTenant())).setJob(job.getUid());
-                return session.call(JobsGrpc.getRequeueJobMethod(), request.build());
-            });
-        }
+        return own.isPresent();
     }
 
     /** @param words such as {@code JobId=17 TimeLimit=+30}, or {@code job 17 Priority=5} */
     void update(List<String> words) {
-        List<String> settings = words.size() > 1 && words.get(0).matches("(?i)job(id)?")
-                ? Stream.concat(
-                                Stream.of("JobId=" + words.get(1)),
-                                words.stream().skip(2))
-                        .toList()
-                : words;
-        String ids = "";
-        List<BiConsumer<Job, UpdateJobRequest.Builder>> changes = new ArrayList<>();
-        for (String word : settings) {
-            if (word.matches("(?i)job(id)?=.*")) {
-                ids = word.substring(word.indexOf('=') + 1);
-            } else {
-                changes.add(change(word));
-            }
-        }
-        if (changes.isEmpty()) {
-            throw CliException.usage("setting: missing (expected: JobId=ID with TimeLimit, Priority or Nice)");
-        }
         try (Session session = connection.open()) {
-            List<Job> jobs = find(session, ids);
-            new ClusterQueries(session, context).requireJobChanges();
+            ClusterQueries cluster = new ClusterQueries(session, context);
+            JobSettings settings = new JobSettings(
+                    words, cluster, context.time().instant().atZone(context.caller().zone()));
+            List<Job> jobs = find(cluster, List.of(settings.ids()));
+            cluster.requireJobChanges();
             JobChangeLoop.run(context, jobs, job -> {
-                UpdateJobRequest.Builder request = updateOf(session, job);
-                changes.forEach(change -> change.accept(job, request));
-                return session.call(JobsGrpc.getUpdateJobMethod(), request.build());
+                UpdateJobRequest.Builder request = UpdateJobRequest.newBuilder();
+                settings.applyTo(job, request);
+                if (request.hasChanges()) {
+                    cluster.requireLevel(FeatureLevels.ELEMENT_CHANGES, "to change more than a time limit or priority");
+                }
+                return update(session, job, request);
             });
         }
     }
 
-    private static BiConsumer<Job, UpdateJobRequest.Builder> change(String word) {
-        Matcher setting = SETTING.matcher(word);
-        String key = setting.matches() ? setting.group(1).toLowerCase(Locale.ROOT) : "";
-        return switch (key) {
-            case "timelimit", "time" -> timeLimit(setting.group(2) + setting.group(3), setting.group(4));
-            case "priority", "nice" -> {
-                int value = SbatchJob.priority(
-                        setting.group(1), word.substring(setting.end(1)).replaceFirst("^=", ""));
-                yield (job, request) -> request.setPriority(key.equals("nice") ? -value : value);
+    /** Puts the jobs ahead of their owner's other pending ones of the same account, partition and QOS, by lowering those. */
+    void top(List<String> words) {
+        try (Session session = connection.open()) {
+            ClusterQueries cluster = new ClusterQueries(session, context);
+            List<Job> first = find(cluster, words);
+            Function<Job, List<String>> line = job -> List.of(
+                    JobClasses.user(job),
+                    job.getTenant(),
+                    job.getSpec().getJobClass(),
+                    job.getSpec().getQos());
+            List<String> own = line.apply(first.get(0));
+            for (Job job : first) {
+                if (SlurmState.of(job) != SlurmState.PENDING || job.hasElement() || !line.apply(job).equals(own)) {
+                    throw Values.bad(
+                            "job",
+                            JobNumbers.of(job.getUid()),
+                            "pending jobs or whole arrays of one user, account, partition and QOS");
+                }
             }
-            default -> throw Values.bad("setting", word, "TimeLimit, Priority or Nice of a job");
-        };
-    }
-
-    private static BiConsumer<Job, UpdateJobRequest.Builder> timeLimit(String sign, String text) {
-        long millis = Times.limitMillis("TimeLimit", text);
-        if (sign.isEmpty()) {
-            return (job, request) -> request.setTimeLimitMillis(millis);
+            Set<String> named = first.stream().map(Job::getUid).collect(Collectors.toSet());
+            List<Job> others = cluster.jobs("", false)
+                    .filter(job -> SlurmState.of(job) == SlurmState.PENDING && !job.hasElement())
+                    .filter(job -> line.apply(job).equals(own) && !named.contains(job.getUid()))
+                    .toList();
+            cluster.requireJobChanges();
+            JobChangeLoop.run(
+                    context,
+                    List.copyOf(reordered(first, others).entrySet()),
+                    next -> update(session, next.getKey(), UpdateJobRequest.newBuilder().setPriority(next.getValue())));
         }
-        return (job, request) -> {
-            long before = job.getSpec().getTimeLimitMillis();
-            long after = sign.equals("+") ? before + millis : before - millis;
-            if (before == 0 || millis == 0 || after <= 0 || sign.length() > 1) {
-                throw Values.bad("TimeLimit", sign + text, "a change that leaves some of an existing limit");
-            }
-            request.setTimeLimitMillis(after);
-        };
     }
 
-    private List<Job> find(Session session, String ids) {
+    /** The new priorities. None exceeds the highest so far, and the other jobs keep their order. */
+    private static Map<Job, Integer> reordered(List<Job> first, List<Job> others) {
+        ToIntFunction<Job> priority = job -> job.getSpec().getPriority();
+        int next = Stream.concat(first.stream(), others.stream()).mapToInt(priority).max().orElse(0);
+        Map<Job, Integer> priorities = new LinkedHashMap<>();
+        for (Job job : first) {
+            priorities.put(job, next--);
+        }
+        int excess = others.stream().mapToInt(priority).max().orElse(next) - next;
+        if (excess > 0) {
+            others.forEach(job -> priorities.put(job, priority.applyAsInt(job) - excess));
+        }
+        priorities.replaceAll((job, value) -> Math.max(-JobLimits.PRIORITY_ABSOLUTE_MAX, value));
+        return priorities;
+    }
+
+    /** @param words lists of ids, or {@code JobName=NAME} for the caller's live jobs of that name */
+    private static List<Job> find(ClusterQueries cluster, List<String> words) {
+        String text = String.join(",", words);
+        Matcher byName = BY_NAME.matcher(text);
+        List<String> ids = byName.matches()
+                ? cluster.jobsNamed(byName.group(1))
+                : JobSelection.ids(List.of(text.replaceFirst("(?i)^job(id)?[=,]", "")));
         if (ids.isEmpty()) {
-            throw CliException.usage("job: missing (expected: job ids)");
+            throw byName.matches()
+                    ? JobSelection.invalidId(Names.shown(text))
+                    : CliException.usage("job: missing (expected: job ids)");
         }
-        ClusterQueries cluster = new ClusterQueries(session, context);
-        return JobSelection.ids(List.of(ids.replaceFirst("(?i)^job(id)?,", ""))).stream()
+        return ids.stream()
                 .map(id -> cluster.find(id)
                         .orElseThrow(() -> JobSelection.invalidId(id))
                         .getJob())
                 .toList();
     }
 
-    private static UpdateJobRequest.Builder updateOf(Session session, Job job) {
-        return UpdateJobRequest.newBuilder()
-                .setHeader(header(session, job.getTenant()))
-                .setJob(job.getUid());
+    private static UpdateJobResponse update(Session session, Job job, UpdateJobRequest.Builder request) {
+        return session.call(
+                JobsGrpc.getUpdateJobMethod(),
+                request.setHeader(header(session, job.getTenant()))
+                        .setJob(job.getUid())
+                        .build());
     }
 
     static RequestHeader header(Session session, String tenant) {

@@ -1,6 +1,5 @@
 package io.surestate.cli.slurm;
 
-import io.surestate.api.JobNumbers;
 import io.surestate.api.v1.Termination;
 import io.surestate.cli.input.Values;
 import java.util.ArrayList;
@@ -16,7 +15,7 @@ final class JobJson {
     private JobJson(JobRecord row, Columns<JobRecord> columns) {
         this.row = row;
         this.columns = columns;
-        json.put("job_id", number(JobNumbers.of(row.job().getUid())))
+        json.put("job_id", number(row.number()))
                 .put("restart_cnt", row.run().restarts())
                 .put("hold", row.job().getSpec().getHeld())
                 .put("nodes", text("NodeList"))

@@ -1,5 +1,6 @@
 package io.surestate.cli.slurm;
 
+import io.surestate.api.ElementName;
 import io.surestate.api.JobNumbers;
 import io.surestate.api.Terminations;
 import io.surestate.api.v1.Allocation;
@@ -15,6 +16,7 @@ import io.surestate.api.v1.Termination;
 import io.surestate.cli.slurm.batch.ClusterQueries;
 import io.surestate.cli.slurm.batch.Components;
 import io.surestate.cli.slurm.batch.SbatchJob;
+import io.surestate.cli.slurm.batch.SlurmPriority;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -112,6 +114,20 @@ final class JobRecord {
         return run.map(JobRun::state).orElseGet(() -> SlurmState.of(job));
     }
 
+    /** As {@link #state}, but with Slurm's flag for a special hold. */
+    SlurmState shownState() {
+        return state() == SlurmState.PENDING && job.getStatus().getSpecialExit() ? SlurmState.SPECIAL_EXIT : state();
+    }
+
+    int priority() {
+        return SlurmPriority.shown(job.getSpec(), cluster.isStrictSlurm());
+    }
+
+    /** As in Slurm, an element that has no job yet has the number of its array. */
+    String number() {
+        return JobNumbers.of(ElementName.parse(job.getUid()).map(ElementName::array).orElse(job.getUid()));
+    }
+
     /** A line for each time that the job was queued, oldest first. */
     List<JobRecord> runs() {
         List<JobRun> runs = indices.isEmpty()
@@ -178,7 +194,7 @@ final class JobRecord {
                 : end;
     }
 
-    private List<Allocation> allocations() {
+    List<Allocation> allocations() {
         if (allocations.isEmpty()) {
             allocations = Optional.of(cluster.allocations(job).stream()
                     .filter(held -> hasGroup(held.getTask().getGroup()))

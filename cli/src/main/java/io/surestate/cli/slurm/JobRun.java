@@ -6,6 +6,7 @@ import io.surestate.api.v1.JobEvent;
 import io.surestate.api.v1.Termination;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * One accounting record: a job from its submission or requeue to its end or next requeue. Times are 0 if they have not
@@ -31,6 +32,7 @@ record JobRun(
         long submit = job.getCreatedMillis();
         long start = 0;
         JobEvent cause = JobEvent.getDefaultInstance();
+        Optional<JobEvent> finish = Optional.empty();
         for (JobEvent event : events) {
             switch (event.getKind()) {
                 case JOB_EVENT_KIND_STARTED -> start = start == 0 ? event.getTimeMillis() : start;
@@ -38,20 +40,26 @@ record JobRun(
                         JOB_EVENT_KIND_NODE_LOST,
                         JOB_EVENT_KIND_PREEMPTED,
                         JOB_EVENT_KIND_MOVED -> cause = event;
+                case JOB_EVENT_KIND_SUCCEEDED, JOB_EVENT_KIND_FAILED, JOB_EVENT_KIND_CANCELLED ->
+                    finish = Optional.of(event);
                 case JOB_EVENT_KIND_RESTARTING -> {
-                    Termination end = Terminations.ofAttempt(event, cause);
+                    // A job that was requeued after it had finished keeps that end.
+                    Termination end = finish.isPresent()
+                            ? finish.get().getTermination()
+                            : Terminations.ofAttempt(event, cause);
                     runs.add(new JobRun(
                             runs.size(),
                             attempt,
                             event.getAttempt() - 1,
-                            SlurmState.beforeRestart(end),
+                            finish.isPresent() ? SlurmState.atEnd(end) : SlurmState.beforeRestart(end),
                             submit,
                             start,
-                            event.getTimeMillis(),
+                            finish.orElse(event).getTimeMillis(),
                             end));
                     attempt = event.getAttempt();
                     submit = event.getTimeMillis();
                     start = 0;
+                    finish = Optional.empty();
                     cause = JobEvent.getDefaultInstance();
                 }
                 default -> {}

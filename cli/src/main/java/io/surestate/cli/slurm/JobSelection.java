@@ -30,10 +30,12 @@ final class JobSelection {
 
     private final ClusterQueries cluster;
     private final SlurmOptions options;
+    private final UserFilter users;
 
     JobSelection(ClusterQueries cluster, SlurmOptions options) {
         this.cluster = cluster;
         this.options = options;
+        this.users = new UserFilter(cluster);
     }
 
     /** Splits lists of ids, expands {@code 17_[1-3]} and drops {@code .batch}. */
@@ -171,19 +173,40 @@ final class JobSelection {
 
     Predicate<JobRecord> filter() {
         List<SlurmState> states = options.get("state", SlurmState::parse).orElse(List.of(SlurmState.values()));
+        requireKnownNodes();
         Predicate<JobRecord> onNodes = nodeFilter();
-        return row -> states.contains(row.state()) && isWanted(row) && onNodes.test(row);
+        return row -> (states.contains(row.state()) || states.contains(row.shownState())) && isWanted(row) && onNodes.test(row);
+    }
+
+    /** Not for sacct, since a job may have run on a node that was removed. */
+    private void requireKnownNodes() {
+        for (String name : options.readingFilesOf(cluster.caller()).hosts("nodelist")) {
+            if (!cluster.hardware().containsKey(name) && nodesAt(name).findAny().isEmpty()) {
+                throw CliException.refused("NOT_FOUND: Invalid node name " + Names.shown(name));
+            }
+        }
+    }
+
+    /** A job's variables name its nodes by their addresses. */
+    private Stream<String> nodesAt(String address) {
+        return cluster.hardware().entrySet().stream()
+                .filter(node -> node.getValue().getAddress().equals(address))
+                .map(Map.Entry::getKey);
     }
 
     private Predicate<JobRecord> nodeFilter() {
-        Set<String> nodes = Set.copyOf(options.readingFilesOf(cluster.caller()).hosts("nodelist"));
+        Set<String> nodes = options.readingFilesOf(cluster.caller()).hosts("nodelist").stream()
+                .flatMap(name -> cluster.hardware().containsKey(name)
+                        ? Stream.of(name)
+                        : Stream.concat(Stream.of(name), nodesAt(name)))
+                .collect(Collectors.toSet());
         return row -> !options.has("nodelist") || row.nodes().stream().anyMatch(nodes::contains);
     }
 
     /** The filters that hold for all runs of a job or for none. */
     private boolean isWanted(JobRecord row) {
         return (!options.has("me") || cluster.isMine(row.job()))
-                && allows("user", user -> cluster.belongsTo(row.job(), user))
+                && allows("user", user -> users.owns(user, row.job()))
                 && allows("name", ClusterQueries.nameOf(row.job())::equals)
                 && allows(
                         "account",

@@ -15,15 +15,19 @@ import io.surestate.cli.ExitCode;
 import io.surestate.cli.connect.Connection;
 import io.surestate.cli.connect.Session;
 import io.surestate.cli.input.Values;
+import io.surestate.cli.job.change.JobChangeLoop;
 import io.surestate.cli.slurm.batch.ClusterQueries;
 import io.surestate.cli.slurm.batch.OptionSyntax;
 import io.surestate.cli.slurm.batch.SlurmOptions;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
@@ -32,13 +36,13 @@ import picocli.CommandLine.Command;
         preprocessor = SlurmCommand.RawArguments.class,
         description = {
             "Cancel or signal jobs by id, or your jobs that match filters.",
-            "Options: -u, --me, -n, -t, -A, -p, -w, -Q, -s, -b, -f."
+            "Options: -u, --me, -n, -t, -A, -p, -q, -w, -i, -v, -Q, -s, -b, -f."
         },
         footer = {"", "Examples:", "  ssctl slurm scancel 17 18_3 '19_[1-5]'", "  ssctl slurm scancel --me -t PENDING"})
 final class Scancel extends SlurmCommand {
 
     private static final OptionSyntax SYNTAX = new OptionSyntax(
-            "user|u= me name|jobname|n= state|t= account|A= partition|p= nodelist|w= quiet|Q verbose|v signal|s= batch|b full|f clusters|M=");
+            "user|u= me name|jobname|n= state|t= account|A= partition|p= qos|q= nodelist|w= interactive|i ctld quiet|Q verbose|v signal|s= batch|b full|f clusters|M=");
     private static final Map<String, String> VARIABLES = Map.of(
             "SCANCEL_ACCOUNT",
             "account",
@@ -46,12 +50,15 @@ final class Scancel extends SlurmCommand {
             "name",
             "SCANCEL_PARTITION",
             "partition",
+            "SCANCEL_QOS",
+            "qos",
             "SCANCEL_STATE",
             "state",
             "SCANCEL_USER",
             "user");
     private static final List<String> FILTERS =
-            List.of("user", "me", "name", "state", "account", "partition", "nodelist");
+            List.of("user", "me", "name", "state", "account", "partition", "qos", "nodelist");
+    private static final List<String> SWITCHES = List.of("batch", "full", "interactive", "verbose");
 
     Scancel(CliContext context, Connection connection) {
         super(context, connection);
@@ -61,18 +68,24 @@ final class Scancel extends SlurmCommand {
     int run(List<String> words) {
         SlurmOptions options = SYNTAX.parse(words);
         options.addDefaults(context.environment(), VARIABLES);
-        Optional<String> signal = options.get("signal").filter(name -> !name.matches("(?i)(SIG)?(KILL|TERM)|9|15"));
-        signal.filter(name -> Signals.number(name).isEmpty()).ifPresent(name -> {
+        SWITCHES.stream()
+                .filter(name -> context.environment()
+                        .getOrDefault("SCANCEL_" + name.toUpperCase(Locale.ROOT), "")
+                        .matches("(?i)t|true"))
+                .forEach(name -> options.put(name, ""));
+        options.get("signal").filter(name -> Signals.number(name).isEmpty()).ifPresent(name -> {
             throw Values.bad("--signal", name, "a signal such as USR1, or 1 to 31");
         });
         List<String> ids = JobSelection.ids(options.operands());
-        if (ids.isEmpty() && FILTERS.stream().noneMatch(options::has)) {
+        List<String> filters = FILTERS.stream().filter(options::has).toList();
+        if (ids.isEmpty() && filters.isEmpty()) {
             throw CliException.usage("job: missing (expected: job ids, or a filter such as --me)");
         }
         // Unlike in Slurm, the role user may cancel the jobs of colleagues.
         if (ids.isEmpty() && !options.has("user")) {
             options.put("me", "");
         }
+        CancelDialog dialog = new CancelDialog(context, options);
         try (Session session = connection.open()) {
             ClusterQueries cluster = new ClusterQueries(session, context);
             List<Job> jobs =
@@ -80,23 +93,63 @@ final class Scancel extends SlurmCommand {
             List<String> unknown = new ArrayList<>();
             ids.forEach(
                     id -> cluster.find(id).ifPresentOrElse(reply -> jobs.add(reply.getJob()), () -> unknown.add(id)));
-            SlurmSubmission submission = new SlurmSubmission(context, session);
             List<Job> targets = targets(jobs, options, cluster);
+            if (targets.isEmpty() && !filters.isEmpty()) {
+                dialog.nothingMatches(filters);
+            }
+            OptionalInt signal = signal(options, cluster);
             if (signal.isEmpty()) {
-                targets.forEach(job -> submission.cancel(job, "scancel"));
+                SlurmSubmission submission = new SlurmSubmission(context, session);
+                for (Job job : withoutCovered(targets, options)) {
+                    if (dialog.cancels(new JobRecord(job, "", cluster))) {
+                        submission.cancel(job, "scancel");
+                    }
+                }
             } else {
                 JobChangeLoop.run(
                         context,
                         targets.stream()
                                 .filter(job -> !ids.isEmpty() || isSignalledByFilter(job))
+                                .filter(job -> dialog.signals(new JobRecord(job, "", cluster), signal.getAsInt()))
                                 .toList(),
-                        job -> signal(session, job, signal.get(), options));
+                        job -> signal(session, job, Integer.toString(signal.getAsInt()), options));
             }
-            if (!unknown.isEmpty() && !options.has("quiet")) {
-                throw JobSelection.invalidId(String.join(",", unknown));
-            }
+            reportUnknown(unknown, signal.isEmpty() && filters.isEmpty(), options, cluster, dialog);
         }
         return ExitCode.DONE;
+    }
+
+    /** Empty if the jobs are to be cancelled: with KILL, and outside strict mode with TERM. */
+    private static OptionalInt signal(SlurmOptions options, ClusterQueries cluster) {
+        return options.get("signal")
+                .filter(name -> !name.matches("(?i)(SIG)?KILL|9"))
+                .filter(name -> !name.matches("(?i)(SIG)?TERM|15") || cluster.isStrictSlurm())
+                .map(name -> OptionalInt.of(Signals.number(name).orElseThrow()))
+                .orElse(OptionalInt.empty());
+    }
+
+    /** With {@code -i}, the question about an array stands for its elements, or a yes would overrule an earlier no. */
+    private static List<Job> withoutCovered(List<Job> targets, SlurmOptions options) {
+        Set<String> uids = targets.stream().map(Job::getUid).collect(Collectors.toSet());
+        return targets.stream()
+                .filter(job -> !options.has("interactive")
+                        || !uids.contains(job.getElement().getArrayUid()))
+                .toList();
+    }
+
+    /** In strict mode, as in Slurm, it is no failure to cancel a job that does not exist. */
+    private static void reportUnknown(
+            List<String> ids, boolean plainCancel, SlurmOptions options, ClusterQueries cluster, CancelDialog dialog) {
+        if (ids.isEmpty() || options.has("quiet")) {
+            return;
+        }
+        if (!plainCancel
+                || options.has("interactive")
+                || !ids.stream().allMatch(id -> id.matches("0*[1-9][0-9]*(_[0-9]+)?"))
+                || !cluster.isStrictSlurm()) {
+            throw JobSelection.invalidId(String.join(",", ids));
+        }
+        ids.forEach(dialog::unknown);
     }
 
     /** The elements of an array are listed beside it, and must not get the signal twice. */
@@ -127,7 +180,7 @@ final class Scancel extends SlurmCommand {
                 .flatMap(job -> {
                     if (byElement && job.getStatus().getArray().getActive() > 0) {
                         return selection.records(selection.byId(List.of(job.getUid()), false), false).stream()
-                                .map(row -> job.toBuilder()
+                                .map(row -> row.job().toBuilder()
                                         .setUid(JobNumbers.toUid(row.id()))
                                         .build());
                     }

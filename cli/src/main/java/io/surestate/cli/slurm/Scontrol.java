@@ -3,12 +3,14 @@ package io.surestate.cli.slurm;
 import io.surestate.api.HostRanges;
 import io.surestate.api.Names;
 import io.surestate.api.v1.AdvanceReservation;
+import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.ListReservationsRequest;
 import io.surestate.api.v1.SchedulingGrpc;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.CliException;
 import io.surestate.cli.ExitCode;
+import io.surestate.cli.Version;
 import io.surestate.cli.connect.Connection;
 import io.surestate.cli.connect.Session;
 import io.surestate.cli.input.Values;
@@ -16,6 +18,7 @@ import io.surestate.cli.node.NodeLists;
 import io.surestate.cli.slurm.batch.ClusterQueries;
 import io.surestate.cli.slurm.batch.OptionSyntax;
 import io.surestate.cli.slurm.batch.SlurmOptions;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -28,8 +31,9 @@ import picocli.CommandLine.Command;
 @Command(
         preprocessor = SlurmCommand.RawArguments.class,
         description = {
-            "Show a job, node, partition, reservation, topology, config, hostnames or hostlist; update, requeue, hold or release jobs; drain or resume nodes; ping.",
-            "Options: -o for one line per record."
+            "Show and change jobs and nodes. Without a command, it reads commands from standard input.",
+            "Commands: show, update, hold, release, requeue, requeuehold, top, write batch_script, pidinfo, listpids, ping, version, help.",
+            "Options: -o for one line per record, -d for a job's cores and devices, -v."
         },
         footer = {
             "",
@@ -43,28 +47,26 @@ import picocli.CommandLine.Command;
 final class Scontrol extends SlurmCommand {
 
     private static final OptionSyntax SYNTAX =
-            new OptionSyntax("oneliner|o details|d all|a quiet|Q clusters|cluster|M=");
-    private static final List<String> JOB = List.of(
-            "UserId SurestateName",
-            "Priority Account QOS",
-            "JobState Reason Dependency",
-            "Restarts ExitCode",
-            "RunTime TimeLimit",
-            "SubmitTime",
-            "StartTime EndTime",
-            "Partition",
-            "NodeList",
-            "BatchHost",
-            "NumNodes NumCPUs NumTasks",
-            "TRES",
-            "MinMemoryNode",
-            "Features",
-            "Command",
-            "WorkDir",
-            "Comment",
-            "StdErr",
-            "StdOut",
-            "TresPerNode");
+            new OptionSyntax("oneliner|o details|d all|a quiet|Q verbose|v local clusters|cluster|M=");
+    private static final String HELP = """
+            Usage: scontrol [-o] [-d] [-v] [COMMAND]
+              show job|step|node|partition|reservation|topology [NAME]
+              show config
+              show hostnames|hostlist|hostlistsorted HOSTS
+              update JobId=IDS KEY=VALUE...      TimeLimit, TimeMin, Priority, Nice, ArrayTaskThrottle, Dependency,
+                                                 StartTime, Deadline, Partition, QOS, JobName, Comment
+              update NodeName=HOSTS State=DRAIN|RESUME [Reason=TEXT]
+              hold|uhold|release IDS             or JobName=NAME
+              requeue [Incomplete] IDS
+              requeuehold [Incomplete] [State=SpecialExit] IDS
+              top IDS                            put these ahead of your other pending jobs
+              write batch_script ID [FILE|-]
+              pidinfo PID                        the job of a process on this node
+              listpids [ID[.STEP]] [NODE]        the processes of jobs on this node
+              ping
+              version
+            Without a command, scontrol reads commands until exit or quit. !! repeats the last one.
+            """;
 
     Scontrol(CliContext context, Connection connection) {
         super(context, connection);
@@ -73,18 +75,31 @@ final class Scontrol extends SlurmCommand {
     @Override
     int run(List<String> words) {
         SlurmOptions options = SYNTAX.parse(words);
-        List<String> operands = options.operands().stream()
-                .flatMap(word -> Stream.of(word.split("=", 2)))
-                .toList();
-        int verbs = !operands.isEmpty() && operands.get(0).equalsIgnoreCase("show") ? 2 : 1;
+        if (options.operands().isEmpty()) {
+            return new ScontrolShell(context, options).run(command -> execute(command, options));
+        }
+        execute(options.operands(), options);
+        return ExitCode.DONE;
+    }
+
+    private void execute(List<String> words, SlurmOptions options) {
+        List<String> operands =
+                words.stream().flatMap(word -> Stream.of(word.split("=", 2))).toList();
+        int verbs = !operands.isEmpty() && operands.get(0).matches("(?i)show|write") ? 2 : 1;
         String command =
                 operands.stream().limit(verbs).collect(Collectors.joining(" ")).toLowerCase(Locale.ROOT);
         String subject = operands.stream().skip(verbs).collect(Collectors.joining(","));
+        List<String> arguments = words.stream().skip(verbs).toList();
         JobControl control = new JobControl(context, connection);
         switch (command) {
             case "show hostname", "show hostnames", "show host" ->
                 hosts(subject).forEach(context.out()::println);
             case "show hostlist" -> context.out().println(HostRanges.of(hosts(subject)));
+            case "show hostlistsorted" ->
+                context.out()
+                        .println(HostRanges.of(hosts(subject).stream()
+                                .sorted(Comparator.comparing(Columns::sortable))
+                                .toList()));
             case "show job", "show jobs", "show jobid" -> connected(session -> showJobs(session, subject, options));
             case "show node", "show nodes" -> connected(session -> showNodes(session, subject, options));
             case "show partition", "show partitions", "show part" ->
@@ -96,24 +111,26 @@ final class Scontrol extends SlurmCommand {
                         ClusterRecords.topology(NodeLists.all(session), subject).forEach(context.out()::println));
             case "ping" -> connected(this::ping);
             case "show config", "show conf" -> connected(this::showConfig);
-            case "hold", "uhold", "release" -> control.hold(subject, !command.equals("release"));
-            case "requeue", "requeuehold" -> control.requeue(subject, command.equals("requeuehold"));
+            case "hold", "uhold", "release" -> control.hold(arguments, !command.equals("release"));
+            case "requeue", "requeuehold" -> control.requeue(arguments, command.equals("requeuehold"));
+            case "top" -> control.top(arguments);
             case "update" -> {
-                List<String> settings =
-                        options.operands().subList(1, options.operands().size());
-                if (NodeControl.isMeant(settings)) {
-                    new NodeControl(connection).update(settings);
+                if (NodeControl.isMeant(arguments)) {
+                    new NodeControl(connection).update(arguments);
                 } else {
-                    control.update(settings);
+                    control.update(arguments);
                 }
             }
-            default ->
-                throw Values.bad(
-                        "command",
-                        command,
-                        "show job|node|partition|reservation|topology|config|hostnames|hostlist, ping, update, requeue, requeuehold, hold or release");
+            case "write batch_script" -> new JobInspection(context, connection).writeScript(arguments);
+            case "pidinfo" -> new JobInspection(context, connection).pidInfo(subject);
+            case "listpids" ->
+                new LocalProcesses(context.caller()).list(arguments).forEach(context.out()::println);
+            case "version" -> {
+                var unused = new Version(context).call();
+            }
+            case "help" -> context.out().print(HELP);
+            default -> throw Values.bad("command", command, "one that scontrol help lists");
         }
-        return ExitCode.DONE;
     }
 
     private void connected(Consumer<Session> work) {
@@ -127,11 +144,12 @@ final class Scontrol extends SlurmCommand {
         if (list.isEmpty()) {
             throw CliException.usage("host list: missing (expected: an argument, or SLURM_JOB_NODELIST)");
         }
-        return SlurmOptions.expandHosts("host list", list);
+        return HostOrder.expand("host list", list);
     }
 
     private void showJobs(Session session, String ids, SlurmOptions options) {
-        JobSelection selection = new JobSelection(new ClusterQueries(session, context).withWaitReasons(), options);
+        ClusterQueries cluster = new ClusterQueries(session, context).withWaitReasons();
+        JobSelection selection = new JobSelection(cluster, options);
         List<Job> jobs =
                 ids.isEmpty() ? selection.since(0, false) : selection.require(JobSelection.ids(List.of(ids)), true);
         if (jobs.isEmpty()) {
@@ -140,13 +158,11 @@ final class Scontrol extends SlurmCommand {
             }
             context.out().println("No jobs in the system");
         }
-        Columns<JobRecord> columns = JobColumns.ofAccounting(
-                options, context.caller().zone(), context.time().millis());
-        columns.add("JobId", "", columns.get("JobIDRaw").value());
-        for (JobRecord row : selection.records(jobs, !ids.isEmpty())) {
-            String first = row.index().isEmpty() ? "JobId JobName" : "JobId ArrayJobId ArrayTaskId JobName";
-            print(Stream.concat(Stream.of(first), JOB.stream()).map(keys -> line(keys, columns, row)), options);
-        }
+        JobDetails details =
+                new JobDetails(options, context.caller().zone(), context.time().millis(), cluster.isStrictSlurm());
+        List<JobRecord> rows = selection.records(jobs, !ids.isEmpty());
+        printHeading(session, rows.size(), options);
+        rows.forEach(row -> print(details.lines(row).stream(), options));
     }
 
     private void showNodes(Session session, String list, SlurmOptions options) {
@@ -159,13 +175,15 @@ final class Scontrol extends SlurmCommand {
         if (nodes.isEmpty() && !names.isEmpty()) {
             throw CliException.refused("NOT_FOUND: Node " + list + " not found");
         }
+        printHeading(session, nodes.size(), options);
         ClusterRecords.nodes(Partitions.of(session), nodes, context.caller().zone())
                 .forEach(lines -> print(lines.stream(), options));
     }
 
     private void showPartitions(Session session, String named, SlurmOptions options) {
-        ClusterRecords.partitions(Partitions.of(session), NodeLists.all(session), named)
-                .forEach(lines -> print(lines.stream(), options));
+        List<List<String>> records = ClusterRecords.partitions(Partitions.of(session), NodeLists.all(session), named);
+        printHeading(session, records.size(), options);
+        records.forEach(lines -> print(lines.stream(), options));
     }
 
     private void showReservations(Session session, String named, SlurmOptions options) {
@@ -201,10 +219,16 @@ final class Scontrol extends SlurmCommand {
                 .forEach((key, value) -> context.out().println(String.format(Locale.ROOT, "%-23s = %s", key, value)));
     }
 
-    private static <T> String line(String keys, Columns<T> columns, T row) {
-        return Stream.of(keys.split(" ", -1))
-                .map(key -> key + "=" + columns.get(key).text(row))
-                .collect(Collectors.joining(" "));
+    /** With {@code -v}: when the cluster's state last changed. */
+    private void printHeading(Session session, int records, SlurmOptions options) {
+        if (options.has("verbose") && !options.has("quiet")) {
+            ClusterMeta meta = session.status().getMeta();
+            String time = SlurmText.time(
+                    meta.getTimeMillis() + meta.getWallOffsetMillis(),
+                    context.caller().zone(),
+                    "Unknown");
+            context.out().println("last_update_time=" + time + ", records=" + records);
+        }
     }
 
     private void print(Stream<String> lines, SlurmOptions options) {

@@ -1,5 +1,6 @@
 package io.surestate.cli.slurm;
 
+import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.scheduler.cluster.JobFacts;
@@ -16,18 +17,28 @@ final class SlurmConfig {
         SortedMap<String, Object> keys = new TreeMap<>();
         keys.put("AccountingStorageType", "accounting_storage/surestate");
         keys.put("ClusterName", CLUSTER_NAME);
+        keys.put("DependencyParameters", meta.getQueueSettings().getStrictSlurm() ? "(null)" : "kill_invalid_depend");
+        keys.put("EnforcePartLimits", "ANY");
+        keys.put("InactiveLimit", "0 sec");
+        keys.put("JobAcctGatherFrequency", AgentLimits.USAGE_SAMPLE_MILLIS / 1_000);
         keys.put("JobRequeue", 1);
         keys.put("KillWait", seconds(JobLimits.STOP_GRACE_MILLIS_SBATCH));
         keys.put("MaxArraySize", JobLimits.ARRAY_ELEMENTS_MAX);
+        keys.put("MaxJobCount", JobLimits.LIVE_JOBS_MAX);
         keys.put("MinJobAge", seconds(Squeue.FINISHED_AGE_MAX.toMillis()));
         keys.put("OverTimeLimit", "0 min");
         keys.put("PreemptMode", "REQUEUE");
         keys.put(
                 "PriorityDecayHalfLife",
                 SlurmText.duration(JobFacts.settings(meta).getHalfLifeMillis()));
+        keys.put("PriorityType", "priority/surestate");
+        keys.put("PropagateResourceLimits", "(null)");
+        keys.put("PropagateResourceLimitsExcept", "MEMLOCK");
+        keys.put("SchedulerParameters", "enable_user_top");
         keys.put("SchedulerType", "sched/backfill");
         keys.put("SelectType", "select/cons_tres");
         keys.put("SelectTypeParameters", "CR_CORE_MEMORY");
+        keys.put("SwitchType", "switch/none");
         return keys;
     }
 

@@ -18,6 +18,7 @@ final class SlurmReasons {
             case WAIT_CODE_HELD -> "JobHeldUser";
             case WAIT_CODE_HELD_AFTER_PROLOG -> "launch failed requeued held";
             case WAIT_CODE_DEPENDENCY -> "Dependency";
+            case WAIT_CODE_DEPENDENCY_NEVER_SATISFIED -> "DependencyNeverSatisfied";
             case WAIT_CODE_START_TIME, WAIT_CODE_RETRY_BACKOFF -> "BeginTime";
             case WAIT_CODE_ARRAY_LIMIT -> "JobArrayTaskLimit";
             case WAIT_CODE_REGION -> "WaitingForRegion";

@@ -2,7 +2,6 @@ package io.surestate.cli.slurm;
 
 import io.surestate.api.Terminations;
 import io.surestate.api.v1.Job;
-import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.Termination;
 import io.surestate.cli.input.Values;
 import java.util.EnumSet;
@@ -15,6 +14,8 @@ enum SlurmState {
     RUNNING("R"),
     COMPLETING("CG"),
     REQUEUED("RQ"),
+    /** Only shown, for a job that is {@link #PENDING}. */
+    SPECIAL_EXIT("SE"),
     COMPLETED("CD"),
     CANCELLED("CA"),
     FAILED("F"),
@@ -47,13 +48,22 @@ enum SlurmState {
             case JOB_PHASE_FAILING, JOB_PHASE_CANCELLING -> COMPLETING;
             case JOB_PHASE_SUCCEEDED -> COMPLETED;
             case JOB_PHASE_CANCELLED -> CANCELLED;
-            case JOB_PHASE_FAILED -> failure(job.getStatus());
+            case JOB_PHASE_FAILED -> failure(Terminations.of(job.getStatus()));
             default -> PENDING;
         };
     }
 
-    private static SlurmState failure(JobStatus status) {
-        return switch (Terminations.of(status).getCode()) {
+    /** The state of a job that has finished in this way. */
+    static SlurmState atEnd(Termination end) {
+        return switch (end.getCode()) {
+            case END_CODE_COMPLETED -> COMPLETED;
+            case END_CODE_CANCELLED, END_CODE_DEPENDENCY -> CANCELLED;
+            default -> failure(end);
+        };
+    }
+
+    private static SlurmState failure(Termination end) {
+        return switch (end.getCode()) {
             case END_CODE_TIME_LIMIT -> TIMEOUT;
             case END_CODE_DEADLINE -> DEADLINE;
             case END_CODE_OUT_OF_MEMORY -> OUT_OF_MEMORY;
@@ -85,6 +95,6 @@ enum SlurmState {
     }
 
     boolean isFinal() {
-        return !EnumSet.of(PENDING, RUNNING, COMPLETING, REQUEUED).contains(this);
+        return !EnumSet.of(PENDING, RUNNING, COMPLETING, REQUEUED, SPECIAL_EXIT).contains(this);
     }
 }

@@ -1,9 +1,9 @@
 package io.surestate.cli.job.change;
 
-import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.UpdateJobRequest;
+import io.surestate.api.v1.UpdateJobResponse;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.ExitCode;
 import io.surestate.cli.connect.ClusterCommand;
@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 
 /** Holds or releases jobs ({@code ssctl job hold}, {@code ssctl job release}). */
 public abstract class JobHold extends ClusterCommand {
-    @Parameters(paramLabel = "JOB", description = "Job name, uid or number.")
+    @Parameters(paramLabel = "JOB", description = "Job name, uid or number; or elements such as sweep_7 and sweep_[7-9].")
     private String job = "";
 
     @Mixin
@@ -31,20 +31,24 @@ public abstract class JobHold extends ClusterCommand {
 
     @Override
     protected int execute(Session session) {
-        Job updated = session.call(
-                        JobsGrpc.getUpdateJobMethod(),
-                        UpdateJobRequest.newBuilder()
-                                .setHeader(session.header(mutation.requestId()))
-                                .setJob(job)
-                                .setHeld(held)
-                                .build())
-                .getJob();
-        boolean started = updated.getStatus().getPhase() != JobPhase.JOB_PHASE_PENDING;
+        JobChangeLoop.run(context, ElementIds.of(job, mutation), id -> change(session, id));
+        return ExitCode.DONE;
+    }
+
+    private UpdateJobResponse change(Session session, String id) {
+        UpdateJobResponse reply = session.call(
+                JobsGrpc.getUpdateJobMethod(),
+                UpdateJobRequest.newBuilder()
+                        .setHeader(session.header(mutation.requestId()))
+                        .setJob(id)
+                        .setHeld(held)
+                        .build());
+        boolean started = reply.getJob().getStatus().getPhase() != JobPhase.JOB_PHASE_PENDING;
         context.out()
-                .println(updated.getName()
+                .println(reply.getJob().getName()
                         + (held ? " held" : " released")
                         + (held && started ? "; what has started keeps running" : ""));
-        return ExitCode.DONE;
+        return reply;
     }
 
     /** Sets the hold. */

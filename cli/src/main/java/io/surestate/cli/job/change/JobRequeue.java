@@ -1,17 +1,19 @@
 package io.surestate.cli.job.change;
 
+import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
-import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.RequeueJobRequest;
 import io.surestate.api.v1.UpdateJobResponse;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.ExitCode;
-import io.surestate.cli.Warnings;
 import io.surestate.cli.connect.ClusterCommand;
 import io.surestate.cli.connect.Connection;
 import io.surestate.cli.connect.Session;
 import io.surestate.cli.input.RequestIdOption;
+import io.surestate.cli.slurm.batch.ClusterQueries;
+import io.surestate.statemachine.decision.FeatureLevels;
+import java.util.List;
 import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,14 +29,20 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  ssctl job requeue train",
-            "  ssctl job requeue train --hold"
+            "  ssctl job requeue train --hold",
+            "  ssctl job requeue 'sweep_[3,17]' --finished"
         })
 public final class JobRequeue extends ClusterCommand {
-    @Parameters(index = "0", paramLabel = "JOB", description = "Job name, uid or number.")
+    @Parameters(index = "0", paramLabel = "JOB", description = "Job name, uid or number; or elements such as sweep_7 and sweep_[7-9].")
     private String job = "";
 
     @Option(names = "--hold", description = "Keep it from starting again until it is released.")
     private boolean hold;
+
+    @Option(
+            names = "--finished",
+            description = "Also queue a job again that has finished, or the finished elements of an array.")
+    private boolean finished;
 
     @Mixin
     private final RequestIdOption mutation = new RequestIdOption();
@@ -45,22 +53,37 @@ public final class JobRequeue extends ClusterCommand {
 
     @Override
     protected int execute(Session session) {
-        RequeueJobRequest request = RequeueJobRequest.newBuilder()
-                .setHeader(session.header(mutation.requestId()))
-                .setJob(job)
-                .setHold(hold)
-                .build();
-        UpdateJobResponse reply = session.call(JobsGrpc.getRequeueJobMethod(), request);
-        Warnings.print(context, reply.getWarningsList());
-        Job after = reply.getJob();
+        ClusterQueries cluster = new ClusterQueries(session, context);
+        Requeues requeues = new Requeues(session, cluster);
+        List<String> ids = ElementIds.of(job, mutation);
+        if (finished) {
+            cluster.requireLevel(FeatureLevels.REQUEUE_FINISHED, "to requeue a job that has finished");
+        }
+        if (finished && ids.size() == 1 && mutation.requestId().isEmpty()) {
+            ids = cluster.find(session.tenant(), job)
+                    .map(GetJobResponse::getJob)
+                    .filter(found -> found.getStatus().hasArray() && job.indexOf('_') < 0)
+                    .map(requeues::idsOf)
+                    .orElse(ids);
+        }
+        JobChangeLoop.run(context, ids, id -> {
+            UpdateJobResponse reply = requeues.send(
+                    RequeueJobRequest.newBuilder().setJob(id).setHold(hold).setIncludeFinished(finished),
+                    session.tenant(),
+                    mutation.requestId());
+            context.out().println(describe(reply.getJob()));
+            return reply;
+        });
+        return ExitCode.DONE;
+    }
+
+    private static String describe(Job after) {
+        boolean held = after.getSpec().getHeld();
         if (Set.of(JobPhase.JOB_PHASE_PENDING, JobPhase.JOB_PHASE_NOMINATED)
                 .contains(after.getStatus().getPhase())) {
-            context.out()
-                    .println(after.getName() + " is not running; it "
-                            + (after.getSpec().getHeld() ? "is held until ssctl job release" : "waits in the queue"));
-        } else {
-            context.out().println(after.getName() + (after.getSpec().getHeld() ? " requeued and held" : " requeued"));
+            return after.getName() + " is not running; it "
+                    + (held ? "is held until ssctl job release" : "waits in the queue");
         }
-        return ExitCode.DONE;
+        return after.getName() + (held ? " requeued and held" : " requeued");
     }
 }

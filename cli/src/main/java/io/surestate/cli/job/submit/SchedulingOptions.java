@@ -53,6 +53,12 @@ public final class SchedulingOptions {
                     "Earliest start, such as 2027-03-01T08:00, 22:00 or now+2h; local time unless it has an offset.")
     private Optional<String> notBefore = Optional.empty();
 
+    @Option(
+            names = "--min-time",
+            paramLabel = "LIMIT",
+            description = "Let the time limit be lowered to this, to meet the deadline or to start earlier.")
+    private Optional<String> minTime = Optional.empty();
+
     @Option(names = "--deadline", paramLabel = "TIME", description = "Fail the job if it cannot finish by this time.")
     private Optional<String> deadline = Optional.empty();
 
@@ -76,7 +82,7 @@ public final class SchedulingOptions {
     @Option(
             names = "--dependency",
             paramLabel = "LIST",
-            description = "Dependencies in Slurm's form, by name or number: afterok:prepare,afternotok:17.")
+            description = "Dependencies in Slurm's form, by name or number: afterok:prepare,afternotok:17. With ? for the comma, one is enough.")
     private Optional<String> dependency = Optional.empty();
 
     @Option(
@@ -151,6 +157,7 @@ public final class SchedulingOptions {
 
     void applyTo(JobSpec.Builder spec, Submitter submitter) {
         time.map(SchedulingOptions::limitMillis).ifPresent(spec::setTimeLimitMillis);
+        minTime.ifPresent(text -> spec.setMinTimeLimitMillis(Times.limitMillis("--min-time", text)));
         stopGrace.ifPresent(text -> spec.setStopGraceMillis(Times.graceMillis("--stop-grace", text)));
         stallTimeout.ifPresent(
                 text -> spec.getStallBuilder().setTimeoutMillis(Times.stallMillis("--stall-timeout", text)));
@@ -190,11 +197,19 @@ public final class SchedulingOptions {
         return millis;
     }
 
+    /** Parses the value of {@code --dependency}. */
+    public static Dependencies dependencyList(String text) {
+        return DependencyList.parse("--dependency", text, () -> {
+            throw Values.bad("--dependency", "singleton", "jobs by name; only the jobs of sbatch can share one");
+        });
+    }
+
     private Dependencies dependencies() {
-        return DependencyList.parse("--dependency", dependency.orElse(""), () -> {
-                    throw Values.bad(
-                            "--dependency", "singleton", "jobs by name; only the jobs of sbatch can share one");
-                })
+        Dependencies listed = dependencyList(dependency.orElse(""));
+        if (listed.getAny() && after.size() + afterOk.size() + afterAny.size() > 0) {
+            throw Values.bad("--dependency", dependency.orElse(""), "no ? beside --after, --after-ok or --after-any");
+        }
+        return listed
                 .toBuilder()
                 .addAllAfter(after)
                 .addAllAfterOk(afterOk)

@@ -4,6 +4,7 @@ import io.surestate.api.Capabilities;
 import io.surestate.api.JobClasses;
 import io.surestate.api.StagedFiles;
 import io.surestate.api.TaskSizes;
+import io.surestate.api.v1.Dependencies;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.ExplainJobRequest;
 import io.surestate.api.v1.ExplainJobResponse;
@@ -60,6 +61,12 @@ record Submission(Job job, boolean defaultMemory) {
                 && session.status().getMeta().getFeatureLevel() < FeatureLevels.JOB_CLASSES) {
             throw CliException.refused(
                     "class, qos: set (expected: a cluster at feature level " + FeatureLevels.JOB_CLASSES + ")");
+        }
+        Dependencies dependencies = job.getSpec().getDependencies();
+        if ((job.getSpec().getMinTimeLimitMillis() != 0 || dependencies.getAny() || dependencies.getKeepPending())
+                && session.status().getMeta().getFeatureLevel() < FeatureLevels.DEPENDENCY_OPTIONS) {
+            throw CliException.refused("minTimeLimit, dependencies.any, dependencies.keepPending: set (expected: a cluster"
+                    + " at feature level " + FeatureLevels.DEPENDENCY_OPTIONS + ")");
         }
         SubmitJobRequest.Builder request =
                 SubmitJobRequest.newBuilder().setHeader(header).setJob(job).setAllowFuture(allowFuture);

@@ -305,10 +305,14 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
 
     /** A server of 0.2.0 would ignore a new time limit or priority, and report success. */
     public void requireJobChanges() {
-        int level = featureLevel();
-        if (level < FeatureLevels.JOB_CHANGES) {
-            throw CliException.refused("feature level: " + level + " (expected: " + FeatureLevels.JOB_CHANGES
-                    + " to change a time limit or priority; see ssctl cluster level)");
+        requireLevel(FeatureLevels.JOB_CHANGES, "to change a time limit or priority");
+    }
+
+    /** A server of 0.4.0 would ignore what level 10 has added to a request, and report success. */
+    public void requireLevel(int needed, String purpose) {
+        if (featureLevel() < needed) {
+            throw CliException.refused("feature level: " + featureLevel() + " (expected: " + needed + " " + purpose
+                    + "; see ssctl cluster level)");
         }
     }
 

@@ -5,6 +5,7 @@ import io.surestate.api.BatchSupervisor;
 import io.surestate.api.JobClasses;
 import io.surestate.api.Names;
 import io.surestate.api.NodePools;
+import io.surestate.api.SlurmAnnotations;
 import io.surestate.api.SlurmMail;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.AuthMethod;
@@ -37,9 +38,9 @@ import org.jspecify.annotations.Nullable;
  * which runs the script on the first node.
  */
 public final class SbatchJob {
-    public static final String JOB_NAME = "slurm/job-name";
+    public static final String JOB_NAME = SlurmAnnotations.JOB_NAME;
     public static final String TASKS = "slurm/ntasks";
-    public static final String COMMENT = "slurm/comment";
+    public static final String COMMENT = SlurmAnnotations.COMMENT;
     public static final String COMMAND = "slurm/command";
     public static final String USER = JobClasses.USER_ANNOTATION;
     /** An option that only srun sets: it sends the script's standard input. */
@@ -262,7 +263,7 @@ public final class SbatchJob {
                 .ifPresent(spec::setDependencies);
         options.get("nice", (option, text) -> -priority(option, text.isEmpty() ? "100" : text))
                 .ifPresent(spec::setPriority);
-        options.get("priority", SbatchJob::priority).ifPresent(spec::setPriority);
+        WaitOptions.applyTo(spec, options, cluster, submitter);
         options.get("signal", WarningSignal::parse).ifPresent(signal -> {
             if (signal.before().toMillis() < spec.getTimeLimitMillis()) {
                 spec.setTimeLimitSignal(signal.carrier());

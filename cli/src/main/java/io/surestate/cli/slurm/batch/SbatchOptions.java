@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -19,17 +18,17 @@ public final class SbatchOptions {
     private static final String SHARED = """
     nodes|N= ntasks|n= ntasks-per-node|tasks-per-node= ntasks-per-gpu= cpus-per-task|c= cpus-per-gpu= mincpus=
     mem= mem-per-cpu= mem-per-gpu= gres= gpus|G= gpus-per-node= gpus-per-task= gpu-bind= licenses|L= exclusive?
-    constraint|cons|C= nodelist|w= exclude|x= time|t= begin|b= deadline= dependency|d= hold|H nice? priority=
+    constraint|cons|C= nodelist|w= exclude|x= time|t= begin|b= deadline= time-min= dependency|d= hold|H nice? priority=
     job-name|J= comment= chdir|workdir|D= output|o= error|e= open-mode= export= signal= test-only quiet|Q verbose|v*
     input|i= propagate? nodefile|F= tres-per-task= stop-grace= stall-timeout= type= image-pull-secret= segment=
     ports= resv-ports? mail-type= mail-user= distribution|m= overcommit|O use-min-nodes
     """ + ContainerOptions.DECLARATIONS;
     public static final OptionSyntax SBATCH = new OptionSyntax(
             SHARED + UnsupportedOptions.IGNORED_BY_SBATCH
-                    + "array|a= attempts= requeue no-requeue wrap= parsable wait|W wait-all-nodes= ignore-pbs",
+                    + "array|a= kill-on-invalid-dep= attempts= requeue no-requeue wrap= parsable wait|W wait-all-nodes= ignore-pbs",
             UnsupportedOptions.REFUSED_BY_SBATCH);
     public static final OptionSyntax SALLOC = new OptionSyntax(
-            SHARED + UnsupportedOptions.IGNORED_BY_SBATCH + "no-shell bell no-bell wait-all-nodes= immediate|I? kill-command|K?",
+            SHARED + UnsupportedOptions.IGNORED_BY_SBATCH + "kill-on-invalid-dep= no-shell bell no-bell wait-all-nodes= immediate|I? kill-command|K?",
             UnsupportedOptions.REFUSED_BY_SBATCH);
     public static final OptionSyntax SRUN = new OptionSyntax(
             SHARED + UnsupportedOptions.IGNORED_BY_SRUN

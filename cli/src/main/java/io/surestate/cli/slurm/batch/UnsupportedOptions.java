@@ -15,10 +15,10 @@ final class UnsupportedOptions {
     hint= mem-bind= cpu-freq= gpu-freq= gres-flags=
     sockets-per-node= cores-per-socket= threads-per-core= extra-node-info|B= ntasks-per-core= ntasks-per-socket=
     core-spec|S= thread-spec= oversubscribe|share|s contiguous spread-job|spread switches=
-    consolidate-segments spread-segments network= prefer= time-min= tmp= no-kill|k? reboot delay-boot= power= profile=
+    consolidate-segments spread-segments network= prefer= tmp= no-kill|k? reboot delay-boot= power= profile=
     acctg-freq= extra= oom-kill-step?
     """;
-    static final String IGNORED_BY_SBATCH = IGNORED + "get-user-env? batch= kill-on-invalid-dep= stepmgr ";
+    static final String IGNORED_BY_SBATCH = IGNORED + "get-user-env? batch= stepmgr ";
     static final String IGNORED_BY_SRUN = IGNORED + "cpu-bind|cpu_bind= accel-bind= slurmd-debug= threads|T= ";
 
     private static final String REFUSED = """

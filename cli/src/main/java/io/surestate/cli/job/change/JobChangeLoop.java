@@ -1,6 +1,5 @@
-package io.surestate.cli.slurm;
+package io.surestate.cli.job.change;
 
-import io.surestate.api.v1.Job;
 import io.surestate.api.v1.UpdateJobResponse;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.Warnings;
@@ -9,13 +8,13 @@ import java.util.List;
 import java.util.function.Function;
 
 /** Changes several jobs. As in Slurm, one that refuses does not keep the change from the others. */
-final class JobChangeLoop {
+public final class JobChangeLoop {
     private JobChangeLoop() {}
 
     /** Throws the last refusal, after printing the earlier ones. A failure of the cluster ends the loop at once. */
-    static void run(CliContext context, List<Job> jobs, Function<Job, UpdateJobResponse> change) {
+    public static <T> void run(CliContext context, List<T> jobs, Function<T, UpdateJobResponse> change) {
         SurestateException last = null;
-        for (Job job : jobs) {
+        for (T job : jobs) {
             try {
                 Warnings.print(context, change.apply(job).getWarningsList());
             } catch (SurestateException refused) {

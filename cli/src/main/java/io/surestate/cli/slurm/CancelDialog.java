@@ -1,0 +1,81 @@
+package io.surestate.cli.slurm;
+
+import io.surestate.api.JobNumbers;
+import io.surestate.cli.CliContext;
+import io.surestate.cli.slurm.batch.ClusterQueries;
+import io.surestate.cli.slurm.batch.SlurmOptions;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** What scancel asks with {@code --interactive} and says with {@code --verbose}. Not thread-safe. */
+final class CancelDialog {
+    private final CliContext context;
+    private final SlurmOptions options;
+    private final Optional<Prompt> prompt;
+
+    CancelDialog(CliContext context, SlurmOptions options) {
+        this.context = context;
+        this.options = options;
+        this.prompt = options.has("interactive") ? Optional.of(new Prompt(context)) : Optional.empty();
+    }
+
+    /** Whether the job is to be cancelled. */
+    boolean cancels(JobRecord row) {
+        if (row.state().isFinal()) {
+            killError(id(row), "Job/step already completing or completed");
+            return false;
+        }
+        return isConfirmed("Cancel", row, "Terminating job ");
+    }
+
+    /** Whether the job is to get the signal. */
+    boolean signals(JobRecord row, int number) {
+        String target = options.has("full") ? "full " : "";
+        return isConfirmed(
+                "Signal", row, "Signal " + number + " to " + (target.isEmpty() && options.has("batch") ? "batch " : target) + "job ");
+    }
+
+    void unknown(String id) {
+        killError(id, "Invalid job id specified");
+    }
+
+    void nothingMatches(List<String> filters) {
+        if (options.has("verbose")) {
+            say("error: No active jobs match ALL job filters, including: "
+                    + filters.stream()
+                            .map(name -> name + "=" + options.get(name).orElse(""))
+                            .collect(Collectors.joining(" ")));
+        }
+    }
+
+    private boolean isConfirmed(String verb, JobRecord row, String action) {
+        String question = verb + " job_id=" + id(row) + " name=" + ClusterQueries.nameOf(row.job()) + " partition="
+                + JobColumns.partition(row);
+        boolean confirmed = prompt.map(user -> user.confirms(printable(question))).orElse(true);
+        if (confirmed && options.has("verbose")) {
+            say(action + id(row));
+        }
+        return confirmed;
+    }
+
+    private static String id(JobRecord row) {
+        return row.job().hasElement() ? row.id() : JobNumbers.of(row.job().getUid());
+    }
+
+    private void killError(String id, String why) {
+        if (options.has("verbose") || prompt.isPresent()) {
+            say("error: Kill job error on job id " + id + ": " + why);
+        }
+    }
+
+    private void say(String text) {
+        if (!options.has("quiet")) {
+            context.err().println("scancel: " + printable(text));
+        }
+    }
+
+    private static String printable(String text) {
+        return text.replaceAll("\\p{Cc}", "?");
+    }
+}

@@ -1,0 +1,117 @@
+package io.surestate.testkit.slurm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Changes of elements, requeues of finished jobs and the options for waiting, through Slurm's commands on real processes. */
+@Tag("slurm")
+class SlurmJobChangesTest {
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    private static Path root;
+
+    private static SlurmSite site;
+
+    @BeforeAll
+    static void start() throws IOException {
+        site = new SlurmSite(root);
+        site.startNode();
+    }
+
+    @AfterAll
+    static void end() {
+        if (site != null) {
+            site.close();
+        }
+    }
+
+    private static List<String> run(String script) throws Exception {
+        return site.run(Files.createTempDirectory(root, "project"), script);
+    }
+
+    @Test
+    void queuedElementsAreChangedAlone() throws Exception {
+        assertThat(run("""
+                id=$(sbatch --parsable -H -a 0-5%1 -t 1 --wrap true)
+                scontrol update JobId=${id}_[2-3] TimeLimit=7 Comment=slow
+                ssctl job update "${id}_[5]" --time 9m >&2
+                scontrol update job $id ArrayTaskThrottle 2
+                squeue -h -r -j $id -S K -o '%K %l %k'
+                scontrol show job $id | grep -o 'ArrayTaskThrottle=.'
+                scontrol show job ${id}_4 | grep -c "^JobId=$id "
+                next=$(sbatch --parsable -d afterok:${id}_1 --wrap true)
+                scontrol update JobId=$id Dependency=afterany:$next 2>&1 | grep -o 'a cycle'
+                scancel $next $id
+                """))
+                .containsExactly(
+                        "0 1:00 (null)",
+                        "1 1:00 (null)",
+                        "2 7:00 slow",
+                        "3 7:00 slow",
+                        "4 1:00 (null)",
+                        "5 9:00 (null)",
+                        "ArrayTaskThrottle=2",
+                        "1",
+                        "a cycle");
+    }
+
+    @Test
+    void itsOwnerRequeuesAFailedJobAndThatReleasesItsDependent() throws Exception {
+        assertThat(run("""
+                id=$(sbatch --parsable --wrap 'test -e repaired')
+                next=$(sbatch --parsable --kill-on-invalid-dep=no -d afterok:$id --wrap true)
+                until squeue -h -j $next -o %r | grep -q Never; do sleep 0.5; done
+                squeue -h -j $next -o %E | sed "s/$id/ID/"
+                touch repaired
+                bob scontrol requeue $id 2>&1 | grep -o 'belongs to alice'
+                ssctl job requeue $id 2>&1 | grep -o 'this one is over'
+                scontrol requeuehold State=SpecialExit $id
+                squeue -h -j $id -o %T
+                scontrol release $id
+                ssctl job wait $next >&2
+                sacct -nPXD -j $id -o State,ExitCode
+                scontrol write batch_script $id - | tail -1
+                """))
+                .containsExactly(
+                        "afterok:ID(failed)",
+                        "belongs to alice",
+                        "this one is over",
+                        "SPECIAL_EXIT",
+                        "FAILED|1:0",
+                        "COMPLETED|0:0",
+                        "test -e repaired");
+    }
+
+    @Test
+    void aPendingJobMovesToAnotherPartitionWithinItsRules() throws Exception {
+        assertThat(run("""
+                cat >classes.yaml <<'END'
+                jobclass: {name: main, default: true}
+                ---
+                jobclass: {name: brief, maxTimeLimit: 10m, perUser: {submittedJobs: 1}}
+                END
+                admin ssctl apply -f classes.yaml >&2
+                id=$(sbatch --parsable -H -t 60 --wrap 'echo $SLURM_JOB_PARTITION >partition')
+                other=$(sbatch --parsable -H -t 1 --wrap true)
+                scontrol update JobId=$id Partition=brief 2>&1 | grep -o maxTimeLimit
+                scontrol update JobId=$id Partition=brief TimeLimit=5
+                scontrol update JobId=$other Partition=brief 2>&1 | grep -o submittedJobs
+                echo n | scancel -i $id | grep -o 'partition=brief'
+                printf 'release %s\\nquit\\n' $id | scontrol >&2
+                ssctl job wait $id >&2
+                cat partition
+                scancel $other
+                admin ssctl delete -f classes.yaml >&2
+                """))
+                .containsExactly("maxTimeLimit", "submittedJobs", "partition=brief", "brief");
+    }
+}
