@@ -55,6 +55,9 @@ public final class StepProtocol {
     /** The start of a container exits with this while the agent pulls the image. */
     public static final int PULLING = 76;
 
+    /** What {@code surestate-container start} prints if it was asked to save the container. One of 0.4.0 ignores that. */
+    public static final String WILL_SAVE = "will save";
+
     /** As in a shell, this is the exit code for a program that does not exist. */
     public static final int NOT_FOUND = 127;
 

@@ -14,7 +14,10 @@ public final class ContainerValues {
         return image.matches(".*\\.(sqsh|sqfs|squashfs)");
     }
 
-    /** Also takes {@code docker://IMAGE} and {@code REGISTRY#IMAGE}. A path that begins with a dot becomes absolute. */
+    /**
+     * Also takes {@code docker://IMAGE} and {@code [USER@]REGISTRY#IMAGE}, whose user the job's pull secret replaces. A path that
+     * begins with a dot becomes absolute.
+     */
     public static String image(String option, String text, Submitter submitter) {
         if (isSquashfs(text) || text.endsWith(".sif")) {
             throw Values.bad(
@@ -25,7 +28,7 @@ public final class ContainerValues {
         if (text.startsWith("/") || text.startsWith(".")) {
             return submitter.absolute(text);
         }
-        String reference = text.replaceFirst("^docker://", "").replaceFirst("#", "/");
+        String reference = text.replaceFirst("^docker://", "").replaceFirst("^[^/#]+@(?=[^/#@]+[/#])", "").replaceFirst("#", "/");
         if (ImageReference.parse(reference).isEmpty()) {
             throw Values.bad(
                     option, text, "[REGISTRY/]NAME[:TAG|@DIGEST] with the name in lower case, or an absolute path");

@@ -147,7 +147,7 @@ class SlurmCommandsTest {
         "srun --container-image=ubuntu.sif true,no file system image",
         "srun --container-image=a.sqsh --container-mounts=/a:/b:ro+fast true,flags such as ro",
         "srun --container-image=a.sqsh --container-mounts=/a:/b:size=1G true,only with the source tmpfs",
-        "srun --container-image=a.sqsh --container-name=../b true,NAME[:create|:exec]",
+        "srun --container-image=a.sqsh --container-name=../b true,NAME[:create|:exec|:no_exec]",
         "srun --container-remap-root true,only with --container-image",
         "srun --task-prolog=setup true,--task-prolog",
         "srun --jobid=31 -n4 true,--ntasks",
@@ -159,7 +159,8 @@ class SlurmCommandsTest {
         "srun --test-only --kill-on-bad-exit=no true,0 or 1",
         "srun --test-only --open-mode=add true,append",
         "srun --test-only --propagate=STAK true,STACK",
-        "srun --container-save=x true,use --container-image",
+        "srun --container-unshare=net true,use --container-image",
+        "srun --container-image=a.sqsh --container-save=x/ true,name of a file",
         "sinfo -t idel,idle",
         "sbatch nowhere.sh,no such file"
     })
@@ -169,11 +170,11 @@ class SlurmCommandsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"--container-sav3=x", "--task-prologue=x", "--cont"})
+    @CsvSource({"--container-unshar3=x", "--task-prologue=x", "--cont"})
     void suggestsNoOptionThatItWouldRefuse(String typo) {
         assertThat(run("srun " + typo + " true").err())
                 .contains("USAGE")
-                .doesNotContain("--container-save", "--task-prolog?");
+                .doesNotContain("--container-unshare", "--task-prolog?");
     }
 
     @ParameterizedTest

@@ -48,6 +48,7 @@ my %NUMBERS = (
     unshare       => [ 272, 97 ],
     setns         => [ 308, 268 ],
     prctl         => [ 157, 167 ],
+    seccomp       => [ 317, 277 ],
     setgroups     => [ 116, 159 ],
     setresuid     => [ 117, 147 ],
     setresgid     => [ 119, 149 ],

@@ -53,7 +53,7 @@ class ContainerStepsTest extends TwoNodeSlurm {
                 mkdir /tmp/first-node
                 srun --container-image=./tiny.sqsh --container-mounts=/tmp/first-node:/m echo started || echo $?
                 grep -c 'mount source /tmp/first-node: No such file' errors.out
-                while pgrep -x squashfuse >/dev/null; do sleep 0.1; done
+                while pgrep -x 'squashfuse(_ll)?' >/dev/null; do sleep 0.1; done
                 """)).containsExactly("1", "1");
     }
 
@@ -63,13 +63,13 @@ class ContainerStepsTest extends TwoNodeSlurm {
                 #!/bin/sh
                 #SBATCH -N2 -o job.out
                 srun --container-image=./tiny.sqsh --container-name=main --container-mounts=.:/p sh -c '
-                  trap "echo signal; exit" USR1; echo shared >/dev/shm/f; touch /p/up-$SLURM_PROCID; while :; do sleep 0.1; done'
+                  trap "echo signal; exit" USR1; echo shared >/tmp/f; touch /p/up-$SLURM_PROCID; while :; do sleep 0.1; done'
                 """);
 
         assertThat(run("""
                 id=$(sbatch --parsable job.sh)
                 until [ -e up-0 -a -e up-1 ]; do sleep 0.1; done
-                printf 'cat /dev/shm/f; tty; exit\\n' | srun --jobid $id -w n2 --container-name=main --pty sh >terminal.out
+                printf 'cat /tmp/f; tty; exit\\n' | srun --jobid $id -w n2 --container-name=main --pty sh >terminal.out
                 grep -o '^shared\\|/dev/pts' terminal.out
                 scancel -s USR1 $id
                 while [ -n "$(squeue -h -j $id)" ]; do sleep 0.1; done
@@ -94,8 +94,8 @@ class ContainerStepsTest extends TwoNodeSlurm {
         assertThat(run("""
                 exec </dev/null; in=--container-image=$PWD/image
                 timeout 120 srun -N1 -n2 $in -e errors sh -c '
-                  echo out; echo err >&2; touch /dev/shm/$RANK; [ $RANK = 1 ] || exec sleep 600
-                  until [ -e /dev/shm/0 ]; do sleep 0.1; done; exit 7' >lines || echo $?
+                  echo out; echo err >&2; touch /tmp/$RANK; [ $RANK = 1 ] || exec sleep 600
+                  until [ -e /tmp/0 ]; do sleep 0.1; done; exit 7' >lines || echo $?
                 sort lines; grep -cx err errors
                 srun -N2 -l -K0 $in sh -c '[ $RANK = 1 ] || exit 3; echo last' || echo $?
                 """)).containsExactly("7", "[main/0] out", "[main/1] out", "2", "1: last", "3");
@@ -105,9 +105,19 @@ class ContainerStepsTest extends TwoNodeSlurm {
     void srunOutsideAJobAndSbatchTakeTheSamePath() throws Exception {
         assertThat(run("""
                 srun -N1 -n2 --container-image=./tiny.sqsh --container-mount-home sh -c '
-                  touch /dev/shm/$RANK; until [ -e /dev/shm/0 -a -e /dev/shm/1 ]; do sleep 0.1; done
+                  touch /tmp/$RANK; until [ -e /tmp/0 -a -e /tmp/1 ]; do sleep 0.1; done
                   echo $RANK $WORLD_SIZE $LOCAL_WORLD_SIZE $SURESTATE_INDEX ${MASTER_PORT:+port} $(ls $HOME/*.sqsh | wc -l)' </dev/null | sort
                 sbatch -QW -o job.out --container-image=tiny.sqsh --wrap 'echo $FLAVOR'; cat job.out
                 """)).containsExactly("0 2 2 0 port 1", "1 2 2 1 port 1", "image");
+    }
+
+    @Test
+    void aSavedContainerIsAnImageAlsoAfterATerminal() throws Exception {
+        assertThat(run("""
+                srun -N2 --container-image=./tiny.sqsh --container-save=one.sqsh sh -c 'echo first >/f' </dev/null
+                printf 'echo second >>/f; exit 3\\n' |
+                  PYXIS_CONTAINER_SAVE=two.sqsh srun --container-image=./one.sqsh --pty sh >/dev/null || echo $?
+                PYXIS_CONTAINER_READONLY=yes srun --container-image=./two.sqsh sh -c 'cat /f; touch /g 2>&1; true' </dev/null
+                """)).containsExactly("3", "first", "second", "touch: /g: Read-only file system");
     }
 }

@@ -1,8 +1,10 @@
 package io.surestate.cli.slurm.batch;
 
+import io.surestate.api.StepProtocol;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.cli.input.ContainerValues;
 import io.surestate.cli.input.Submitter;
+import io.surestate.cli.input.Values;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,12 +27,26 @@ public record ContainerOptions(SlurmOptions options, Submitter submitter) {
     static final String DECLARATIONS = """
     container-image= container-name= container-mounts+ container-workdir= container-env+ container-mount-home
     no-container-mount-home container-writable container-readonly container-remap-root no-container-remap-root
-    container-entrypoint no-container-entrypoint container-entrypoint-log
+    container-entrypoint no-container-entrypoint container-entrypoint-log container-save=
     """;
 
     private static final String NAME = "container-name";
     private static final String MOUNTS = "container-mounts";
     private static final String HOME = "container-mount-home";
+    private static final String SAVE = "container-save";
+    private static final String REMAP_ROOT = "container-remap-root";
+    private static final String ENTRYPOINT = "container-entrypoint";
+    private static final String ENTRYPOINT_LOG = "container-entrypoint-log";
+
+    /** The options that a variable turns on, each with its opposite. */
+    private static final List<List<String>> SWITCHES = List.of(
+            List.of(HOME, "no-" + HOME),
+            List.of(REMAP_ROOT, "no-" + REMAP_ROOT),
+            List.of(ENTRYPOINT, "no-" + ENTRYPOINT),
+            List.of(ENTRYPOINT_LOG),
+            List.of("container-writable", "container-readonly"),
+            List.of("container-readonly", "container-writable"));
+
     private static final Pattern NAME_AND_MODE = Pattern.compile("([\\w.@+=-]{1,128})(?::(auto|create|exec|no_exec))?");
     private static final OptionSyntax SYNTAX = new OptionSyntax(DECLARATIONS);
 
@@ -40,9 +56,17 @@ public record ContainerOptions(SlurmOptions options, Submitter submitter) {
 
     /** Takes what the command line lacks from variables such as {@code PYXIS_CONTAINER_IMAGE}. */
     static void addDefaults(SlurmOptions options, Map<String, String> environment) {
-        for (String name : List.of(IMAGE, NAME, MOUNTS, "container-workdir", "container-env")) {
+        for (String name : List.of(IMAGE, NAME, MOUNTS, "container-workdir", "container-env", SAVE)) {
             if (name.equals(IMAGE) || name.equals(NAME) || areGiven(options)) {
                 options.addDefaults(environment, Map.of(SbatchOptions.variable("PYXIS_", name), name));
+            }
+        }
+        for (List<String> pair : SWITCHES) {
+            // pyxis ignores other values too.
+            String value = environment.getOrDefault(SbatchOptions.variable("PYXIS_", pair.get(0)), "");
+            int chosen = value.matches("1|true|yes|y") ? 0 : value.matches("0|false|no|n") ? 1 : pair.size();
+            if (chosen < pair.size() && areGiven(options) && pair.stream().noneMatch(options::has)) {
+                options.put(pair.get(chosen), "");
             }
         }
     }
@@ -96,9 +120,31 @@ public record ContainerOptions(SlurmOptions options, Submitter submitter) {
                 .filter(home -> options.has(HOME));
     }
 
+    /** Where the account's home appears. In strict Slurm mode, that of a remapped root is {@code /root}, as under enroot. */
+    private Optional<String> homeInContainer() {
+        return home().map(home -> options.has(REMAP_ROOT) && isStrict() ? "/root" : home);
+    }
+
+    private boolean isStrict() {
+        return submitter.environment().containsKey(StepProtocol.STRICT_VARIABLE);
+    }
+
+    public boolean saves() {
+        return options.has(SAVE);
+    }
+
+    private Optional<String> savedFile() {
+        return options.get(SAVE, (option, text) -> {
+            if (text.isEmpty() || text.endsWith("/")) {
+                throw Values.bad(option, text, "the name of a file");
+            }
+            return submitter.absolute(text);
+        });
+    }
+
     /** Whether a task with an image could do the same, which needs neither srun nor user namespaces on its node. */
     public boolean fitTask() {
-        return Stream.of(NAME, "container-env", "container-readonly", "container-remap-root")
+        return Stream.of(NAME, SAVE, "container-env", "container-readonly", REMAP_ROOT)
                         .noneMatch(options::has)
                 && options.get(IMAGE).filter(ContainerValues::isSquashfs).isEmpty()
                 && mounts().stream().allMatch(StepMount::isPlain);
@@ -116,18 +162,23 @@ public record ContainerOptions(SlurmOptions options, Submitter submitter) {
         options.get(NAME).ifPresent(text -> {
             Matcher name = NAME_AND_MODE.matcher(text);
             if (!name.matches()) {
-                options.refuse(NAME, "NAME[:create|:exec], with at most 128 letters, digits and ._-@+=");
+                options.refuse(NAME, "NAME[:create|:exec|:no_exec], with at most 128 letters, digits and ._-@+=");
             }
             fields.add("name " + name.group(1));
             fields.add("mode " + Objects.requireNonNullElse(name.group(2), "auto"));
         });
-        Map.of("container-readonly", "read-only 1", "container-remap-root", "remap-root 1", AS_TASKS, "confined 1")
+        Map.of("container-readonly", "read-only 1", REMAP_ROOT, "remap-root 1", AS_TASKS, "confined 1")
                 .forEach((name, field) -> {
                     if (options.has(name)) {
                         fields.add(field);
                     }
                 });
-        Stream.concat(home().map(home -> new StepMount(home, home, List.of())).stream(), mounts().stream())
+        savedFile().ifPresent(file -> fields.add("save " + file));
+        homeInContainer().ifPresent(home -> fields.add("home " + home));
+        Stream<StepMount> homes = Stream.concat(home().stream(), homeInContainer().stream())
+                .distinct()
+                .map(target -> new StepMount(home().orElseThrow(), target, List.of()));
+        Stream.concat(homes, mounts().stream())
                 .forEach(mount -> fields.addAll(List.of(
                         "source " + mount.source(),
                         "target " + mount.target(),
@@ -140,9 +191,11 @@ public record ContainerOptions(SlurmOptions options, Submitter submitter) {
         List<String> fields = new ArrayList<>(List.of("container 1"));
         options.get("container-workdir").ifPresent(directory -> fields.add("container-workdir " + directory));
         options.list("container-env").forEach(name -> fields.add("container-env " + name));
-        home().ifPresent(home -> fields.addAll(List.of("variable HOME=" + home, "container-env HOME")));
-        if (options.has("container-entrypoint")) {
-            fields.add("container-entrypoint 1");
+        homeInContainer().ifPresent(home -> fields.addAll(List.of("variable HOME=" + home, "container-env HOME")));
+        savedFile().ifPresent(file -> fields.add(SAVE + " " + file));
+        Stream.of(ENTRYPOINT, ENTRYPOINT_LOG).filter(options::has).forEach(name -> fields.add(name + " 1"));
+        if (options.has(ENTRYPOINT) && isStrict()) {
+            fields.add("container-entrypoint-once 1");
         }
         if (options.has(AS_TASKS)) {
             fields.add("confined 1");
@@ -159,6 +212,7 @@ public record ContainerOptions(SlurmOptions options, Submitter submitter) {
         for (String name : names()) {
             String value = switch (name) {
                 case IMAGE -> image().orElseThrow();
+                case SAVE -> savedFile().orElseThrow();
                 case MOUNTS -> mounts().stream().map(StepMount::text).collect(Collectors.joining(","));
                 default -> options.get(name).orElseThrow();
             };

@@ -10,11 +10,12 @@ import java.util.regex.Pattern;
 /**
  * One item of pyxis' {@code --container-mounts}, for the container of a step.
  *
- * @param source an absolute path, or {@code tmpfs}
+ * @param source an absolute path, {@code tmpfs}, or {@code umount} to remove an earlier mount
  * @param flags as in fstab
  */
 record StepMount(String source, String target, List<String> flags) {
     private static final String TMPFS = "tmpfs";
+    private static final List<String> SPECIAL = List.of(TMPFS, "umount");
 
     /** Those of enroot that have an effect here, or that describe what happens anyway. */
     private static final Pattern FLAG = Pattern.compile(
@@ -31,7 +32,7 @@ record StepMount(String source, String target, List<String> flags) {
                 || (parts.size() == 2 && !parts.get(1).matches("[./].*"))) {
             throw Values.bad(option, text, "SOURCE[:TARGET][:FLAGS], with an absolute target");
         }
-        String source = parts.size() == 2 && parts.get(0).equals(TMPFS) ? TMPFS : submitter.absolute(parts.get(0));
+        String source = parts.size() == 2 && SPECIAL.contains(parts.get(0)) ? parts.get(0) : submitter.absolute(parts.get(0));
         List<String> each = flags.isEmpty() ? List.of() : List.of(flags.split("\\+", -1));
         if (!each.stream().allMatch(FLAG.asMatchPredicate())) {
             throw Values.bad(option, text, "flags such as ro, noexec, rprivate or size=512M, joined by +");
@@ -49,7 +50,7 @@ record StepMount(String source, String target, List<String> flags) {
 
     /** Whether the mount of a task's container could do the same. */
     boolean isPlain() {
-        return !source.equals(TMPFS) && String.join("+", flags).matches("|r[ow]");
+        return !SPECIAL.contains(source) && String.join("+", flags).matches("|r[ow]");
     }
 
     /** As {@link #parse} reads it, in any directory. */

@@ -22,7 +22,7 @@ final class UnsupportedOptions {
     static final String IGNORED_BY_SRUN = IGNORED + "cpu-bind|cpu_bind= accel-bind= slurmd-debug= threads|T= ";
 
     private static final String REFUSED = """
-    container= container-id= container-save= container-unshare= uid= gid= bb= bbf=
+    container= container-id= container-unshare= uid= gid= bb= bbf=
     gpus-per-socket= tres-bind= x11?
     """;
     static final String REFUSED_BY_SBATCH = REFUSED + "export-file= ";

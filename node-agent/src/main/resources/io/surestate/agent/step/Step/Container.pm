@@ -1,8 +1,9 @@
 # The files of a container of srun's steps on this node, as one step sees them. Methods die with a message on failure.
 #
 # Its directory has the writable layer (upper, work), the fields that describe it while it runs (config), a file that its
-# monitor locks (running), and the image of a named container (image). In "steps", each step that uses it has a file, which
-# is empty until the step begins, and then locked by the step's supervisor.
+# monitor locks (running), the image of a named container (image), and the files that were created to mount others on
+# (mount-points). In "steps", each step that uses it has a file, which is empty until the step begins, and then locked by the
+# step's supervisor.
 package Step::Container;
 use strict;
 use warnings;

@@ -68,7 +68,9 @@ sub join_container {
     my ($self) = @_;
     return if !$self->{plan}{container};
     require Step::Container::Entry;
-    return $self->{container} = eval { Step::Container::Entry->new($self->{directory}) } // fail($@ =~ s/\n\z//r);
+    my $container = eval { Step::Container::Entry->new($self->{directory}, $self->{plan}) } // fail($@ =~ s/\n\z//r);
+    $container->set_up(do { local %ENV = %ENV; $self->set_environment({}); %ENV });
+    return $self->{container} = $container;
 }
 
 # Each node has its own copy of HCCL's rank table. In a step on fewer nodes, HCCL would wait for the others' ranks.

@@ -6,7 +6,7 @@ use warnings;
 use Step::Files qw(slurp);
 use Syscalls;
 
-use constant { PR_SET_SECCOMP => 22, SECCOMP_MODE_FILTER => 2, PR_CAPBSET_DROP => 24, CAPABILITIES => 0x800405fb };
+use constant { SET_MODE_FILTER => 1, SPEC_ALLOW => 4, PR_CAPBSET_DROP => 24, CAPABILITIES => 0x800405fb };
 use constant { LOAD => 0x20, AND => 0x54, IF_EQUAL => 0x15, IF_ANY_BIT => 0x45, RETURN => 6, ALLOW => 0x7fff0000, ERRNO => 0x50000 };
 # These are offsets in struct seccomp_data.
 use constant { NUMBER => 0, ARCHITECTURE => 4, FIRST_ARGUMENT => 16 };
@@ -64,9 +64,9 @@ sub program {
 }
 
 sub install_filter {
-    my @program = @_;
+    my ($flags, @program) = @_;
     my $filter = join '', map { pack 'SCCL', @$_ } @program;
-    call(prctl => PR_SET_SECCOMP, SECCOMP_MODE_FILTER, pack('S x6 P', scalar @program, $filter), 0, 0);
+    call(seccomp => SET_MODE_FILTER, $flags, pack 'S x6 P', scalar @program, $filter);
     return;
 }
 
@@ -76,15 +76,16 @@ sub apply {
         call(prctl => PR_CAPBSET_DROP, $capability, 0, 0, 0);
     }
     call(prctl => PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
-    install_filter(program());
+    install_filter(0, program());
     return;
 }
 
-# Only one id is mapped, so package managers and tar would fail to change to others. As under enroot, those calls do nothing.
+# Only one id is mapped, so package managers, tar and sshd would fail to change to others. As under enroot, those calls do nothing.
 sub fake_id_changes {
     my ($architecture, @calls) = @{ $ID_CALLS{$Syscalls::MACHINE} };
     my $succeed = [ RETURN, 0, 0, ERRNO | 0 ];
-    install_filter([ LOAD, 0, 0, ARCHITECTURE ], [ IF_EQUAL, 0, @calls + 1, $architecture ], [ LOAD, 0, 0, NUMBER ],
+    # Before Linux 5.16, a filter without this flag slows the program with mitigations.
+    install_filter(SPEC_ALLOW, [ LOAD, 0, 0, ARCHITECTURE ], [ IF_EQUAL, 0, @calls + 1, $architecture ], [ LOAD, 0, 0, NUMBER ],
         (map { [ IF_EQUAL, @calls - $_, 0, $calls[$_] ] } 0 .. $#calls), [ RETURN, 0, 0, ALLOW ], $succeed);
     return;
 }

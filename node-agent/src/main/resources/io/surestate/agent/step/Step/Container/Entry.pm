@@ -6,23 +6,30 @@ use warnings;
 use Fcntl qw(F_SETFD O_RDONLY);
 use Step::Container;
 use Step::Container::Confine;
-use Step::Job qw(state_directory);
+use Step::Container::Helper;
+use Step::Container::Save;
+use Step::Container::Setup;
+use Step::Job qw(report state_directory);
+use Step::Process qw(exit_code_of);
 use Syscalls;
 
 # An image cannot replace these.
 my $RESERVED = qr/\A(?:SLURMD?_|SURESTATE_|CUDA_MPS_|PMI_(?:FD|RANK|SIZE)\z|PMIX_NAMESPACE\z)|_VISIBLE_DEVICES\z/;
+# The profile and the entry point see only these of the step's variables, beside those that --container-env names.
+my $FOR_SETUP = qr/$RESERVED|\A(?:HOME|USER|LOGNAME|TERM)\z/;
 # These make mpirun start daemons with a program that is not in the image.
 my $HOST_LAUNCHER = qr/\A(?:(?:OMPI|PRTE)_MCA_(?:plm(?:_[rs]sh_agent)?|[op]rte_default_hostfile)|HYDRA_(?:LAUNCHER(?:_EXEC)?|HOST_FILE|ENV))\z/;
 
 # The container runs until leave is called, or until this process ends.
 sub new {
-    my ($class, $directory) = @_;
+    my ($class, $directory, $plan) = @_;
     my $lock = Step::Container::lock_all();
     my $container = Step::Container->of_step($directory->id);
     my $use = $container->begin_step;
     my $holder = $container->config->{pid}[0];
     my @namespaces = map { open_path("/proc/$holder/ns/$_", O_RDONLY) } $> ? 'user' : (), qw(cgroup mnt);
-    return bless { container => $container, use => $use, namespaces => \@namespaces }, $class;
+    return bless { container => $container, use => $use, namespaces => \@namespaces, plan => $plan,
+        helper => Step::Container::Helper->new($directory), set_up => {} }, $class;
 }
 
 sub config {
@@ -35,16 +42,78 @@ sub image {
     return $self->config->{image}[0];
 }
 
+# Returns in the process that is to become the step's only rank. If the container is to be saved, its parent waits for it.
 sub hold_across_exec {
     my ($self) = @_;
-    fcntl $self->{use}, F_SETFD, 0;
+    if (!$self->{plan}{'container-save'}) {
+        fcntl $self->{use}, F_SETFD, 0;
+        return;
+    }
+    my $rank = fork // die "fork: $!\n";
+    return if !$rank;
+    $SIG{$_} = 'IGNORE' for qw(INT QUIT TSTP TTOU);
+    waitpid $rank, 0;
+    my $code = exit_code_of($?);
+    exit($self->leave ? $code : $code || 1);
+}
+
+# Returns false if the container was to be saved, and is not.
+sub leave {
+    my ($self) = @_;
+    my $is_saved = !grep { !$self->save($_) } @{ $self->{plan}{'container-save'} // [] };
+    delete $self->{namespaces};
+    $self->{container}->remove_step;
+    return $is_saved;
+}
+
+sub save {
+    my ($self, $path) = @_;
+    return 1 if eval {
+        die "the step was stopped\n" if $self->{helper}->is_stopped;
+        die "no task has started\n" if $self->{failure};
+        Step::Container::Save::save($self->{container}, $self->{helper}, $path);
+        1;
+    };
+    report(error => "the container was not saved to $path: " . $@ =~ s/\n\z//r);
+    return 0;
+}
+
+sub entry_point {
+    my ($self, $shell) = @_;
+    return $self->config->{rc} ? ($shell, '/etc/rc') : @{ $self->config->{entrypoint} // [] };
+}
+
+# Runs the image's profile, and on request its entry point, and keeps their variables for the ranks. %step has the step's.
+sub set_up {
+    my ($self, %step) = @_;
+    my ($plan, $shell) = ($self->{plan}, $self->config->{shell}[0]);
+    my %kept = map { $_ => 1 } @{ $plan->{'container-env'} // [] };
+    my %given = map { $_ => $step{$_} } grep { $kept{$_} || /$FOR_SETUP/ } keys %step;
+    if ($shell && $self->config->{profile} && !$plan->{confined}) {
+        eval { $self->run_once(\%given, Step::Container::Setup::through_profile($shell)); 1 } or $self->{helper}->is_stopped
+            or report(warning => '/etc/profile of image ' . $self->image . ' ' . $@ =~ s/\n\z//r);
+    }
+    $self->{is_past_entry_point} = $shell && $plan->{'container-entrypoint-once'};
+    return if !$self->{is_past_entry_point} || !$self->entry_point($shell);
+    eval { $self->run_once(\%given, $self->entry_point($shell)); 1 } or $self->{failure} = 'the entry point of image ' . $self->image . " $@";
+    print {*STDERR} $self->{helper}->output if $self->{failure} || $plan->{'container-entrypoint-log'};
     return;
 }
 
-sub leave {
-    my ($self) = @_;
-    delete $self->{namespaces};
-    $self->{container}->remove_step;
+sub run_once {
+    my ($self, $given, @through) = @_;
+    local %ENV = %{$given};
+    $self->set_image_variables;
+    my %before = %ENV;
+    my %changed = Step::Container::Setup::changed_variables($self->{helper}, sub {
+        $self->join_namespaces;
+        $self->set_usable_directories;
+        chdir $self->config->{directory}[0];
+    }, \%before, $self->config->{shell}[0], @through);
+    $changed{PATH} &&= Step::Container::Setup::merged_path($before{PATH}, $changed{PATH}) if !$self->{is_past_entry_point};
+    $self->{directory} = $changed{PWD} if $self->{is_past_entry_point};
+    delete @changed{qw(PWD HOME)};
+    @{ $self->{set_up} }{ keys %changed } = values %changed;
     return;
 }
 
@@ -74,42 +143,62 @@ sub is_usable {
 }
 
 # The image's variables replace the step's, except those that --container-env names.
-sub set_environment {
-    my ($self, $plan) = @_;
+sub set_image_variables {
+    my ($self) = @_;
+    my $plan = $self->{plan};
     my %kept = map { $_ => $ENV{$_} } grep { defined $ENV{$_} } @{ $plan->{'container-env'} // [] };
+    my $set = sub {
+        my ($name, $value) = @_;
+        $ENV{$name} = $value if !defined $kept{$name} && ($name !~ $RESERVED || !defined $ENV{$name});
+    };
     delete @ENV{ grep { /$HOST_LAUNCHER/ } keys %ENV };
     delete @ENV{qw(LANG LANGUAGE LC_ALL)} if !$plan->{'own-job'};
     @ENV{qw(PATH OMPI_MCA_plm PRTE_MCA_plm)} = (Step::Container::SYSTEM_PATH, '^slurm', '^slurm');
-    for (@{ $self->config->{variable} // [] }) {
-        my ($name, $value) = split /=/, $_, 2;
-        $ENV{$name} = $value if $name !~ $RESERVED || !defined $ENV{$name};
-    }
     @ENV{ keys %kept } = values %kept;
+    $set->(split /=/, $_, 2) for @{ $self->config->{variable} // [] };
+    $set->($_, $self->{set_up}{$_}) for keys %{ $self->{set_up} };
     for (@{ $self->config->{'driver-variable'} // [] }) {
         my ($name, $value) = split /=/, $_, 2;
-        $ENV{$name} = $name eq 'LD_LIBRARY_PATH' && length $ENV{$name} ? "$ENV{$name}:$value" : $value;
+        my $adds = $name eq 'LD_LIBRARY_PATH' && length $ENV{$name};
+        $ENV{$name} = $adds ? "$ENV{$name}:$value" : $value if !$adds || index(":$ENV{$name}:", ":$value:") < 0;
     }
-    $ENV{HOME} = parent_of(state_directory()) if !defined $kept{HOME} && !is_usable($ENV{HOME});
+    $self->{keeps_home} = defined $kept{HOME};
+    return;
+}
+
+sub set_usable_directories {
+    my ($self) = @_;
+    $ENV{HOME} = parent_of(state_directory()) if !$self->{keeps_home} && !is_usable($ENV{HOME});
     delete $ENV{TMPDIR} if !is_usable($ENV{TMPDIR});
-    $self->set_rank_variables($plan);
+    return;
+}
+
+sub join_namespaces {
+    my ($self) = @_;
+    my ($confined, $own_account) = ($self->{plan}{confined}, $>);
+    enter_namespace($_) for @{ $self->{namespaces} };
+    Step::Container::Confine::fake_id_changes() if $own_account && (!$confined || $self->config->{'remap-root'});
+    Step::Container::Confine::apply() if $confined;
     return;
 }
 
 # Moves this process into the container, with its variables and directory. Returns the words that run a command there.
 sub enter {
     my ($self, $plan, @words) = @_;
-    my ($config, $own_account) = ($self->config, $>);
-    enter_namespace($_) for @{ $self->{namespaces} };
-    Step::Container::Confine::fake_id_changes() if $config->{'remap-root'} && $own_account;
-    Step::Container::Confine::apply() if $plan->{confined};
-    $self->set_environment($plan);
-    my $directory = $plan->{'container-workdir'}[0] // $config->{directory}[0];
+    die $self->{failure} if $self->{failure};
+    # A stop of the job during the set-up has not reached this process.
+    die "the step was stopped\n" if $self->{helper}->is_stopped;
+    my $config = $self->config;
+    $self->join_namespaces;
+    $self->set_image_variables;
+    $self->set_usable_directories;
+    $self->set_rank_variables($plan);
+    my $directory = $plan->{'container-workdir'}[0] // $self->{directory} // $config->{directory}[0];
     chdir $directory or die "working directory $directory: $! in image $config->{image}[0]\n";
     $ENV{PWD} = $directory;
-    return @words if !$plan->{'container-entrypoint'} || !@words;
-    return @{ $config->{entrypoint} // [] }, @words if !$config->{rc};
-    # That script changes to the image's directory.
-    return 'sh', '/etc/rc', $plan->{'container-workdir'} ? ('sh', '-c', 'cd "$0" && exec "$@"', $directory) : (), @words;
+    return @words if !$plan->{'container-entrypoint'} || $self->{is_past_entry_point} || !@words;
+    # The script /etc/rc changes to the image's directory.
+    return $self->entry_point('sh'), $config->{rc} && $plan->{'container-workdir'} ? ('sh', '-c', 'cd "$0" && exec "$@"', $directory) : (), @words;
 }
 
 1;

@@ -8,17 +8,20 @@ use warnings;
 use Fcntl qw(F_SETFD O_NONBLOCK O_RDONLY O_RDWR);
 use POSIX ();
 use Step::Container;
+use Step::Container::Accounts;
 use Step::Files qw(by_kind slurp);
 use Step::Process qw(WNOHANG pause);
 use Step::Protocol qw(NOT_FOUND);
 use Syscalls;
 
 use constant { LINKS_MAX => 40, FILE_BYTES_MAX => 1 << 20, SUPERBLOCK_BYTES => 96, MOUNT_POLLS => 6000, POLL_SECONDS => 0.005, MNT_DETACH => 2 };
+use constant UNCOMPRESSED => 0x8000;
 
 my $NAMESPACES_ADVICE = '(expected: a node that permits user namespaces; see docs/use/container-steps.md)';
 my %RESTRICTIONS = (ro => MS_RDONLY, nosuid => MS_NOSUID, nodev => MS_NODEV, noexec => MS_NOEXEC);
 # An image never changes, so the kernel may cache all of it.
 my $SQUASHFUSE_OPTIONS = 'ro,uid=0,gid=0,allow_other,kernel_cache,' . join ',', map { "${_}_timeout=86400" } qw(entry attr negative);
+my @plain_namespaces;
 
 sub is_squashfs {
     my ($image) = @_;
@@ -46,6 +49,26 @@ sub open_squashfs {
     die "not a squashfs file (expected: one that enroot import or mksquashfs wrote)\n" if $magic ne 'hsqs' || $version != 4;
     die "truncated, $bytes of $used bytes\n" if $bytes < $used;
     return $file;
+}
+
+# Whether root owns all its files, as in those of enroot. The superblock has the number of ids at byte 26, and at byte 48 where
+# their table is, whose first word locates their block. One id is too short to be compressed.
+sub is_all_root {
+    my ($file) = @_;
+    my $read = sub {
+        my ($at, $bytes) = @_;
+        sysseek $file, $at, 0 and sysread $file, my $data, $bytes or return "\xff" x $bytes;
+        return pack "a$bytes", $data;
+    };
+    my ($ids, $table) = unpack 'x26 v x20 Q<', $read->(0, SUPERBLOCK_BYTES);
+    return $ids == 1 && $read->(unpack('Q<', $read->($table, 8)), 6) eq pack 'vV', UNCOMPRESSED | 4, 0;
+}
+
+# Returns the program that reads an image, and its options. squashfuse_ll is faster, but cannot give other owners' files to root.
+sub reader_of {
+    my ($file) = @_;
+    my $is_installed = grep { -x "$_/squashfuse_ll" } split /:/, Step::Container::SYSTEM_PATH;
+    return $is_installed && is_all_root($file) ? (squashfuse_ll => 'ro,allow_other') : (squashfuse => $SQUASHFUSE_OPTIONS);
 }
 
 # Enters a new user namespace, in which this process has the first ids.
@@ -85,10 +108,11 @@ sub mount_squashfs {
     # It finds the agent's device at the usual path, in a /dev of its own.
     my $own_device = -c $device && !sysopen my $usual, '/dev/fuse', O_RDWR;
     call(mount => parent_of($device), '/dev', 0, MS_BIND, 0) if $own_device;
+    my ($program, $options) = reader_of($file);
     my $pid = spawn("$scratch/log", sub {
         fcntl $file, F_SETFD, 0;
         %ENV = (PATH => Step::Container::SYSTEM_PATH, SURESTATE_TOKEN => $ENV{SURESTATE_TOKEN});
-    }, 'squashfuse', '-f', '-o', $SQUASHFUSE_OPTIONS, path_of($file), $target);
+    }, $program, '-f', '-o', $options, path_of($file), $target);
     for (my $polls = 0; (stat $target or 0) && (stat _)[0] == (stat $scratch)[0]; $polls++) {
         die failure(squashfuse => "$scratch/log") if waitpid($pid, WNOHANG) || $polls > MOUNT_POLLS;
         pause(POLL_SECONDS);
@@ -177,8 +201,8 @@ sub all_mounts {
         (map { [ $_, $_, '' ] } qw(/proc /sys /dev)),
         $request->{confined} ? masks() : (),
         cgroup_mounts(),
-        # The clients of MPS share memory with its server.
-        (map { [ tmpfs => $_, 'mode=1777' ] } @mps ? () : '/dev/shm', $request->{'read-only'} ? qw(/tmp /run) : ()),
+        # Others have the job's /dev/shm. So do the clients of MPS, which share memory with its server.
+        (map { [ tmpfs => $_, 'mode=1777' ] } $request->{confined} && !@mps ? '/dev/shm' : (), $request->{'read-only'} ? qw(/tmp /run) : ()),
         (map { [ $_, $_, 'ro' ] } grep { -e } qw(/etc/resolv.conf /etc/hosts /etc/hostname)),
         (map { [ $_, $_, '' ] } $task_directory, grep { -d } @mps),
         listed_mounts($request),
@@ -186,14 +210,18 @@ sub all_mounts {
     );
 }
 
+# Returns the path of the file that it has created as the mount point, if any.
 sub mount_one {
     my ($root, $source, $path, $flag_list) = @_;
     my %flags = map { $_ => 1 } split /,/, $flag_list;
+    return unmount($root, $path, $flags{nofail}) if $source eq 'umount';
     my $handle = $source eq 'tmpfs' ? undef : eval { open_path($source, O_PATH) } // ($flags{nofail} ? return : die "mount source $@");
     my $target = $root . (resolve($root, $path) || die "mount target $path: the root directory\n");
+    my @created;
     eval {
         make_directories(!$handle || -d $handle ? $target : parent_of($target));
-        write_file($target, '') if !-e $target;
+        @created = -e $target ? () : substr $target, length $root;
+        write_file($target, '') if @created;
         if ($handle) {
             call(mount => path_of($handle), $target, 0, MS_BIND | MS_REC, 0);
         } else {
@@ -205,6 +233,30 @@ sub mount_one {
         call(mount => 0, $target, 0, MS_PRIVATE | ($flags{rprivate} ? MS_REC : 0), 0) if $flags{private} || $flags{rprivate};
         1;
     } or die "cannot mount $source on $path: ", $@ =~ s/\A.*: //r;
+    return @created;
+}
+
+sub unmount {
+    my ($root, $path, $may_fail) = @_;
+    my $target = $root . (resolve($root, $path) || die "mount target $path: the root directory\n");
+    eval { call(umount2 => $target, MNT_DETACH); 1 } or $may_fail or die "cannot unmount $path: $!\n";
+    return;
+}
+
+# Keeps the namespaces in which the image has no mounts yet, for Step::Container::Save, and goes on in a copy. Returns the
+# fields that name them.
+sub keep_plain_root {
+    my ($root, $has_user_namespace) = @_;
+    @plain_namespaces = map { open_path("/proc/self/ns/$_", O_RDONLY) } $has_user_namespace ? 'user' : (), 'mnt';
+    call(unshare => CLONE_NEWNS);
+    return "plain-root $root", map { 'plain-namespace ' . fileno $_ } @plain_namespaces;
+}
+
+sub record_mount_points {
+    my ($directory, @paths) = @_;
+    open my $list, '>>', "$directory/mount-points" or die "$directory/mount-points: $!\n";
+    print {$list} map { "$_\n" } grep { !/\n/ } @paths;
+    close $list or die "$directory/mount-points: $!\n";
     return;
 }
 
@@ -234,17 +286,6 @@ sub lines {
     return split /\r?\n/, $text;
 }
 
-# Programs that look up their user, as PyTorch does, fail without an entry.
-sub add_account {
-    my ($path, $name, $id, $rest) = @_;
-    my @lines = lines($path);
-    return if grep { /\A[^:]*:[^:]*:$id:/ } @lines;
-    unlink $path;
-    # The job may have mounted a directory here that it cannot write.
-    my $written = eval { write_file($path, join '', map { "$_\n" } (grep { !/\A\Q$name\E:/ } @lines), "$name:x:$id:$rest") };
-    return;
-}
-
 # enroot keeps an image's variables in /etc/environment, and its directory and entry point in the script /etc/rc.
 sub enroot_configuration {
     my @variables = map { /\A\s*(?:export\s+)?([A-Za-z_]\w*)=(?|"(.*)"\s*|'(.*)'\s*|(.*))\z/ ? "variable $1=$2" : () } lines('/etc/environment');
@@ -269,24 +310,27 @@ sub build {
     my $image = $squashfs ? mount_squashfs($squashfs, $scratch, "$mount_points/agent/fuse")
         : $description->{cached} ? "$mount_points/agent/image" : $description->{rootfs}[0];
     my ($root, @mounts) = ("$scratch/root", all_mounts($task_directory, $request, $description));
-    copy_directories($image, "$scratch/directories", qw(/etc/ld.so.conf.d /tmp /var/tmp), @{ $description->{directory} // [] }, map { $_->[1] } @mounts);
+    copy_directories($image, "$scratch/directories", qw(/etc/ld.so.conf.d /etc/apt/apt.conf.d /tmp /var/tmp), @{ $description->{directory} // [] }, map { $_->[1] } @mounts);
     mount_overlay($directory, $root, "$scratch/directories", $image);
     make_directories($root . resolve($root, '/tmp'));
-    mount_one($root, @$_) for @mounts;
+    my @fields = (keep_plain_root($root, $uid), $description->{cached} ? 'cached 1' : ());
+    record_mount_points($directory, map { mount_one($root, @$_) } @mounts);
     run_hooks($scratch, $description);
 
     chdir $root or die "$root: $!\n";
     call(pivot_root => '.', '.');
     call(umount2 => '.', MNT_DETACH);
     chdir '/';
-    my @fields;
     for my $kind (qw(variable directory entrypoint driver-variable)) {
         push @fields, map { "$kind $_" } @{ $description->{$kind} // [] };
     }
     unshift @fields, enroot_configuration() if !$description->{cached};
+    push @fields, map { "shell $_" } (grep { -x } qw(/bin/bash /bin/sh))[0] // ();
+    push @fields, 'profile 1' if -f '/etc/profile';
     make_directories(by_kind(@fields)->{directory}[0]);
-    add_account('/etc/passwd', $user, $uid, "${gid}::" . $task_directory =~ tr/:\n/__/r . ':/bin/sh');
-    add_account('/etc/group', $group, $gid, '');
+    Step::Container::Accounts::add(\&lines, user => $user, uid => $uid, group => $group, gid => $gid,
+        home => $request->{home}[0] // $task_directory, mounted => defined $request->{home}[0], remapped => !!$request->{'remap-root'});
+    Step::Container::Accounts::keep_apt_as_root() if $uid && $request->{'remap-root'};
     remount('/', MS_RDONLY) if $request->{'read-only'};
     # All ranks share this one, as they could not reach each other's memory from different user namespaces.
     unshare_users($uid, $gid, 0, 0) if $uid && !$request->{'remap-root'};

@@ -6,13 +6,19 @@ use warnings;
 use Step::Container;
 use Step::Container::Monitor;
 use Step::Container::Rootfs;
+use Step::Container::Save;
 use Step::Files qw(by_kind read_fields);
 use Step::Job qw(report state_directory);
-use Step::Protocol qw(NEEDS_IMAGE PULLING);
+use Step::Protocol qw(NEEDS_IMAGE PULLING WILL_SAVE);
 
 sub main {
     my (undef, $step, @fields) = @_;
-    my $code = eval { start($step, by_kind(@fields), read_description()) };
+    my $request = by_kind(@fields);
+    my $code = eval {
+        Step::Container::Save::check($_) for @{ $request->{save} // [] };
+        start($step, $request, read_description());
+    };
+    print WILL_SAVE if $request->{save} && defined $code && !$code;
     report(error => $@ =~ s/\n\z//r) if !defined $code;
     return $code // 1;
 }
@@ -32,6 +38,7 @@ sub start {
     my $lock = $container->lock_when_settled;
     return 0 if $container->is_running && $container->has_step;
     die "container $name: exists already (expected: a new name, with :create)\n" if $wanted eq 'create' && $container->stored_image;
+    die "container $name: runs already (expected: no step in it, with :no_exec)\n" if $wanted eq 'no_exec' && $container->is_running;
     report(warning => "container $name exists already, and keeps its image " . $container->stored_image)
         if $request->{image} && ($container->stored_image // $request->{image}[0]) ne $request->{image}[0];
     return join_running($container, $request) if $container->is_running;
