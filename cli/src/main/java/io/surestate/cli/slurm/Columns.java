@@ -1,5 +1,6 @@
 package io.surestate.cli.slurm;
 
+import java.util.function.BiFunction;
 import io.surestate.cli.input.Values;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -48,6 +49,14 @@ final class Columns<T> {
     <P> void addAll(Columns<P> ofPart, Function<T, P> part) {
         ofPart.byKey.forEach((key, column) ->
                 byKey.put(key, new Column<>(column.name(), column.heading(), column.width(), part.andThen(column.value()))));
+    }
+
+    /** The same fields for other rows. */
+    <R> Columns<R> derive(BiFunction<Column<T>, R, Object> value) {
+        Columns<R> derived = new Columns<>();
+        byKey.forEach((key, column) -> derived.byKey.put(
+                key, new Column<>(column.name(), column.heading(), column.width(), row -> value.apply(column, row))));
+        return derived;
     }
 
     boolean has(String key) {

@@ -40,13 +40,16 @@ final class JobSelection {
 
     /** Splits lists of ids, expands {@code 17_[1-3]} and drops {@code .batch}. */
     static List<String> ids(List<String> words) {
-        return words.stream()
+        return idsWithSteps(words).stream().map(id -> id.replaceFirst("\\.batch$", "")).distinct().toList();
+    }
+
+    static List<String> idsWithSteps(List<String> words) { return words.stream()
                 .map(word -> ELEMENTS.matcher(word)
                         .replaceAll(array -> indices(array.group(2))
                                 .mapToObj(index -> array.group(1) + "_" + index)
                                 .collect(Collectors.joining(","))))
                 .flatMap(word -> Values.list(word).stream())
-                .map(id -> id.replaceFirst("(\\.batch|_\\*)$", ""))
+                .map(id -> id.replaceFirst("_\\*$", ""))
                 .distinct()
                 .toList();
     }

@@ -79,7 +79,7 @@ final class RowFormat<T> {
         if (missing >= 0) {
             return width < 0 ? text + " ".repeat(missing) : " ".repeat(missing) + text;
         }
-        return width == 0 || column.heading().matches("JOBID|ARRAY_JOB_ID")
+        return width == 0 || column.heading().matches("JOBID|STEPID|ARRAY_JOB_ID")
                 ? text
                 : text.substring(0, text.offsetByCodePoints(0, Math.abs(width) - truncationMark.length()))
                         + truncationMark;

@@ -13,12 +13,12 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
-/** Lists live and finished jobs as Slurm does, without steps. */
+/** Lists live and finished jobs and their steps as Slurm does. */
 @Command(
         preprocessor = SlurmCommand.RawArguments.class,
         description = {
             "List your jobs since midnight, including finished ones. Root gets those of all users.",
-            "Options: -j, -u, -a, --name, -s, -A, -r, -q, -N, -i, -I, -k, -K, -g, -C, -S, -E, -T, -D, -X, -n, -b, -l, -p, -P, --delimiter, --array, --units, -o, -e, -v, --json."
+            "Options: -j, -u, -a, --name, -s, -A, -r, -q, -N, -i, -I, -k, -K, -g, -C, -S, -E, -T, -D, -X, --steps, -n, -b, -l, -p, -P, --delimiter, --array, --units, -o, -e, -v, --json."
         },
         footer = {
             "",
@@ -29,7 +29,7 @@ import picocli.CommandLine.Command;
 final class Sacct extends SlurmCommand {
 
     private static final OptionSyntax SYNTAX = new OptionSyntax(
-            "jobs|j+ user|uid|u+ allusers|a name+ state|s+ account|accounts|A+ partition|r+ nodelist|N+ starttime|S= endtime|E= allocations|X noheader|n brief|b long|l parsable|p parsable2|P delimiter= array format|fields|o+ duplicates|D allclusters|L clusters|M= local noconvert json qos|q+ units= helpformat|e verbose|v truncate|T" + AccountingFilters.OPTIONS);
+            "jobs|j+ user|uid|u+ allusers|a name+ state|s+ account|accounts|A+ partition|r+ nodelist|N+ starttime|S= endtime|E= allocations|X steps  noheader|n brief|b long|l parsable|p parsable2|P delimiter= array format|fields|o+ duplicates|D allclusters|L clusters|M= local noconvert json qos|q+ units= helpformat|e verbose|v truncate|T" + AccountingFilters.OPTIONS);
     private static final String DEFAULT = "JobID,JobName,Partition,Account,AllocCPUS,State,ExitCode";
 
     Sacct(CliContext context, Connection connection) {
@@ -47,11 +47,13 @@ final class Sacct extends SlurmCommand {
         Predicate<JobRecord> wanted = AccountingFilters.of(options);
         Columns<JobRecord> columns = JobColumns.ofAccounting(
                 options, context.caller().zone(), context.time().millis());
-        AccountingTable<JobRecord> table = new AccountingTable<>(columns, AccountingFields.expand(format(options), columns), options);
+        Columns<StepAccounting.Line> withSteps = StepAccounting.columns(columns, context.caller().zone(), context.time().millis());
+        AccountingTable<StepAccounting.Line> table = new AccountingTable<>(withSteps, AccountingFields.expand(format(options), columns), options);
+        List<StepId> ids = StepId.all(options.get("jobs").stream().toList());
         try (Session session = connection.open()) {
             ClusterQueries cluster = new ClusterQueries(session, context);
             if (options.has("long") && !options.has("format") && cluster.isStrictSlurm()) {
-                table = new AccountingTable<>(columns, AccountingFields.LONG, options);
+                table = new AccountingTable<>(withSteps, AccountingFields.LONG, options);
             }
             List<JobRecord> rows = columns.sort(select(options, cluster).filter(wanted).toList(), List.of("JobID"));
             if (options.has("json")) {
@@ -65,8 +67,12 @@ final class Sacct extends SlurmCommand {
                                 .toList(),
                         context.out());
             } else {
-                table.print(
-                        rows.stream().flatMap(row -> row.replicas().stream()).toList(), context.out());
+                boolean allSteps = !options.has("allocations") && (options.has("steps") || cluster.isStrictSlurm());
+                if (allSteps || ids.stream().anyMatch(StepId::isNumbered)) {
+                    StepLookup.prepare(context);
+                }
+                List<JobRecord> jobs = rows.stream().flatMap(row -> row.replicas().stream()).toList();
+                table.print(StepAccounting.lines(jobs, ids, allSteps, new StepLookup(context, session, cluster)), context.out());
             }
         }
         return ExitCode.DONE;
@@ -100,7 +106,7 @@ final class Sacct extends SlurmCommand {
         }
         JobSelection selection = new JobSelection(cluster, options);
         List<Job> jobs = options.get("jobs")
-                .map(ids -> selection.byId(JobSelection.ids(List.of(ids)), true))
+                .map(ids -> selection.byId(StepId.all(List.of(ids)).stream().map(StepId::job).distinct().toList(), true))
                 .orElseGet(() -> selection.since(window.startMillis(), true));
         boolean byIdAlone = options.has("jobs") && !options.has("state");
         return selection.runs(jobs, window).stream()

@@ -28,13 +28,13 @@ import picocli.CommandLine.Command;
         preprocessor = SlurmCommand.RawArguments.class,
         description = {
             "List pending and running jobs.",
-            "Options: -j, -u, --me, -n, -t, -A, -p, -q, -w, -r, -h, -l, -o, -O, -S, -L, -i, -v, --start, --json."
+            "Options: -j, -u, --me, -n, -t, -A, -p, -q, -w, -r, -h, -l, -o, -O, -S, -L, -i, -v, -s, --start, --json."
         },
         footer = {"", "Examples:", "  ssctl slurm squeue --me", "  ssctl slurm squeue -h -j 17 -o '%%i %%T'"})
 final class Squeue extends SlurmCommand {
 
     private static final OptionSyntax SYNTAX = new OptionSyntax(
-            "jobs|j? user|users|u= me name|n= state|states|t= account|A= partition|partitions|p= nodelist|nodes|w= array|r noheader|h long|l format|o= Format|O= sort|S= start all|a local noconvert json qos|q= clusters|cluster|M= licenses|L=" + Listing.OPTIONS);
+            "jobs|j? steps|s?  user|users|u= me name|n= state|states|t= account|A= partition|partitions|p= nodelist|nodes|w= array|r noheader|h long|l format|o= Format|O= sort|S= start all|a local noconvert json qos|q= clusters|cluster|M= licenses|L=" + Listing.OPTIONS);
     private static final Map<String, String> VARIABLES = Map.of(
             "SQUEUE_ACCOUNT",
             "account",
@@ -56,6 +56,7 @@ final class Squeue extends SlurmCommand {
             "user");
     private static final String SHORT = "%.18i %.9P %.8j %.8u %.2t %.10M %.6D %R";
     private static final String LONG = "%.18i %.9P %.8j %.8u %.8T %.10M %.9l %.6D %R";
+    private static final String STEPS = "%.15i %.8j %.9P %.8u %.9M %N";
     private static final String START = "%.18i %.9P %.8j %.8u %.2t %.19S %.6D %R";
     /** How long finished jobs are shown on request: Slurm's default MinJobAge. */
     static final Duration FINISHED_AGE_MAX = Duration.ofMinutes(5);
@@ -74,7 +75,10 @@ final class Squeue extends SlurmCommand {
         if (!options.has("state")) {
             options.put("state", options.has("start") ? "PD" : "PD,R,CG,RQ");
         }
-        AtomicLong now = new AtomicLong();
+        if (options.has("steps")) {
+return listSteps(options);
+}
+AtomicLong now = new AtomicLong();
         Map<String, Long> expectedStarts = new HashMap<>();
         Columns<JobRecord> columns =
                 JobColumns.ofQueue(options, context.caller().zone(), now::get, uid -> expectedStarts.getOrDefault(uid, 0L));
@@ -109,6 +113,21 @@ final class Squeue extends SlurmCommand {
             } else {
                 format.print(rows, !options.has("noheader"), context.out());
             }
+        });
+        return ExitCode.DONE;
+    }
+
+    private int listSteps(SlurmOptions options) {
+        StepLookup.prepare(context);
+        options.refuse("json", "none with --steps");
+        Columns<StepRow> columns = StepRow.columns(context.caller().zone(), context.time()::millis, false);
+        RowFormat<StepRow> format = new RowFormat<>(columns, options, STEPS);
+        List<StepId> ids = StepId.all(Stream.concat(Stream.of("steps", "jobs").flatMap(name -> options.get(name).stream()), options.operands().stream()).toList());
+        new Listing(context, connection, options).run(session -> {
+            ClusterQueries cluster = new ClusterQueries(session, context);
+            resolveNodes(options, cluster);
+            List<StepRow> rows = new StepLookup(context, session, cluster).running(ids, options);
+            format.print(columns.sort(rows, Values.list(options.get("sort").orElse("P,i"))), !options.has("noheader"), context.out());
         });
         return ExitCode.DONE;
     }

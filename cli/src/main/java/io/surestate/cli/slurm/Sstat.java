@@ -1,5 +1,6 @@
 package io.surestate.cli.slurm;
 
+import java.util.Optional;
 import io.surestate.api.HostRanges;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskUsage;
@@ -18,7 +19,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
-/** Shows what running jobs have used, as one step each. */
+/** Shows what running jobs have used, and their running steps. */
 @Command(
         preprocessor = SlurmCommand.RawArguments.class,
         description = {"Show what running jobs have used so far.", "Options: -j, -a, -n, -p, -P, -o."},
@@ -28,6 +29,9 @@ final class Sstat extends SlurmCommand {
             new OptionSyntax("jobs|j+ allsteps|a noheader|n parsable|p parsable2|P format|fields|o+ noconvert");
     private static final String DEFAULT = "JobID,MaxRSS,MaxRSSNode,AveRSS,MinCPU,AveCPU,NTasks,ConsumedEnergy";
 
+    /** @param step empty on the line of the script, which has the usage of all steps */
+    private record Line(MeasuredJob job, Optional<StepRow> step) {}
+
     Sstat(CliContext context, Connection connection) {
         super(context, connection);
     }
@@ -35,16 +39,25 @@ final class Sstat extends SlurmCommand {
     @Override
     int run(List<String> words) {
         SlurmOptions options = SYNTAX.parse(words);
-        List<String> ids = JobSelection.ids(Stream.concat(options.get("jobs").stream(), options.operands().stream())
-                .toList());
+        List<StepId> steps = StepId.all(Stream.concat(options.get("jobs").stream(), options.operands().stream()).toList());
+        List<String> ids = steps.stream().map(StepId::job).distinct().toList();
         if (ids.isEmpty()) {
             throw CliException.usage("job: missing (expected: -j with job ids)");
         }
-        AccountingTable<MeasuredJob> table =
-                new AccountingTable<>(columns(), options.get("format").orElse(DEFAULT), options);
+        Columns<StepRow> ofSteps = StepRow.columns(context.caller().zone(), context.time()::millis, true);
+        Columns<Line> columns = columns().derive((column, line) -> line.step()
+                .map(step -> ofSteps.has(column.name()) ? ofSteps.get(column.name()).value().apply(step) : "")
+                .orElseGet(() -> column.value().apply(line.job())));
+        AccountingTable<Line> table = new AccountingTable<>(columns, options.get("format").orElse(DEFAULT), options);
         try (Session session = connection.open()) {
-            List<MeasuredJob> running = MeasuredJob.find(session, new ClusterQueries(session, context), ids).stream()
+            ClusterQueries cluster = new ClusterQueries(session, context);
+            boolean allSteps = options.has("allsteps") && cluster.isStrictSlurm();
+            if (allSteps || steps.stream().anyMatch(StepId::isNumbered)) {
+                StepLookup.prepare(context);
+            }
+            List<Line> running = MeasuredJob.find(session, cluster, ids).stream()
                     .filter(job -> job.record().state() == SlurmState.RUNNING)
+                    .flatMap(job -> lines(job, steps, allSteps, new StepLookup(context, session, cluster)))
                     .toList();
             table.print(running, context.out());
             if (running.isEmpty()) {
@@ -52,6 +65,17 @@ final class Sstat extends SlurmCommand {
             }
         }
         return ExitCode.DONE;
+    }
+
+    private static Stream<Line> lines(MeasuredJob job, List<StepId> ids, boolean allSteps, StepLookup lookup) {
+        boolean whole = ids.stream().anyMatch(id -> id.namesJobOf(job.record()) && !id.isNumbered());
+        List<StepRow> steps = allSteps || ids.stream().anyMatch(StepId::isNumbered) ? lookup.of(job.record()) : List.of();
+        return Stream.concat(
+                whole ? Stream.of(new Line(job, Optional.empty())) : Stream.empty(),
+                steps.stream()
+                        .filter(step -> step.isRunning() && !step.isBatch())
+                        .filter(step -> ids.stream().anyMatch(id -> (allSteps || id.isNumbered()) && id.names(step)))
+                        .map(step -> new Line(job, Optional.of(step))));
     }
 
     private static Columns<MeasuredJob> columns() {

@@ -15,7 +15,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.stream.Stream;
 
 /** Slurm with slurmdbd and four nodes of 64 CPUs and 8 GPUs. Skips the test where it cannot run. */
-final class RealSlurm implements AutoCloseable {
+public final class RealSlurm implements AutoCloseable {
     private static final String DAEMONS = """
             ClusterName=site
             SlurmctldHost=localhost(127.0.0.1)
@@ -43,10 +43,12 @@ final class RealSlurm implements AutoCloseable {
     record Result(int exitCode, String output) {}
 
     /**
+     * Starts the daemons.
+     *
      * @param conf further lines of slurm.conf
      * @param rules commands that fill the accounting database
      */
-    RealSlurm(Path directory, String conf, String rules) throws IOException {
+    public RealSlurm(Path directory, String conf, String rules) throws IOException {
         assumeTrue(
                 System.getProperty("user.name").equals("root")
                         && Stream.of("", System.getenv().getOrDefault("SURESTATE_DAEMONS", "") + "/slurm")
@@ -88,7 +90,7 @@ final class RealSlurm implements AutoCloseable {
         }
     }
 
-    String succeed(String command) {
+    public String succeed(String command) {
         Result result = run(command);
         assertThat(result.exitCode()).as("%s: %s", command, result).isZero();
         return result.output();

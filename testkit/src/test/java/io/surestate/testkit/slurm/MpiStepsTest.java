@@ -139,4 +139,32 @@ class MpiStepsTest extends TwoNodeSlurm {
         assertThat(run(load(mpi) + "srun -n2 python3 with_mpi4py.py a : -c2 python3 with_mpi4py.py b </dev/null"))
                 .containsExactly("0 6 0 0 3 a", "1 6 1 0 3 a", "2 6 2 1 3 b");
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"mpich", "openmpi", "debian"})
+    void ranksFollowACyclicDistributionAndOneTaskRunsAlone(String mpi) throws Exception {
+        assertThat(batch("#SBATCH -N2 -n3\n" + load(mpi) + """
+                srun -m cyclic python3 with_mpi4py.py
+                srun -n1 -N1 python3 with_mpi4py.py
+                """))
+                .containsExactly("0 6 0 0 3", "1 6 1 1 3", "2 6 2 0 3", "0 1 0 0 1");
+    }
+
+    @Test
+    void slurmsOwnLibraryIsServedInPmi2() throws Exception {
+        assumeTrue(Files.exists(Path.of("/usr/include/slurm/pmi2.h")), "libpmi2 is missing: run .ci/packages all");
+        Files.copy(Repository.file("testkit/src/test/workflows/with_pmi2.c"), project.resolve("with_pmi2.c"));
+
+        assertThat(batch("""
+                #SBATCH -N2 -n3
+                cc -o client with_pmi2.c -lpmi2
+                srun --mpi=pmi2 -m cyclic ./client | sort
+                srun --mpi=pmi2 -n1 -N1 ./client
+                """))
+                .containsExactly(
+                        "0 of 3, from 1%, from 0%, (vector,(0,2,1),(0,1,1))",
+                        "1 of 3, from 2%, from 1%, (vector,(0,2,1),(0,1,1))",
+                        "2 of 3, from 0%, from 0%, (vector,(0,2,1),(0,1,1))",
+                        "0 of 1, from 0%, from 0%, (vector,(0,1,1))");
+    }
 }

@@ -21,10 +21,6 @@ import java.util.stream.Stream;
  * {@link io.surestate.api.StepLog}. The agent's {@code Step::LocalSrun} does the same. Thread-safe.
  */
 final class StepJournal {
-    /** An srun that a task starts on another node than the first counts in a range of that node's own. */
-    private static final int OTHER_NODES_FIRST = 1_000_000_000;
-
-    private static final int NUMBERS_PER_NODE = 100_000;
     private static final String PIDS_FILE = "pids";
     private static final String TERMINAL_FILE = "terminal";
 
@@ -38,7 +34,7 @@ final class StepJournal {
         this.job = job;
         this.time = time;
         int node = job.hosts().stream().filter(job::isLocal).mapToInt(JobAllocation.Host::index).findFirst().orElse(0);
-        this.number = slots.nextNumber(node == 0 ? 0 : OTHER_NODES_FIRST + node * NUMBERS_PER_NODE, next -> {
+        this.number = slots.nextNumber(StepNumbers.first(node), next -> {
             Path directory = job.state().resolve(StepProtocol.STEP_DIRECTORY_PREFIX + origin(job) + next);
             boolean claimed = directory.toFile().mkdir();
             if (claimed) {

@@ -1,0 +1,104 @@
+package io.surestate.cli.slurm;
+
+import io.surestate.api.StepProtocol;
+import io.surestate.cli.slurm.step.StepNumbers;
+import io.surestate.cli.connect.Session;
+import io.surestate.cli.slurm.step.JobAllocation;
+import io.surestate.client.ExecCall;
+import io.surestate.cli.connect.Connection;
+import io.surestate.cli.slurm.batch.ClusterQueries;
+import io.surestate.cli.CliException;
+import io.surestate.cli.CliContext;
+import io.surestate.api.v1.ExecResponse;
+import io.surestate.api.v1.ExecStart;
+import io.surestate.api.v1.Job;
+import io.surestate.cli.input.Times;
+import io.surestate.cli.input.Values;
+import io.surestate.cli.slurm.batch.SlurmOptions;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/** Cancels, signals and limits running steps, through an Exec on the node of their srun. None of that is a log entry. */
+final class StepRequests {
+    private final CliContext context;
+    private final Connection connection;
+
+    StepRequests(CliContext context, Connection connection) {
+        this.context = context;
+        this.connection = connection;
+    }
+
+    /** @param signal empty = cancel the step */
+    void signal(StepId id, Optional<Integer> signal) {
+        send(id, signal.map(number -> List.of("signal", number.toString())).orElse(List.of("cancel")));
+    }
+
+    /** For {@code scontrol update StepId=JOB[.STEP] TimeLimit=TIME}. */
+    static boolean isUpdate(List<String> settings) {
+        return settings.stream().anyMatch(word -> word.toLowerCase(Locale.ROOT).startsWith("stepid="));
+    }
+
+    void update(List<String> settings) {
+        if (settings.size() != 2 || !settings.get(1).matches("(?i)timelimit=[^+-].*")) {
+            throw Values.bad("settings", String.join(" ", settings), "StepId=JOB[.STEP] TimeLimit=TIME");
+        }
+        StepId id = StepId.of(settings.get(0).replaceFirst("^[^=]*=", ""));
+        long millis = Times.limitMillis("TimeLimit", settings.get(1).replaceFirst("^[^=]*=", ""));
+        List<String> request = List.of("limit", Long.toString(millis / 1_000));
+        if (id.isNumbered()) {
+            send(id, request);
+            return;
+        }
+        StepLookup.prepare(context);
+        List<StepRow> steps;
+        try (Session session = connection.open()) {
+            steps = new StepLookup(context, session, new ClusterQueries(session, context))
+                    .running(List.of(id), new SlurmOptions()).stream().filter(row -> !row.isBatch()).toList();
+        }
+        if (steps.isEmpty()) {
+            throw JobSelection.invalidId(id.toString());
+        }
+        steps.forEach(row -> send(StepId.of(row.id()), request));
+    }
+
+    /** A job reaches its own steps with its own token, so its account needs no credentials. */
+    private void send(StepId id, List<String> request) {
+        StepLookup.prepare(context);
+        Optional<JobAllocation> inside = JobAllocation.find(context.environment()).filter(job -> job.uidIfNamed(id.job()).isPresent());
+        try (Session session = inside.map(job -> job.connect(connection)).orElseGet(connection::open)) {
+            ExecStart.Builder start = ExecStart.newBuilder();
+            if (inside.isPresent()) {
+                start.setTenant(context.environment().getOrDefault("SURESTATE_TENANT", ""))
+                        .setJob(inside.get().uidIfNamed(id.job()).orElseThrow())
+                        .setGroup("main");
+            } else {
+                Job job = new ClusterQueries(session, context).find(id.job()).orElseThrow(() -> JobSelection.invalidId(id.toString())).getJob();
+                if (SlurmState.of(job) != SlurmState.RUNNING || JobSelection.isArray(job)) {
+                    throw JobSelection.invalidId(id.toString());
+                }
+                start.setTenant(job.getTenant()).setJob(job.getUid()).setGroup(job.getSpec().getGroups(0).getName());
+            }
+            start.setIndex(StepNumbers.nodeOf(Long.parseLong(id.step())))
+                    .addAllCommand(List.of(StepProtocol.CONTROL_PROGRAM, id.step()))
+                    .addAllCommand(request);
+            int code = exitCode(session, start.build());
+            // The end of the step may end the job, and this command with it.
+            if (code != 0 && code <= StepProtocol.SIGNAL_BASE) {
+                throw code == 1
+                        ? JobSelection.invalidId(id.toString())
+                        : CliException.refused("step " + id + ": not reached (expected: a job of sbatch, and an agent of version 0.5.0 or newer)");
+            }
+        }
+    }
+
+    private static int exitCode(Session session, ExecStart start) {
+        try (ExecCall call = session.exec(start)) {
+            ExecResponse answer = call.next();
+            while (!answer.hasEnd()) {
+                answer = call.next();
+            }
+            return answer.getEnd().getExitCode();
+        }
+    }
+}
