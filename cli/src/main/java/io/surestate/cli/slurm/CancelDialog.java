@@ -36,6 +36,15 @@ final class CancelDialog {
                 "Signal", row, "Signal " + number + " to " + (target.isEmpty() && options.has("batch") ? "batch " : target) + "job ");
     }
 
+    /** Whether the step is to get the signal, or without one to be cancelled. */
+    boolean signals(StepId step, Optional<Integer> signal) {
+        boolean confirmed = prompt.map(user -> user.confirms((signal.isEmpty() ? "Cancel" : "Signal") + " step_id=" + step)).orElse(true);
+        if (confirmed && options.has("verbose")) {
+            say(signal.map(number -> "Signal " + number + " to step ").orElse("Terminating step ") + step);
+        }
+        return confirmed;
+    }
+
     void unknown(String id) {
         killError(id, "Invalid job id specified");
     }

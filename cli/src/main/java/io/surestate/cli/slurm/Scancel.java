@@ -1,5 +1,6 @@
 package io.surestate.cli.slurm;
 
+import java.util.Optional;
 import io.surestate.api.JobGates;
 import io.surestate.api.JobNumbers;
 import io.surestate.api.Signals;
@@ -35,7 +36,7 @@ import picocli.CommandLine.Command;
 @Command(
         preprocessor = SlurmCommand.RawArguments.class,
         description = {
-            "Cancel or signal jobs by id, or your jobs that match filters.",
+            "Cancel or signal jobs and steps by id, or your jobs that match filters.",
             "Options: -u, --me, -n, -t, -A, -p, -q, -w, -i, -v, -Q, -s, -b, -f."
         },
         footer = {"", "Examples:", "  ssctl slurm scancel 17 18_3 '19_[1-5]'", "  ssctl slurm scancel --me -t PENDING"})
@@ -60,6 +61,8 @@ final class Scancel extends SlurmCommand {
             List.of("user", "me", "name", "state", "account", "partition", "qos", "nodelist");
     private static final List<String> SWITCHES = List.of("batch", "full", "interactive", "verbose");
 
+    private static final int KILL = 9;
+
     Scancel(CliContext context, Connection connection) {
         super(context, connection);
     }
@@ -76,9 +79,11 @@ final class Scancel extends SlurmCommand {
         options.get("signal").filter(name -> Signals.number(name).isEmpty()).ifPresent(name -> {
             throw Values.bad("--signal", name, "a signal such as USR1, or 1 to 31");
         });
-        List<String> ids = JobSelection.ids(options.operands());
+        List<StepId> named = StepId.all(options.operands());
+        List<StepId> steps = named.stream().filter(StepId::isNumbered).toList();
+        List<String> ids = named.stream().filter(id -> !id.isNumbered()).map(StepId::job).distinct().toList();
         List<String> filters = FILTERS.stream().filter(options::has).toList();
-        if (ids.isEmpty() && filters.isEmpty()) {
+        if (named.isEmpty() && filters.isEmpty()) {
             throw CliException.usage("job: missing (expected: job ids, or a filter such as --me)");
         }
         // Unlike in Slurm, the role user may cancel the jobs of colleagues.
@@ -86,6 +91,13 @@ final class Scancel extends SlurmCommand {
             options.put("me", "");
         }
         CancelDialog dialog = new CancelDialog(context, options);
+        if (!steps.isEmpty()) {
+            filters.forEach(name -> options.refuse(name, "no filter beside the id of a step"));
+            cancelSteps(steps, options, dialog);
+            if (ids.isEmpty()) {
+                return ExitCode.DONE;
+            }
+        }
         try (Session session = connection.open()) {
             ClusterQueries cluster = new ClusterQueries(session, context);
             List<Job> jobs =
@@ -117,6 +129,19 @@ final class Scancel extends SlurmCommand {
             reportUnknown(unknown, signal.isEmpty() && filters.isEmpty(), options, cluster, dialog);
         }
         return ExitCode.DONE;
+    }
+
+    private void cancelSteps(List<StepId> steps, SlurmOptions options, CancelDialog dialog) {
+        StepLookup.prepare(context);
+        Optional<Integer> signal = options.get("signal").flatMap(Signals::number).filter(number -> number != KILL);
+        List<String> unknown = steps.stream()
+                .filter(step -> dialog.signals(step, signal))
+                .filter(step -> !new StepRequests(context, connection).signal(step, signal))
+                .map(StepId::toString)
+                .toList();
+        if (!unknown.isEmpty() && !options.has("quiet")) {
+            throw JobSelection.invalidId(String.join(",", unknown));
+        }
     }
 
     /** Empty if the jobs are to be cancelled: with KILL, and outside strict mode with TERM. */

@@ -55,6 +55,7 @@ final class Scontrol extends SlurmCommand {
               show hostnames|hostlist|hostlistsorted HOSTS
               update JobId=IDS KEY=VALUE...      TimeLimit, TimeMin, Priority, Nice, ArrayTaskThrottle, Dependency,
                                                  StartTime, Deadline, Partition, QOS, JobName, Comment
+              update StepId=ID[.STEP] TimeLimit=TIME
               update NodeName=HOSTS State=DRAIN|RESUME [Reason=TEXT]
               hold|uhold|release IDS             or JobName=NAME
               requeue [Incomplete] IDS
@@ -67,6 +68,8 @@ final class Scontrol extends SlurmCommand {
               version
             Without a command, scontrol reads commands until exit or quit. !! repeats the last one.
             """;
+
+    private static final List<String> STEP = List.of("StepId UserId StartTime TimeLimit", "State Partition NodeList", "Nodes CPUs Tasks Name");
 
     Scontrol(CliContext context, Connection connection) {
         super(context, connection);
@@ -101,7 +104,8 @@ final class Scontrol extends SlurmCommand {
                                 .sorted(Comparator.comparing(Columns::sortable))
                                 .toList()));
             case "show job", "show jobs", "show jobid" -> connected(session -> showJobs(session, subject, options));
-            case "show node", "show nodes" -> connected(session -> showNodes(session, subject, options));
+            case "show step", "show steps" -> showSteps(subject, options);
+case "show node", "show nodes" -> connected(session -> showNodes(session, subject, options));
             case "show partition", "show partitions", "show part" ->
                 connected(session -> showPartitions(session, subject, options));
             case "show reservation", "show reservations", "show res" ->
@@ -116,8 +120,7 @@ final class Scontrol extends SlurmCommand {
             case "top" -> control.top(arguments);
             case "update" -> {
                 if (NodeControl.isMeant(arguments)) {
-                    new NodeControl(connection).update(arguments);
-                } else {
+                    new NodeControl(connection).update(arguments); } else if (StepRequests.isUpdate(arguments)) { new StepRequests(context, connection).update(arguments); } else {
                     control.update(arguments);
                 }
             }
@@ -163,6 +166,22 @@ final class Scontrol extends SlurmCommand {
         List<JobRecord> rows = selection.records(jobs, !ids.isEmpty());
         printHeading(session, rows.size(), options);
         rows.forEach(row -> print(details.lines(row).stream(), options));
+    }
+
+    private void showSteps(String list, SlurmOptions options) {
+        StepLookup.prepare(context);
+        List<StepId> ids = StepId.all(List.of(list));
+        Columns<StepRow> columns = StepRow.columns(context.caller().zone(), context.time()::millis, false);
+        connected(session -> {
+            List<StepRow> steps = new StepLookup(context, session, new ClusterQueries(session, context)).running(ids, options);
+            if (steps.isEmpty() && !ids.isEmpty()) {
+                throw CliException.refused("NOT_FOUND: Job step " + list + " not found");
+            }
+            if (steps.isEmpty()) {
+                context.out().println("No job steps in the system");
+            }
+            steps.forEach(step -> print(STEP.stream().map(keys -> columns.pairs(keys, step)), options));
+        });
     }
 
     private void showNodes(Session session, String list, SlurmOptions options) {

@@ -1,5 +1,6 @@
 package io.surestate.cli.slurm;
 
+import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.StepProtocol;
 import io.surestate.cli.slurm.step.StepNumbers;
 import io.surestate.cli.connect.Session;
@@ -29,9 +30,8 @@ final class StepRequests {
         this.connection = connection;
     }
 
-    /** @param signal empty = cancel the step */
-    void signal(StepId id, Optional<Integer> signal) {
-        send(id, signal.map(number -> List.of("signal", number.toString())).orElse(List.of("cancel")));
+    /** Without a signal, it cancels the step. Returns whether the step was running. */
+    boolean signal(StepId id, Optional<Integer> signal) { return send(id, signal.map(number -> List.of("signal", number.toString())).orElse(List.of("cancel")));
     }
 
     /** For {@code scontrol update StepId=JOB[.STEP] TimeLimit=TIME}. */
@@ -46,10 +46,7 @@ final class StepRequests {
         StepId id = StepId.of(settings.get(0).replaceFirst("^[^=]*=", ""));
         long millis = Times.limitMillis("TimeLimit", settings.get(1).replaceFirst("^[^=]*=", ""));
         List<String> request = List.of("limit", Long.toString(millis / 1_000));
-        if (id.isNumbered()) {
-            send(id, request);
-            return;
-        }
+        if (id.isNumbered()) { if (!send(id, request)) { throw JobSelection.invalidId(id.toString()); } return; }
         StepLookup.prepare(context);
         List<StepRow> steps;
         try (Session session = connection.open()) {
@@ -63,7 +60,7 @@ final class StepRequests {
     }
 
     /** A job reaches its own steps with its own token, so its account needs no credentials. */
-    private void send(StepId id, List<String> request) {
+    private boolean send(StepId id, List<String> request) {
         StepLookup.prepare(context);
         Optional<JobAllocation> inside = JobAllocation.find(context.environment()).filter(job -> job.uidIfNamed(id.job()).isPresent());
         try (Session session = inside.map(job -> job.connect(connection)).orElseGet(connection::open)) {
@@ -73,10 +70,8 @@ final class StepRequests {
                         .setJob(inside.get().uidIfNamed(id.job()).orElseThrow())
                         .setGroup("main");
             } else {
-                Job job = new ClusterQueries(session, context).find(id.job()).orElseThrow(() -> JobSelection.invalidId(id.toString())).getJob();
-                if (SlurmState.of(job) != SlurmState.RUNNING || JobSelection.isArray(job)) {
-                    throw JobSelection.invalidId(id.toString());
-                }
+                Job job = new ClusterQueries(session, context).find(id.job()).map(GetJobResponse::getJob).orElse(null);
+if (job == null || SlurmState.of(job) != SlurmState.RUNNING || JobSelection.isArray(job)) { return false; }
                 start.setTenant(job.getTenant()).setJob(job.getUid()).setGroup(job.getSpec().getGroups(0).getName());
             }
             start.setIndex(StepNumbers.nodeOf(Long.parseLong(id.step())))
@@ -84,11 +79,8 @@ final class StepRequests {
                     .addAllCommand(request);
             int code = exitCode(session, start.build());
             // The end of the step may end the job, and this command with it.
-            if (code != 0 && code <= StepProtocol.SIGNAL_BASE) {
-                throw code == 1
-                        ? JobSelection.invalidId(id.toString())
-                        : CliException.refused("step " + id + ": not reached (expected: a job of sbatch, and an agent of version 0.5.0 or newer)");
-            }
+            if (code > 1 && code <= StepProtocol.SIGNAL_BASE) { throw CliException.refused("step " + id + ": not reached (expected: a job of sbatch, and an agent of version 0.5.0 or newer)"); }
+return code != 1;
         }
     }
 

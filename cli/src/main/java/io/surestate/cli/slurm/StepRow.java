@@ -54,8 +54,8 @@ record StepRow(JobRecord job, JobStep step, boolean isBatch, String origin) {
         columns.add("i StepId JobID", "STEPID", StepRow::id);
         columns.add("JobIDRaw", "JOBID", row -> JobNumbers.of(row.job().job().getUid()) + "." + row.number());
         columns.add("j Name JobName StepName", "NAME", row -> row.step().getName());
-        columns.add("N NodeList Nodes", "NODELIST", row -> row.step().getNodes());
-        columns.add("D NNodes NumNodes AllocNodes", "NODES", row -> row.step().getNodeCount());
+        columns.add("N NodeList", "NODELIST", row -> row.step().getNodes());
+        columns.add("D Nodes NNodes NumNodes AllocNodes", "NODES", row -> row.step().getNodeCount());
         columns.add("A NTasks NumTasks Tasks", "TASKS", row -> row.step().getTasks());
         columns.add("C CPUs NCPUS NumCPUs AllocCPUS", "CPUS", row -> row.step().getCpus());
         columns.add("State StepState", "STATE", row -> EnumNames.shortName(row.step().getState().getValueDescriptor()));

@@ -149,7 +149,7 @@ class SlurmCommandsTest {
         "srun --container-image=a.sqsh --container-mounts=/a:/b:size=1G true,only with the source tmpfs",
         "srun --container-image=a.sqsh --container-name=../b true,NAME[:create|:exec|:no_exec]",
         "srun --container-remap-root true,only with --container-image",
-        "srun --task-prolog=setup true,--task-prolog",
+        "srun --prolog=setup true,--task-prolog",
         "srun --jobid=31 -n4 true,--ntasks",
         "sbatch --exclusive=usr,user",
         "sbatch --wait-all-nodes=yes,0 or 1",
@@ -170,11 +170,11 @@ class SlurmCommandsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"--container-unshar3=x", "--task-prologue=x", "--cont"})
+    @CsvSource({"--container-unshar3=x", "--prologue=x", "--cont"})
     void suggestsNoOptionThatItWouldRefuse(String typo) {
         assertThat(run("srun " + typo + " true").err())
                 .contains("USAGE")
-                .doesNotContain("--container-unshare", "--task-prolog?");
+                .doesNotContain("--container-unshare", "--prolog?");
     }
 
     @ParameterizedTest
