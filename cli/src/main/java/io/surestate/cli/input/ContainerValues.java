@@ -28,7 +28,9 @@ public final class ContainerValues {
         if (text.startsWith("/") || text.startsWith(".")) {
             return submitter.absolute(text);
         }
-        String reference = text.replaceFirst("^docker://", "").replaceFirst("^[^/#]+@(?=[^/#@]+[/#])", "").replaceFirst("#", "/");
+        String reference = text.replaceFirst("^docker://", "")
+                .replaceFirst("^[^/#]+@(?=[^/#@]+[/#])", "")
+                .replaceFirst("#", "/");
         if (ImageReference.parse(reference).isEmpty()) {
             throw Values.bad(
                     option, text, "[REGISTRY/]NAME[:TAG|@DIGEST] with the name in lower case, or an absolute path");

@@ -11,8 +11,7 @@ import java.util.function.ToLongFunction;
 
 /** The filters that only sacct has. */
 final class AccountingFilters {
-    static final String OPTIONS =
-            " nnodes|i= ncpus|I= timelimit-min|k= timelimit-max|K= gid|group|g+ constraints|C+ ";
+    static final String OPTIONS = " nnodes|i= ncpus|I= timelimit-min|k= timelimit-max|K= gid|group|g+ constraints|C+ ";
 
     private AccountingFilters() {}
 

@@ -32,7 +32,8 @@ import java.util.stream.Stream;
  * @param share the user's own with fair share among users, and otherwise the account's
  * @param qos of the cluster
  */
-record Association(TenantStatus status, String user, String home, List<String> lineage, UserShare share, List<JobClass> qos) {
+record Association(
+        TenantStatus status, String user, String home, List<String> lineage, UserShare share, List<JobClass> qos) {
     private static final String DEFAULT_TENANT = "default";
     private static final double MILLION = 1e6;
 
@@ -42,7 +43,8 @@ record Association(TenantStatus status, String user, String home, List<String> l
      * @param users names that select the users' lines; empty = the caller's
      * @param allUsers selects all of them
      */
-    static List<Association> list(Session session, CliContext context, List<String> users, boolean allUsers, List<JobClass> qos) {
+    static List<Association> list(
+            Session session, CliContext context, List<String> users, boolean allUsers, List<JobClass> qos) {
         Identity caller = session.call(AccessGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance())
                 .getIdentity();
         String local = ClusterQueries.localUser(context.environment(), context.caller());
@@ -87,7 +89,8 @@ record Association(TenantStatus status, String user, String home, List<String> l
                     .forEach(shown::add);
             Map<String, UserShare> shares = shares(status);
             UserShare usual = status.getUsersCount() > 0 ? UserShare.getDefaultInstance() : ofAccount(status);
-            shown.forEach(name -> rows.add(new Association(status, name, home, lineage, shares.getOrDefault(name, usual), qos)));
+            shown.forEach(name ->
+                    rows.add(new Association(status, name, home, lineage, shares.getOrDefault(name, usual), qos)));
         }
         return rows;
     }

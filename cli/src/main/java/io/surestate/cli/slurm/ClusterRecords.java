@@ -168,8 +168,8 @@ final class ClusterRecords {
     static List<String> reservationTable(List<AdvanceReservation> all, ZoneId zone, long nowMillis) {
         int width = all.stream().mapToInt(one -> one.getName().length()).reduce("RESV_NAME".length(), Math::max);
         String format = "%-" + width + "s  %8s  %19s  %19s  %11s  %s";
-        List<String> lines = new ArrayList<>(List.of(
-                String.format(Locale.ROOT, format, "RESV_NAME", "STATE", "START_TIME", "END_TIME", "DURATION", "NODELIST")));
+        List<String> lines = new ArrayList<>(List.of(String.format(
+                Locale.ROOT, format, "RESV_NAME", "STATE", "START_TIME", "END_TIME", "DURATION", "NODELIST")));
         all.forEach(one -> lines.add(String.format(
                 Locale.ROOT,
                 format,

@@ -1,6 +1,5 @@
 package io.surestate.cli.slurm;
 
-import java.util.function.BiFunction;
 import io.surestate.cli.input.Values;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -9,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -47,8 +47,8 @@ final class Columns<T> {
 
     /** Adds the fields of a part of each row. */
     <P> void addAll(Columns<P> ofPart, Function<T, P> part) {
-        ofPart.byKey.forEach((key, column) ->
-                byKey.put(key, new Column<>(column.name(), column.heading(), column.width(), part.andThen(column.value()))));
+        ofPart.byKey.forEach((key, column) -> byKey.put(
+                key, new Column<>(column.name(), column.heading(), column.width(), part.andThen(column.value()))));
     }
 
     /** The same fields for other rows. */
@@ -67,7 +67,8 @@ final class Columns<T> {
     List<Column<T>> withLetters() {
         return byKey.values().stream()
                 .filter(column -> column.name().length() == 1)
-                .sorted(Comparator.comparing(column -> Character.isUpperCase(column.name().charAt(0))))
+                .sorted(Comparator.comparing(
+                        column -> Character.isUpperCase(column.name().charAt(0))))
                 .toList();
     }
 

@@ -51,7 +51,8 @@ final class JobColumns {
     /** @param expectedStart of a pending job, by uid; 0 = unknown */
     static Columns<JobRecord> ofQueue(
             SlurmOptions options, ZoneId zone, LongSupplier now, ToLongFunction<String> expectedStart) {
-        Columns<JobRecord> columns = new JobColumns(options, zone, now, SlurmText::shortDuration, "N/A", expectedStart).columns;
+        Columns<JobRecord> columns =
+                new JobColumns(options, zone, now, SlurmText::shortDuration, "N/A", expectedStart).columns;
         RequestColumns.addTo(columns);
         return columns;
     }
@@ -166,14 +167,8 @@ final class JobColumns {
                 "B BatchHost",
                 "EXEC_HOST",
                 row -> row.nodes().stream().findFirst().orElse("n/a"));
-        columns.add(
-                "p Q Priority PriorityLong",
-                "PRIORITY",
-                JobRecord::priority);
-        columns.add(
-                "E Dependency",
-                "DEPENDENCY",
-                row -> SlurmText.orNull(DependencyList.describe(row.job())));
+        columns.add("p Q Priority PriorityLong", "PRIORITY", JobRecord::priority);
+        columns.add("E Dependency", "DEPENDENCY", row -> SlurmText.orNull(DependencyList.describe(row.job())));
         columns.add("Restarts RestartCnt", "RESTART_COUNT", row -> row.run().restarts());
         columns.add("ExitCode DerivedExitCode DerivedEC exit_code", "EXIT_CODE", 8, JobRecord::exitCode);
     }
@@ -235,9 +230,17 @@ final class JobColumns {
                                 expectedStart.applyAsLong(row.job().getUid())),
                         zone,
                         unknown));
-        columns.add("Eligible EligibleTime", "ELIGIBLE_TIME", 19, row -> SlurmText.time(row.eligibleMillis(), zone, unknown));
+        columns.add(
+                "Eligible EligibleTime",
+                "ELIGIBLE_TIME",
+                19,
+                row -> SlurmText.time(row.eligibleMillis(), zone, unknown));
         columns.add("AccrueTime", "ACCRUE_TIME", 19, columns.get("Eligible").value());
-        columns.add("Deadline", "DEADLINE", 19, row -> SlurmText.time(row.job().getSpec().getDeadlineMillis(), zone, "N/A"));
+        columns.add(
+                "Deadline",
+                "DEADLINE",
+                19,
+                row -> SlurmText.time(row.job().getSpec().getDeadlineMillis(), zone, "N/A"));
         columns.add("TimelimitRaw", "", row -> limit(row) == 0 ? "UNLIMITED" : Values.divideUp(limit(row), 60_000));
         columns.add("PendingTime", "PENDING_TIME", row -> waited(row, row.run().submitMillis()) / 1_000);
         columns.add("Planned Reserved", "", row -> duration.apply(waited(row, row.eligibleMillis())));
@@ -287,7 +290,9 @@ final class JobColumns {
     /** A job that has only a deadline may run until then. */
     private static long limit(JobRecord row) {
         JobSpec spec = row.job().getSpec();
-        return spec.getTimeLimitMillis() == 0 && spec.getDeadlineMillis() > 0 && row.run().startMillis() > 0
+        return spec.getTimeLimitMillis() == 0
+                        && spec.getDeadlineMillis() > 0
+                        && row.run().startMillis() > 0
                 ? Math.max(1, spec.getDeadlineMillis() - row.run().startMillis())
                 : spec.getTimeLimitMillis();
     }

@@ -125,7 +125,8 @@ final class JobRecord {
 
     /** As in Slurm, an element that has no job yet has the number of its array. */
     String number() {
-        return JobNumbers.of(ElementName.parse(job.getUid()).map(ElementName::array).orElse(job.getUid()));
+        return JobNumbers.of(
+                ElementName.parse(job.getUid()).map(ElementName::array).orElse(job.getUid()));
     }
 
     /** A line for each time that the job was queued, oldest first. */

@@ -117,7 +117,10 @@ final class NodeColumns {
 
     private void partition() {
         ofPartition("P Partition", "PARTITION", rules -> rules.getName() + (rules.getIsDefault() ? "*" : ""));
-        columns.add("R PartitionName Partitions", "PARTITION", row -> String.join(",", row.partitions().namesOf(row.first())));
+        columns.add(
+                "R PartitionName Partitions",
+                "PARTITION",
+                row -> String.join(",", row.partitions().namesOf(row.first())));
         ofPartition("a Available", "AVAIL", rules -> JobClasses.isClosed(rules) ? "drain" : "up");
         ofPartition("l Time", "TIMELIMIT", rules -> limit(rules.getMaxTimeLimitMillis(), "infinite"));
         ofPartition("L DefaultTime", "DEFAULTTIME", rules -> limit(rules.getDefaultTimeLimitMillis(), "n/a"));
@@ -158,13 +161,25 @@ final class NodeColumns {
         add("z SocketCoreThread", "S:C:T", entry -> sockets(entry) + ":" + coresPerSocket(entry) + ":1");
         add("d Disk TmpDisk", "TMP_DISK", entry -> 0);
         add("w Weight", "WEIGHT", entry -> 1);
-        add("NodeHostName", "HOSTNAMES", entry -> SlurmText.orNull(entry.node().getSpec().getHostname()));
+        add(
+                "NodeHostName",
+                "HOSTNAMES",
+                entry -> SlurmText.orNull(entry.node().getSpec().getHostname()));
         add("OS", "OS", entry -> SlurmText.orNull(entry.node().getSpec().getOs()));
-        add("v Version", "VERSION", entry -> SlurmText.orNull(entry.node().getStatus().getAgentVersion()));
+        add(
+                "v Version",
+                "VERSION",
+                entry -> SlurmText.orNull(entry.node().getStatus().getAgentVersion()));
         add("V Cluster", "CLUSTER", entry -> SlurmConfig.CLUSTER_NAME);
         add("Comment", "COMMENT", entry -> "(null)");
         add("Extra", "EXTRA", entry -> "(null)");
-        add("CfgTRES", "TRES", entry -> tres(cpus(entry), entry.usage().getMemoryBytesTotal(), entry.usage().getDevicesTotal()));
+        add(
+                "CfgTRES",
+                "TRES",
+                entry -> tres(
+                        cpus(entry),
+                        entry.usage().getMemoryBytesTotal(),
+                        entry.usage().getDevicesTotal()));
         add("m Memory RealMemory", "MEMORY", entry -> entry.usage().getMemoryBytesTotal() / Values.MEBIBYTE);
         add("G Gres", "GRES", entry -> gres(entry.node()));
         add("f Features AvailableFeatures", "AVAIL_FEATURES", NodeColumns::features);
@@ -188,7 +203,8 @@ final class NodeColumns {
     }
 
     private static String tres(long cpus, long memoryBytes, long devices) {
-        return "cpu=" + cpus + ",mem=" + memoryBytes / Values.MEBIBYTE + "M" + (devices == 0 ? "" : ",gres/gpu=" + devices);
+        return "cpu=" + cpus + ",mem=" + memoryBytes / Values.MEBIBYTE + "M"
+                + (devices == 0 ? "" : ",gres/gpu=" + devices);
     }
 
     private static String allocatedTres(NodeLists.Entry entry) {
@@ -209,9 +225,15 @@ final class NodeColumns {
                 "STATE",
                 entry -> (state(entry) + (power(entry).isEmpty() ? "" : "+" + power(entry))).toUpperCase(Locale.ROOT));
         add("CPUAlloc", "CPU_ALLOC", NodeColumns::usedCpus);
-        add("StateComplete", "STATECOMPLETE", entry -> String.join("+", flags(entry)).toLowerCase(Locale.ROOT));
+        add(
+                "StateComplete",
+                "STATECOMPLETE",
+                entry -> String.join("+", flags(entry)).toLowerCase(Locale.ROOT));
         add("AllocTRES", "TRES", NodeColumns::allocatedTres);
-        add("SlurmdStartTime", "START_TIME", entry -> SlurmText.time(entry.node().getStatus().getRegisteredMillis(), zone, "None"));
+        add(
+                "SlurmdStartTime",
+                "START_TIME",
+                entry -> SlurmText.time(entry.node().getStatus().getRegisteredMillis(), zone, "None"));
         add("O CPUsLoad CPULoad", "CPU_LOAD", entry -> "N/A");
         add("e FreeMem", "FREE_MEM", entry -> entry.usage().getMemoryBytesFree() / Values.MEBIBYTE);
         add(
@@ -240,8 +262,9 @@ final class NodeColumns {
         columns.add(
                 "N NodeList",
                 "NODELIST",
-                row -> HostRanges.of(
-                        row.nodes().stream().map(entry -> entry.node().getName()).toList()));
+                row -> HostRanges.of(row.nodes().stream()
+                        .map(entry -> entry.node().getName())
+                        .toList()));
         columns.add(
                 "D Nodes",
                 "NODES",
@@ -251,7 +274,8 @@ final class NodeColumns {
                 "A NodeAI",
                 "NODES(A/I)",
                 row -> byState(row.nodes(), used, NodeColumns::count).replaceFirst("(/[0-9]+){2}$", ""));
-        columns.add("C CPUsState", "CPUS(A/I/O/T)", row -> byState(row.nodes(), NodeColumns::usedCpus, NodeColumns::cpus));
+        columns.add(
+                "C CPUsState", "CPUS(A/I/O/T)", row -> byState(row.nodes(), NodeColumns::usedCpus, NodeColumns::cpus));
     }
 
     private static long count(NodeLists.Entry entry) {

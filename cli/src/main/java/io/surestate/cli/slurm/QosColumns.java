@@ -15,8 +15,9 @@ final class QosColumns {
     /** The QOS of a job that has none. */
     static final String NORMAL = "normal";
 
-    private static final String FORMAT = "Name,Priority,Preempt,GrpTRES,GrpJobs,GrpSubmit,MaxTRES,MaxWall,MaxTRESPU,MaxJobsPU,"
-            + "MaxSubmitPU,MaxTRESPA,MaxJobsPA,MaxSubmitPA,MinTRES";
+    private static final String FORMAT =
+            "Name,Priority,Preempt,GrpTRES,GrpJobs,GrpSubmit,MaxTRES,MaxWall,MaxTRESPU,MaxJobsPU,"
+                    + "MaxSubmitPU,MaxTRESPA,MaxJobsPA,MaxSubmitPA,MinTRES";
 
     private static final int TRES_WIDTH = 13;
 
@@ -31,13 +32,15 @@ final class QosColumns {
 
     /** A line for each QOS. That of a cluster without any has the limits of the account. */
     static Stream<Row> rows(Collection<JobClass> classes, Association account) {
-        return account.qos().stream().map(qos -> new Row(qos.getQos() ? qos : withLimitsOf(account, qos), classes, account));
+        return account.qos().stream()
+                .map(qos -> new Row(qos.getQos() ? qos : withLimitsOf(account, qos), classes, account));
     }
 
     private static JobClass withLimitsOf(Association account, JobClass qos) {
         return qos.toBuilder()
                 .setMaxTimeLimitMillis(account.status().getEffectiveLimits().getMaxTimeLimitMillis())
-                .setTotal(ClassLimits.newBuilder().setAmounts(account.status().getTenant().getMax()))
+                .setTotal(ClassLimits.newBuilder()
+                        .setAmounts(account.status().getTenant().getMax()))
                 .build();
     }
 
@@ -66,7 +69,8 @@ final class QosColumns {
                 "Preempt",
                 "",
                 row -> row.classes().stream()
-                        .filter(other -> other.getPreemptedByList().contains(row.qos().getName()))
+                        .filter(other ->
+                                other.getPreemptedByList().contains(row.qos().getName()))
                         .map(QosColumns::name)
                         .collect(Collectors.joining(",")));
         return columns;

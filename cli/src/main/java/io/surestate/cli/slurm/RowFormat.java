@@ -24,7 +24,9 @@ final class RowFormat<T> {
         if (options.get("Format").orElse(format).matches(options.has("Format") ? "(?i)all" : "%all")) {
             fields = all(columns);
         } else {
-            fields = options.get("Format").map(names -> byName(columns, names)).orElseGet(() -> byLetter(columns, format));
+            fields = options.get("Format")
+                    .map(names -> byName(columns, names))
+                    .orElseGet(() -> byLetter(columns, format));
         }
     }
 
@@ -40,7 +42,8 @@ final class RowFormat<T> {
                 .results()
                 .map(field -> field.group(2) == null
                         ? new Field<>(columns.get(field.group(1)), -20, "")
-                        : new Field<>(columns.get(field.group(1)), width(field.group(2), field.group(3)), field.group(4)))
+                        : new Field<>(
+                                columns.get(field.group(1)), width(field.group(2), field.group(3)), field.group(4)))
                 .toList();
     }
 
@@ -48,7 +51,8 @@ final class RowFormat<T> {
         return BY_LETTER
                 .matcher(format)
                 .results()
-                .map(field -> new Field<>(columns.get(field.group(3)), width(field.group(1), field.group(2)), field.group(4)))
+                .map(field ->
+                        new Field<>(columns.get(field.group(3)), width(field.group(1), field.group(2)), field.group(4)))
                 .toList();
     }
 

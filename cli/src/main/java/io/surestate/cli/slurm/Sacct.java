@@ -29,7 +29,8 @@ import picocli.CommandLine.Command;
 final class Sacct extends SlurmCommand {
 
     private static final OptionSyntax SYNTAX = new OptionSyntax(
-            "jobs|j+ user|uid|u+ allusers|a name+ state|s+ account|accounts|A+ partition|r+ nodelist|N+ starttime|S= endtime|E= allocations|X steps  noheader|n brief|b long|l parsable|p parsable2|P delimiter= array format|fields|o+ duplicates|D allclusters|L clusters|M= local noconvert json qos|q+ units= helpformat|e verbose|v truncate|T" + AccountingFilters.OPTIONS);
+            "jobs|j+ user|uid|u+ allusers|a name+ state|s+ account|accounts|A+ partition|r+ nodelist|N+ starttime|S= endtime|E= allocations|X steps  noheader|n brief|b long|l parsable|p parsable2|P delimiter= array format|fields|o+ duplicates|D allclusters|L clusters|M= local noconvert json qos|q+ units= helpformat|e verbose|v truncate|T"
+                    + AccountingFilters.OPTIONS);
     private static final String DEFAULT = "JobID,JobName,Partition,Account,AllocCPUS,State,ExitCode";
 
     Sacct(CliContext context, Connection connection) {
@@ -47,17 +48,21 @@ final class Sacct extends SlurmCommand {
         Predicate<JobRecord> wanted = AccountingFilters.of(options);
         Columns<JobRecord> columns = JobColumns.ofAccounting(
                 options, context.caller().zone(), context.time().millis());
-        Columns<StepAccounting.Line> withSteps = StepAccounting.columns(columns, context.caller().zone(), context.time().millis());
-        AccountingTable<StepAccounting.Line> table = new AccountingTable<>(withSteps, AccountingFields.expand(format(options), columns), options);
+        Columns<StepAccounting.Line> withSteps = StepAccounting.columns(
+                columns, context.caller().zone(), context.time().millis());
+        AccountingTable<StepAccounting.Line> table =
+                new AccountingTable<>(withSteps, AccountingFields.expand(format(options), columns), options);
         List<StepId> ids = StepId.all(options.get("jobs").stream().toList());
         try (Session session = connection.open()) {
             ClusterQueries cluster = new ClusterQueries(session, context);
             if (options.has("long") && !options.has("format") && cluster.isStrictSlurm()) {
                 table = new AccountingTable<>(withSteps, AccountingFields.LONG, options);
             }
-            List<JobRecord> rows = columns.sort(select(options, cluster).filter(wanted).toList(), List.of("JobID"));
+            List<JobRecord> rows =
+                    columns.sort(select(options, cluster).filter(wanted).toList(), List.of("JobID"));
             if (options.has("json")) {
-                SlurmJson.Version version = cluster.isStrictSlurm() ? SlurmJson.Version.V24_11 : SlurmJson.Version.V23_02;
+                SlurmJson.Version version =
+                        cluster.isStrictSlurm() ? SlurmJson.Version.V24_11 : SlurmJson.Version.V23_02;
                 SlurmJson.print(
                         "sacct",
                         version,
@@ -71,8 +76,11 @@ final class Sacct extends SlurmCommand {
                 if (allSteps || ids.stream().anyMatch(StepId::isNumbered)) {
                     StepLookup.prepare(context);
                 }
-                List<JobRecord> jobs = rows.stream().flatMap(row -> row.replicas().stream()).toList();
-                table.print(StepAccounting.lines(jobs, ids, allSteps, new StepLookup(context, session, cluster)), context.out());
+                List<JobRecord> jobs =
+                        rows.stream().flatMap(row -> row.replicas().stream()).toList();
+                table.print(
+                        StepAccounting.lines(jobs, ids, allSteps, new StepLookup(context, session, cluster)),
+                        context.out());
             }
         }
         return ExitCode.DONE;
@@ -101,16 +109,25 @@ final class Sacct extends SlurmCommand {
             options.put("allusers", "");
         }
         if (Stream.of("jobs", "user", "allusers").noneMatch(options::has)) {
-            boolean root = ClusterQueries.localUser(context.environment(), context.caller()).equals("root");
+            boolean root = ClusterQueries.localUser(context.environment(), context.caller())
+                    .equals("root");
             options.put(root ? "allusers" : "me", "");
         }
         JobSelection selection = new JobSelection(cluster, options);
         List<Job> jobs = options.get("jobs")
-                .map(ids -> selection.byId(StepId.all(List.of(ids)).stream().map(StepId::job).distinct().toList(), true))
+                .map(ids -> selection.byId(
+                        StepId.all(List.of(ids)).stream()
+                                .map(StepId::job)
+                                .distinct()
+                                .toList(),
+                        true))
                 .orElseGet(() -> selection.since(window.startMillis(), true));
         boolean byIdAlone = options.has("jobs") && !options.has("state");
         return selection.runs(jobs, window).stream()
-                .filter(row -> byIdAlone || window.hasSeenStart(row.run()) || !cluster.isStrictSlurm() || window.containsEligible(row))
+                .filter(row -> byIdAlone
+                        || window.hasSeenStart(row.run())
+                        || !cluster.isStrictSlurm()
+                        || window.containsEligible(row))
                 .map(row -> options.has("truncate") ? row.truncated(window) : row);
     }
 }

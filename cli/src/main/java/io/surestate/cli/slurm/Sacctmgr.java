@@ -74,8 +74,13 @@ final class Sacctmgr extends SlurmCommand {
         Entity entity = Entity.parse(operands.get(1));
         operands.stream().skip(2).forEach(word -> addCondition(options, entity, word));
         if (entity == Entity.QOS) {
-            show(entity, options, QosColumns.create(), (classes, account) -> QosColumns.rows(classes, account)
-                    .filter(row -> !options.has("qos") || options.list("qos").contains(QosColumns.name(row.qos()))));
+            show(
+                    entity,
+                    options,
+                    QosColumns.create(),
+                    (classes, account) -> QosColumns.rows(classes, account)
+                            .filter(row ->
+                                    !options.has("qos") || options.list("qos").contains(QosColumns.name(row.qos()))));
         } else {
             Columns<Association> columns = Association.columns();
             columns.add("Name", "", columns.get(entity.key).value());
@@ -86,15 +91,20 @@ final class Sacctmgr extends SlurmCommand {
 
     /** @param rowsOf the lines for each selected association, given the cluster's job classes */
     private <T> void show(
-            Entity entity, SlurmOptions options, Columns<T> columns, BiFunction<Collection<JobClass>, Association, Stream<T>> rowsOf) {
-        Optional<AccountingTable<T>> given = options.get("format").map(format -> new AccountingTable<>(columns, format, options));
+            Entity entity,
+            SlurmOptions options,
+            Columns<T> columns,
+            BiFunction<Collection<JobClass>, Association, Stream<T>> rowsOf) {
+        Optional<AccountingTable<T>> given =
+                options.get("format").map(format -> new AccountingTable<>(columns, format, options));
         try (Session session = connection.open()) {
             Collection<JobClass> classes = JobClassList.of(session).values();
             List<T> rows = associations(session, entity, options, QosColumns.among(classes)).stream()
                     .flatMap(line -> rowsOf.apply(classes, line))
                     .toList();
             String usual = entity == Entity.QOS ? QosColumns.defaultFormat(classes) : entity.format;
-            given.orElseGet(() -> new AccountingTable<>(columns, usual, options)).print(rows, context.out());
+            given.orElseGet(() -> new AccountingTable<>(columns, usual, options))
+                    .print(rows, context.out());
         }
     }
 

@@ -69,7 +69,8 @@ final class Scontrol extends SlurmCommand {
             Without a command, scontrol reads commands until exit or quit. !! repeats the last one.
             """;
 
-    private static final List<String> STEP = List.of("StepId UserId StartTime TimeLimit", "State Partition NodeList", "Nodes CPUs Tasks Name");
+    private static final List<String> STEP =
+            List.of("StepId UserId StartTime TimeLimit", "State Partition NodeList", "Nodes CPUs Tasks Name");
 
     Scontrol(CliContext context, Connection connection) {
         super(context, connection);
@@ -105,7 +106,7 @@ final class Scontrol extends SlurmCommand {
                                 .toList()));
             case "show job", "show jobs", "show jobid" -> connected(session -> showJobs(session, subject, options));
             case "show step", "show steps" -> showSteps(subject, options);
-case "show node", "show nodes" -> connected(session -> showNodes(session, subject, options));
+            case "show node", "show nodes" -> connected(session -> showNodes(session, subject, options));
             case "show partition", "show partitions", "show part" ->
                 connected(session -> showPartitions(session, subject, options));
             case "show reservation", "show reservations", "show res" ->
@@ -120,7 +121,10 @@ case "show node", "show nodes" -> connected(session -> showNodes(session, subjec
             case "top" -> control.top(arguments);
             case "update" -> {
                 if (NodeControl.isMeant(arguments)) {
-                    new NodeControl(connection).update(arguments); } else if (StepRequests.isUpdate(arguments)) { new StepRequests(context, connection).update(arguments); } else {
+                    new NodeControl(connection).update(arguments);
+                } else if (StepRequests.isUpdate(arguments)) {
+                    new StepRequests(context, connection).update(arguments);
+                } else {
                     control.update(arguments);
                 }
             }
@@ -173,7 +177,8 @@ case "show node", "show nodes" -> connected(session -> showNodes(session, subjec
         List<StepId> ids = StepId.all(List.of(list));
         Columns<StepRow> columns = StepRow.columns(context.caller().zone(), context.time()::millis, false);
         connected(session -> {
-            List<StepRow> steps = new StepLookup(context, session, new ClusterQueries(session, context)).running(ids, options);
+            List<StepRow> steps =
+                    new StepLookup(context, session, new ClusterQueries(session, context)).running(ids, options);
             if (steps.isEmpty() && !ids.isEmpty()) {
                 throw CliException.refused("NOT_FOUND: Job step " + list + " not found");
             }

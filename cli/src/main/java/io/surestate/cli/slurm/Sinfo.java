@@ -32,7 +32,8 @@ import picocli.CommandLine.Command;
 final class Sinfo extends SlurmCommand {
 
     private static final OptionSyntax SYNTAX = new OptionSyntax(
-            "Node|N long|l summarize|s list-reasons|R nodes|n= states|t= partition|p= noheader|h format|o= Format|O= sort|S= all|a exact|e local noconvert json clusters|cluster|M= dead|d responding|r reservation|T" + Listing.OPTIONS);
+            "Node|N long|l summarize|s list-reasons|R nodes|n= states|t= partition|p= noheader|h format|o= Format|O= sort|S= all|a exact|e local noconvert json clusters|cluster|M= dead|d responding|r reservation|T"
+                    + Listing.OPTIONS);
 
     /** Slurm's node states. No node has some of them, but scripts filter by them. */
     private static final List<String> STATES = Values.list("""
@@ -65,18 +66,23 @@ final class Sinfo extends SlurmCommand {
             }
             List<NodeLists.Entry> all = new ArrayList<>(NodeLists.all(session));
             Partitions partitions = Partitions.of(session);
-            RowFormat<NodeRow> format =
-                    given.orElseGet(() -> new RowFormat<>(columns, options, defaultFormat(options, all, partitions, session)));
+            RowFormat<NodeRow> format = given.orElseGet(
+                    () -> new RowFormat<>(columns, options, defaultFormat(options, all, partitions, session)));
             if (showsEmptyPartitions(options, format)) {
                 all.addAll(partitions.placeholders(all).toList());
             }
-            print(lines(inPartitions(all, partitions, options).filter(wanted), partitions, columns, format, options), columns, format, options);
+            print(
+                    lines(inPartitions(all, partitions, options).filter(wanted), partitions, columns, format, options),
+                    columns,
+                    format,
+                    options);
         });
         return ExitCode.DONE;
     }
 
     private static boolean showsEmptyPartitions(SlurmOptions options, RowFormat<NodeRow> format) {
-        return Stream.of("Node", "nodes", "states", "dead", "list-reasons", "json").noneMatch(options::has)
+        return Stream.of("Node", "nodes", "states", "dead", "list-reasons", "json")
+                        .noneMatch(options::has)
                 && format.columns().stream().anyMatch(column -> column.heading().equals("PARTITION"));
     }
 
@@ -96,7 +102,8 @@ final class Sinfo extends SlurmCommand {
         Map<List<String>, Map<String, NodeLists.Entry>> rows = new LinkedHashMap<>();
         boolean byPartition = partitions.areClasses() && !options.has("Node");
         for (NodeRow single : columns.sort(
-                nodes.map(node -> new NodeRow(node, partitions)).toList(), byPartition ? List.of("R", "n") : List.of("n"))) {
+                nodes.map(node -> new NodeRow(node, partitions)).toList(),
+                byPartition ? List.of("R", "n") : List.of("n"))) {
             String name = single.first().node().getName();
             List<String> key = Stream.concat(
                             Stream.of(options.has("Node") ? name : ""),
@@ -124,7 +131,9 @@ final class Sinfo extends SlurmCommand {
 
     private void printReservations(Session session, SlurmOptions options) {
         ClusterRecords.reservationTable(
-                        session.call(SchedulingGrpc.getListReservationsMethod(), ListReservationsRequest.getDefaultInstance())
+                        session.call(
+                                        SchedulingGrpc.getListReservationsMethod(),
+                                        ListReservationsRequest.getDefaultInstance())
                                 .getReservationsList(),
                         context.caller().zone(),
                         context.time().millis())

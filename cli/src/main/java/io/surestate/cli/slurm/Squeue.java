@@ -34,7 +34,8 @@ import picocli.CommandLine.Command;
 final class Squeue extends SlurmCommand {
 
     private static final OptionSyntax SYNTAX = new OptionSyntax(
-            "jobs|j? steps|s?  user|users|u= me name|n= state|states|t= account|A= partition|partitions|p= nodelist|nodes|w= array|r noheader|h long|l format|o= Format|O= sort|S= start all|a local noconvert json qos|q= clusters|cluster|M= licenses|L=" + Listing.OPTIONS);
+            "jobs|j? steps|s?  user|users|u= me name|n= state|states|t= account|A= partition|partitions|p= nodelist|nodes|w= array|r noheader|h long|l format|o= Format|O= sort|S= start all|a local noconvert json qos|q= clusters|cluster|M= licenses|L="
+                    + Listing.OPTIONS);
     private static final Map<String, String> VARIABLES = Map.of(
             "SQUEUE_ACCOUNT",
             "account",
@@ -76,12 +77,12 @@ final class Squeue extends SlurmCommand {
             options.put("state", options.has("start") ? "PD" : "PD,R,CG,RQ");
         }
         if (options.has("steps")) {
-return listSteps(options);
-}
-AtomicLong now = new AtomicLong();
+            return listSteps(options);
+        }
+        AtomicLong now = new AtomicLong();
         Map<String, Long> expectedStarts = new HashMap<>();
-        Columns<JobRecord> columns =
-                JobColumns.ofQueue(options, context.caller().zone(), now::get, uid -> expectedStarts.getOrDefault(uid, 0L));
+        Columns<JobRecord> columns = JobColumns.ofQueue(
+                options, context.caller().zone(), now::get, uid -> expectedStarts.getOrDefault(uid, 0L));
         RowFormat<JobRecord> format = new RowFormat<>(columns, options, defaultFormat(options));
         List<String> ids = JobSelection.ids(Stream.concat(options.get("jobs").stream(), options.operands().stream())
                 .toList());
@@ -99,7 +100,9 @@ AtomicLong now = new AtomicLong();
                 addExpectedStarts(session, expectedStarts);
             }
             List<JobRecord> rows = columns.sort(
-                    selection.records(jobs, finishedToo).stream().filter(row -> hasLicense(row, options)).toList(),
+                    selection.records(jobs, finishedToo).stream()
+                            .filter(row -> hasLicense(row, options))
+                            .toList(),
                     Values.list(options.get("sort").orElse(options.has("start") ? "S" : "t")));
             if (options.has("json")) {
                 SlurmJson.print(
@@ -122,12 +125,18 @@ AtomicLong now = new AtomicLong();
         options.refuse("json", "none with --steps");
         Columns<StepRow> columns = StepRow.columns(context.caller().zone(), context.time()::millis, false);
         RowFormat<StepRow> format = new RowFormat<>(columns, options, STEPS);
-        List<StepId> ids = StepId.all(Stream.concat(Stream.of("steps", "jobs").flatMap(name -> options.get(name).stream()), options.operands().stream()).toList());
+        List<StepId> ids = StepId.all(Stream.concat(
+                        Stream.of("steps", "jobs").flatMap(name -> options.get(name).stream()),
+                        options.operands().stream())
+                .toList());
         new Listing(context, connection, options).run(session -> {
             ClusterQueries cluster = new ClusterQueries(session, context);
             resolveNodes(options, cluster);
             List<StepRow> rows = new StepLookup(context, session, cluster).running(ids, options);
-            format.print(columns.sort(rows, Values.list(options.get("sort").orElse("P,i"))), !options.has("noheader"), context.out());
+            format.print(
+                    columns.sort(rows, Values.list(options.get("sort").orElse("P,i"))),
+                    !options.has("noheader"),
+                    context.out());
         });
         return ExitCode.DONE;
     }
@@ -139,7 +148,10 @@ AtomicLong now = new AtomicLong();
             List<String> found = cluster.hardware().containsKey(host)
                     ? List.of(host)
                     : cluster.hardware().entrySet().stream()
-                            .filter(node -> List.of(node.getValue().getAddress(), node.getValue().getHostname()).contains(host))
+                            .filter(node -> List.of(
+                                            node.getValue().getAddress(),
+                                            node.getValue().getHostname())
+                                    .contains(host))
                             .map(Map.Entry::getKey)
                             .toList();
             if (found.isEmpty()) {

@@ -32,18 +32,17 @@ final class Sshare extends SlurmCommand {
         SlurmOptions options = SYNTAX.parse(words);
         options.requireNoOperands();
         AccountingTable<Association> table = new AccountingTable<>(
-                Association.columns(),
-                options.get("format").orElse(DEFAULT),
-                options);
+                Association.columns(), options.get("format").orElse(DEFAULT), options);
         try (Session session = connection.open()) {
-            List<Association> rows =
-                    Association.list(session, context, options.list("users"), options.has("all"), QosColumns.among(List.of())).stream()
-                            .filter(row -> row.isUser() || !options.has("Users"))
-                            .filter(row -> !options.has("accounts")
-                                    || options.list("accounts").stream()
-                                            .map(Names::ofAccount)
-                                            .anyMatch(row.account()::equals))
-                            .toList();
+            List<Association> rows = Association.list(
+                            session, context, options.list("users"), options.has("all"), QosColumns.among(List.of()))
+                    .stream()
+                    .filter(row -> row.isUser() || !options.has("Users"))
+                    .filter(row -> !options.has("accounts")
+                            || options.list("accounts").stream()
+                                    .map(Names::ofAccount)
+                                    .anyMatch(row.account()::equals))
+                    .toList();
             table.print(rows, context.out());
         }
         return ExitCode.DONE;

@@ -61,7 +61,9 @@ record TimeWindow(long startMillis, long endMillis, List<SlurmState> states, lon
 
     /** Whether it still {@link #contains} the line if, as in Slurm, a job counts only from when it is eligible. */
     boolean containsEligible(JobRecord row) {
-        return !row.job().getStatus().getDeferred() && row.eligibleMillis() != 0 && contains(row.run(), row.eligibleMillis());
+        return !row.job().getStatus().getDeferred()
+                && row.eligibleMillis() != 0
+                && contains(row.run(), row.eligibleMillis());
     }
 
     private boolean contains(JobRun run, long queuedMillis) {
@@ -105,8 +107,12 @@ record TimeWindow(long startMillis, long endMillis, List<SlurmState> states, lon
 
     /** For {@code --verbose}. */
     String describe(ZoneId zone) {
-        return "Jobs " + (states.isEmpty() ? "" : states.stream().map(SlurmState::name).collect(Collectors.joining(",", "", " ")))
-                + "in the time window from " + SlurmText.time(startMillis == NOW ? nowMillis : startMillis, zone, "Epoch 0")
+        return "Jobs "
+                + (states.isEmpty()
+                        ? ""
+                        : states.stream().map(SlurmState::name).collect(Collectors.joining(",", "", " ")))
+                + "in the time window from "
+                + SlurmText.time(startMillis == NOW ? nowMillis : startMillis, zone, "Epoch 0")
                 + " to " + SlurmText.time(endMillis == NOW ? nowMillis : endMillis, zone, "");
     }
 

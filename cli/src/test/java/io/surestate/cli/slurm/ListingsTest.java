@@ -56,7 +56,10 @@ class ListingsTest {
         for (String name : List.of("node-a", "node-b")) {
             boolean up = name.equals("node-a");
             Node.Builder node = nodes.addNodesBuilder().setName(name);
-            node.getSpecBuilder().setSockets(2).setAddress(up ? "192.0.2.1" : "").setPool(up ? "" : "a-long-pool-name");
+            node.getSpecBuilder()
+                    .setSockets(2)
+                    .setAddress(up ? "192.0.2.1" : "")
+                    .setPool(up ? "" : "a-long-pool-name");
             node.getStatusBuilder().setState(up ? NodeState.NODE_STATE_READY : NodeState.NODE_STATE_UNSPECIFIED);
             nodes.addUsages(NodeUsage.newBuilder().setCpuMillicoresTotal(up ? 8_000 : 3_000));
         }
@@ -77,11 +80,15 @@ class ListingsTest {
     private CommandRun run(String line) {
         cluster.jobs.clear();
         cluster.jobs.add(job.build());
-        cluster.replies.put(ListJobsRequest.class, ListJobsResponse.newBuilder().addJobs(job.getJob()).build());
+        cluster.replies.put(
+                ListJobsRequest.class,
+                ListJobsResponse.newBuilder().addJobs(job.getJob()).build());
         String words = Pattern.compile("@([0-9]+)")
                 .matcher(line)
-                .replaceAll(time -> Instant.ofEpochMilli(Samples.BIRTH + 1_000 * Long.parseLong(time.group(1))).toString());
-        return CommandRun.of(Map.of("SSCTL_SERVER", cluster.address(), "USER", user), "", ("slurm " + words).split(" ", -1));
+                .replaceAll(time -> Instant.ofEpochMilli(Samples.BIRTH + 1_000 * Long.parseLong(time.group(1)))
+                        .toString());
+        return CommandRun.of(
+                Map.of("SSCTL_SERVER", cluster.address(), "USER", user), "", ("slurm " + words).split(" ", -1));
     }
 
     private String printed(String line) {
@@ -115,7 +122,11 @@ class ListingsTest {
     @ParameterizedTest
     @ValueSource(strings = {"sinfo -r -o %all", "squeue -O all", "sacct -P -j 31 -o ALL"})
     void printsAllFields(String line) {
-        List<Integer> counts = run(line).out().lines().map(text -> text.split("\\|", -1).length).toList();
+        List<Integer> counts = run(line)
+                .out()
+                .lines()
+                .map(text -> text.split("\\|", -1).length)
+                .toList();
 
         assertThat(counts).hasSize(2).allMatch(count -> count > 40);
     }
@@ -128,7 +139,8 @@ class ListingsTest {
     @Test
     void aNodeHasItsKeysInSlurmsOrder() {
         assertThat(printed("scontrol -o show node node-a"))
-                .matches("NodeName=node-a CoresPerSocket=4 .*CPUTot=8 .*Sockets=2 State=IDLE ThreadsPerCore=1 .*Weight=1 .*");
+                .matches(
+                        "NodeName=node-a CoresPerSocket=4 .*CPUTot=8 .*Sockets=2 State=IDLE ThreadsPerCore=1 .*Weight=1 .*");
     }
 
     @Test
@@ -142,9 +154,11 @@ class ListingsTest {
 
     @Test
     void anUnknownNodeIsAnErrorInStrictMode() {
-        assertThat(run("squeue -w nowhere")).matches(run -> run.code() == 0 && run.err().contains("Invalid node name nowhere"));
+        assertThat(run("squeue -w nowhere"))
+                .matches(run -> run.code() == 0 && run.err().contains("Invalid node name nowhere"));
         beStrict();
-        assertThat(run("squeue -w nowhere")).matches(run -> run.code() == 1 && run.err().contains("Invalid node name nowhere"));
+        assertThat(run("squeue -w nowhere"))
+                .matches(run -> run.code() == 1 && run.err().contains("Invalid node name nowhere"));
     }
 
     @Test
@@ -153,8 +167,10 @@ class ListingsTest {
         beStrict();
         JsonNode strict = new ObjectMapper().readTree(printed("sacct -j 31 --json"));
 
-        assertThat(usual.at("/meta/slurm/version/major") + " " + usual.at("/jobs/0/state/current")).isEqualTo("\"23\" \"RUNNING\"");
-        assertThat(strict.at("/meta/slurm/version/major") + " " + strict.at("/jobs/0/state/current")).isEqualTo("\"24\" [\"RUNNING\"]");
+        assertThat(usual.at("/meta/slurm/version/major") + " " + usual.at("/jobs/0/state/current"))
+                .isEqualTo("\"23\" \"RUNNING\"");
+        assertThat(strict.at("/meta/slurm/version/major") + " " + strict.at("/jobs/0/state/current"))
+                .isEqualTo("\"24\" [\"RUNNING\"]");
     }
 
     @Test
@@ -185,7 +201,10 @@ class ListingsTest {
 
     @Test
     void truncateCountsOnlyTheWindow() {
-        job.getJobBuilder().getStatusBuilder().setPhase(JobPhase.JOB_PHASE_SUCCEEDED).setFinishedMillis(Samples.BIRTH + 65_000);
+        job.getJobBuilder()
+                .getStatusBuilder()
+                .setPhase(JobPhase.JOB_PHASE_SUCCEEDED)
+                .setFinishedMillis(Samples.BIRTH + 65_000);
 
         assertThat(printed("sacct -nP -j 31 -o ElapsedRaw -S @10 -E @30 -T")).isEqualTo("20");
         assertThat(printed("sacct -nP -j 31 -o ElapsedRaw -S @1 -E @90 -T")).isEqualTo("60");
@@ -215,9 +234,16 @@ class ListingsTest {
         cluster.jobs.add(job.build());
 
         CommandRun run = CommandRun.into(
-                reader, Map.of("SSCTL_SERVER", cluster.address()), Path.of("/nonexistent"), "", "slurm", command, "-vi7");
+                reader,
+                Map.of("SSCTL_SERVER", cluster.address()),
+                Path.of("/nonexistent"),
+                "",
+                "slurm",
+                command,
+                "-vi7");
 
-        assertThat(seen.toString(UTF_8).lines().filter(line -> line.contains("PARTITION"))).hasSize(2);
+        assertThat(seen.toString(UTF_8).lines().filter(line -> line.contains("PARTITION")))
+                .hasSize(2);
         assertThat(run.err()).containsPattern("iterate += 7");
     }
 

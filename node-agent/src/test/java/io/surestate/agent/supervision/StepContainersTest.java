@@ -45,8 +45,8 @@ class StepContainersTest extends StepContainerFixture {
         assertNothingIsLeft();
 
         startTiny();
-        List<String> seen = run(
-                "echo $(readlink /proc/self/ns/user) $(stat -c %d /dev/shm) $(ls /bin/new 2>&1)", "rank 1");
+        List<String> seen =
+                run("echo $(readlink /proc/self/ns/user) $(stat -c %d /dev/shm) $(ls /bin/new 2>&1)", "rank 1");
         assertThat(seen).hasSize(2).containsOnly(seen.get(0));
         assertThat(seen.get(0)).contains("/bin/new: No such file");
     }
@@ -87,7 +87,10 @@ class StepContainersTest extends StepContainerFixture {
                 .singleElement()
                 .asString()
                 .contains("exists already");
-        assertThat(start("", "name a", "mode no_exec").lines()).singleElement().asString().contains("runs already", "no_exec");
+        assertThat(start("", "name a", "mode no_exec").lines())
+                .singleElement()
+                .asString()
+                .contains("runs already", "no_exec");
         assertThat(start("", "name a", "mode exec", "image /other.sqsh", "read-only 1")
                         .lines())
                 .satisfiesExactly(

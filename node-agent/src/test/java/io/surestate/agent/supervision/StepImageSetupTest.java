@@ -19,7 +19,8 @@ class StepImageSetupTest extends StepContainerFixture {
     private static final Result WILL_SAVE = new Result(0, List.of(StepProtocol.WILL_SAVE));
 
     private void changeImage(String script) throws Exception {
-        shell("(cd image; " + script + "\n)\nmksquashfs image tiny.sqsh -noappend -all-root -quiet -no-progress -noD -noF");
+        shell("(cd image; " + script
+                + "\n)\nmksquashfs image tiny.sqsh -noappend -all-root -quiet -no-progress -noD -noF");
     }
 
     @Test
@@ -31,7 +32,11 @@ class StepImageSetupTest extends StepContainerFixture {
         startJob("alice");
         startTiny();
 
-        assertThat(run("echo $PATH $A $B $KEPT $SURESTATE_JOB", "variable B=host", "variable KEPT=host", "container-env KEPT"))
+        assertThat(run(
+                        "echo $PATH $A $B $KEPT $SURESTATE_JOB",
+                        "variable B=host",
+                        "variable KEPT=host",
+                        "container-env KEPT"))
                 .containsExactly("/opt/spack:/opt/venv/bin:/bin:/usr/bin of the profile clean host j");
     }
 
@@ -41,34 +46,48 @@ class StepImageSetupTest extends StepContainerFixture {
         startJob("alice");
         startTiny();
 
-        assertThat(run("echo ran")).hasSize(2).startsWith("ran").last().asString().contains("/etc/profile", "exit code 4");
+        assertThat(run("echo ran"))
+                .hasSize(2)
+                .startsWith("ran")
+                .last()
+                .asString()
+                .contains("/etc/profile", "exit code 4");
     }
 
     @Test
     void theEntryPointRunsOnceAndPrintsOnRequest() throws Exception {
-        changeImage("echo 'echo banner; echo once >>/count; [ -z \"$FAIL\" ] || exit 3; export A=set; cd /etc; exec \"$@\"' >etc/rc");
+        changeImage(
+                "echo 'echo banner; echo once >>/count; [ -z \"$FAIL\" ] || exit 3; export A=set; cd /etc; exec \"$@\"' >etc/rc");
         startJob("alice");
         String script = "echo $A $PWD $(cat /count)";
         String once = "container-entrypoint-once 1";
 
         startTiny();
-        assertThat(run(script, "container-entrypoint 1", once, "rank 1")).containsExactly("set /etc once", "set /etc once");
+        assertThat(run(script, "container-entrypoint 1", once, "rank 1"))
+                .containsExactly("set /etc once", "set /etc once");
         startTiny();
-        assertThat(run(script, "container-entrypoint 1", once, "container-entrypoint-log 1")).containsExactly("set /etc once", "banner");
+        assertThat(run(script, "container-entrypoint 1", once, "container-entrypoint-log 1"))
+                .containsExactly("set /etc once", "banner");
         startTiny();
         Result failed = result(launch(script, "container-entrypoint 1", once, "variable FAIL=1", "container-env FAIL"));
         assertThat(failed.exitCode()).isEqualTo(1);
-        assertThat(failed.lines()).startsWith("banner").anyMatch(line -> line.contains("entry point") && line.contains("exit code 3"));
+        assertThat(failed.lines())
+                .startsWith("banner")
+                .anyMatch(line -> line.contains("entry point") && line.contains("exit code 3"));
         assertNothingIsLeft();
     }
 
     @Test
     void theRanksHaveTheJobsSharedMemoryAndMayGiveFilesAway() throws Exception {
         startJob("alice");
-        assertThat(result(exec(ExecStart.newBuilder().addAllCommand(List.of("sh", "-c", "echo staged >/dev/shm/data")))).exitCode()).isZero();
-        startTiny("source " + root.resolve("data"), "target /work", "flags ", "source umount", "target /work", "flags ");
+        assertThat(result(exec(ExecStart.newBuilder().addAllCommand(List.of("sh", "-c", "echo staged >/dev/shm/data"))))
+                        .exitCode())
+                .isZero();
+        startTiny(
+                "source " + root.resolve("data"), "target /work", "flags ", "source umount", "target /work", "flags ");
 
-        assertThat(run("cat /dev/shm/data; touch /work/f; chown 7:5 /work/f && echo given")).containsExactly("staged", "given");
+        assertThat(run("cat /dev/shm/data; touch /work/f; chown 7:5 /work/f && echo given"))
+                .containsExactly("staged", "given");
         assertThat(root.resolve("data")).isEmptyDirectory();
     }
 
@@ -97,14 +116,25 @@ class StepImageSetupTest extends StepContainerFixture {
         shell("echo host >data/file; echo driver >'data/lib[1].so'");
         startJob(principal);
         String saved = root.resolve("data/saved.sqsh").toString();
-        assertThat(start("", "image " + root.resolve("tiny.sqsh"), "save " + saved, "source " + root.resolve("data"), "target /data", "flags ",
-                        "source " + root.resolve("data/lib[1].so"), "target /work/lib[1].so", "flags "))
+        assertThat(start(
+                        "",
+                        "image " + root.resolve("tiny.sqsh"),
+                        "save " + saved,
+                        "source " + root.resolve("data"),
+                        "target /data",
+                        "flags ",
+                        "source " + root.resolve("data/lib[1].so"),
+                        "target /work/lib[1].so",
+                        "flags "))
                 .isEqualTo(WILL_SAVE);
-        assertThat(result(launch("echo made >/work/new; rm /link; exit 3", "container-save " + saved)).exitCode()).isEqualTo(3);
+        assertThat(result(launch("echo made >/work/new; rm /link; exit 3", "container-save " + saved))
+                        .exitCode())
+                .isEqualTo(3);
         assertThat(Files.getOwner(root.resolve("data/saved.sqsh")).getName()).isEqualTo("nobody");
 
         assertThat(start("", "image " + saved).exitCode()).isZero();
-        assertThat(run("echo $FLAVOR; cat new; ls /work; ls -A /data; [ ! -e /link ]")).containsExactly("of the image", "made", "new");
+        assertThat(run("echo $FLAVOR; cat new; ls /work; ls -A /data; [ ! -e /link ]"))
+                .containsExactly("of the image", "made", "new");
         assertNothingIsLeft();
     }
 
@@ -131,7 +161,8 @@ class StepImageSetupTest extends StepContainerFixture {
     void aContainerThatCannotBeSavedFailsItsStep() throws Exception {
         startJob("alice");
         assertThat(start("", "image " + root.resolve("tiny.sqsh"), "save " + root.resolve("x.sqsh")))
-                .matches(refused -> refused.exitCode() == 1 && refused.lines().get(0).contains("that the job can write"));
+                .matches(refused ->
+                        refused.exitCode() == 1 && refused.lines().get(0).contains("that the job can write"));
 
         startTiny();
         Result failed = result(launch("true", "container-save " + root.resolve("x.sqsh")));
@@ -165,6 +196,7 @@ class StepImageSetupTest extends StepContainerFixture {
         startJob("alice");
         startTiny("remap-root 1");
 
-        assertThat(run("apt-get update && apt-get install -y hello && cat /opt/hello")).contains("installed");
+        assertThat(run("apt-get update && apt-get install -y hello && cat /opt/hello"))
+                .contains("installed");
     }
 }

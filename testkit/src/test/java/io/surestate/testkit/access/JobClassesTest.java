@@ -61,8 +61,10 @@ class JobClassesTest {
             assertThat(run(cluster, alice, "slurm sacctmgr -nP show qos format=Name,Priority,MaxTRESPU,MaxSubmitPU")
                             .lines())
                     .containsExactly("high|10|gres/gpu=32|20", "normal|0|gres/gpu=8|");
-            assertThat(run(cluster, alice, "slurm sacctmgr -nP show qos high format=Name,Account")).isEqualTo("high|vision");
-            assertThat(run(cluster, alice, "slurm sacctmgr -nP show qos cluster=other")).isEmpty();
+            assertThat(run(cluster, alice, "slurm sacctmgr -nP show qos high format=Name,Account"))
+                    .isEqualTo("high|vision");
+            assertThat(run(cluster, alice, "slurm sacctmgr -nP show qos cluster=other"))
+                    .isEmpty();
             assertThat(run(cluster, alice, "slurm sacctmgr -nP show user withassoc format=Account,QOS"))
                     .isEqualTo("vision|normal");
             assertThat(run(cluster, alice, "slurm scontrol -o show partition scavenge"))

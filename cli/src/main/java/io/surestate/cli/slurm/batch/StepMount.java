@@ -32,7 +32,8 @@ record StepMount(String source, String target, List<String> flags) {
                 || (parts.size() == 2 && !parts.get(1).matches("[./].*"))) {
             throw Values.bad(option, text, "SOURCE[:TARGET][:FLAGS], with an absolute target");
         }
-        String source = parts.size() == 2 && SPECIAL.contains(parts.get(0)) ? parts.get(0) : submitter.absolute(parts.get(0));
+        String source =
+                parts.size() == 2 && SPECIAL.contains(parts.get(0)) ? parts.get(0) : submitter.absolute(parts.get(0));
         List<String> each = flags.isEmpty() ? List.of() : List.of(flags.split("\\+", -1));
         if (!each.stream().allMatch(FLAG.asMatchPredicate())) {
             throw Values.bad(option, text, "flags such as ro, noexec, rprivate or size=512M, joined by +");

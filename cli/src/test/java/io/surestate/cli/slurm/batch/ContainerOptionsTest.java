@@ -33,7 +33,8 @@ class ContainerOptionsTest {
     STRICT=1 ; --container-mount-home --container-remap-root ; variable HOME=/root ; true
     """)
     void optionsAndVariablesBecomeFields(String variable, String words, String field, boolean present) {
-        String[] parts = variable.replace("STRICT", StepProtocol.STRICT_VARIABLE).split("=", 2);
+        String[] parts =
+                variable.replace("STRICT", StepProtocol.STRICT_VARIABLE).split("=", 2);
         Map<String, String> environment = new HashMap<>(Map.of("HOME", "/home/al", "PYXIS_CONTAINER_IMAGE", "a.sqsh"));
         environment.put(parts[0], parts[1]);
         SlurmOptions options = new OptionSyntax(ContainerOptions.DECLARATIONS).parse(List.of(words.split(" ", -1)));
@@ -41,8 +42,10 @@ class ContainerOptionsTest {
         ContainerOptions.addDefaults(options, environment);
 
         ContainerOptions container = new ContainerOptions(
-                options, new Submitter(environment, Path.of("/proj"), ZonedDateTime.parse("2027-01-01T00:00Z"), warning -> {}));
-        assertThat(Stream.concat(container.request().stream(), container.stepFields().stream()).anyMatch(field::equals))
+                options,
+                new Submitter(environment, Path.of("/proj"), ZonedDateTime.parse("2027-01-01T00:00Z"), warning -> {}));
+        assertThat(Stream.concat(container.request().stream(), container.stepFields().stream())
+                        .anyMatch(field::equals))
                 .isEqualTo(present);
     }
 }
