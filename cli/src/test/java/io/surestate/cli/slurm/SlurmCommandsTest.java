@@ -99,6 +99,8 @@ class SlurmCommandsTest {
                 "sacct -nXp -j31 -o State,NNodes;RUNNING|1|",
                 "sinfo -hN -o %N/%P;node-a/all*",
                 "scontrol show hostnames n[09-10],m;n09 n10 m",
+                "scontrol show hostnames a[0-1]b[2-3]c[4-5];a0b2c4 a0b2c5 a1b2c4 a1b2c5 a0b3c4 a0b3c5 a1b3c4 a1b3c5",
+                "scontrol show hostlistsorted n10,n9;n[9-10]",
                 "scontrol show hostlist n1,n2,n3;n[1-3]"
             })
     void takesTheUsualFormatsAndFilters(String line, String expected) {
@@ -135,10 +137,11 @@ class SlurmCommandsTest {
         "scancel -s USR3 31,1 to 31",
         "squeue -O colour,JobID",
         "squeue -t asleep,PENDING",
-        "scontrol reboot,hold or release",
+        "scontrol reboot,scontrol help",
         "scontrol update JobId=31,TimeLimit",
         "scontrol update NodeName=a State=DRAIN,a reason with State=DRAIN",
-        "scontrol update JobId=31 Priority+=1,whole number",
+        "scontrol update JobId=31 Priority+=1,ArrayTaskThrottle",
+        "scontrol update JobId=31 Priority=high,whole number",
         "sacctmgr add account a,ssctl tenant",
         "sacctmgr show wckey,association",
         "sstat,missing",
