@@ -25,7 +25,9 @@ public final class BatchSupervisor {
 
     /** Whether it is that of an srun or salloc, whose caller takes the output and ends the job. */
     public static boolean isAttached(TaskGroup group) {
-        return runs(group) && !group.getSubmitDir().isEmpty() && group.getOutput().isEmpty();
+        return runs(group)
+                && !group.getSubmitDir().isEmpty()
+                && group.getOutput().isEmpty();
     }
 
     /** Whether a second attempt would fail instead of running the script. */

@@ -200,7 +200,11 @@ public final class StateEngine implements AutoCloseable {
     }
 
     private static StateView viewOf(StateStore store, ClusterState state) {
-        return new StateView(state, new StoredHistory(store, state.revision(), uid -> state.job(uid).isPresent()), state.revision(), state.term());
+        return new StateView(
+                state,
+                new StoredHistory(store, state.revision(), uid -> state.job(uid).isPresent()),
+                state.revision(),
+                state.term());
     }
 
     private static AppliedEntry skipped(ClusterState state, CommittedEntry entry) {

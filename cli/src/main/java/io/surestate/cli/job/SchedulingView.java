@@ -30,7 +30,9 @@ final class SchedulingView {
                                 ? ""
                                 : Ages.length(spec.getTimeLimitMillis())
                                         + (expires.isEmpty() ? "" : " (" + expires + ")"))
-                .pair("Minimum limit:", spec.getMinTimeLimitMillis() == 0 ? "" : Ages.length(spec.getMinTimeLimitMillis()))
+                .pair(
+                        "Minimum limit:",
+                        spec.getMinTimeLimitMillis() == 0 ? "" : Ages.length(spec.getMinTimeLimitMillis()))
                 .pair("Run time:", runTime(job, ages))
                 .pair("Not before:", moment(spec.getNotBeforeMillis()))
                 .pair("Deadline:", moment(spec.getDeadlineMillis()))
@@ -38,7 +40,8 @@ final class SchedulingView {
                         "Depends on:",
                         Dependency.listOf(spec.getDependencies()).stream()
                                 .map(Dependency::toString)
-                                .collect(Collectors.joining(spec.getDependencies().getAny() ? " or " : ", ")));
+                                .collect(Collectors.joining(
+                                        spec.getDependencies().getAny() ? " or " : ", ")));
         if (job.getStatus().hasArray()) {
             addArray(table, spec.getArray(), job.getStatus().getArray());
         }

@@ -33,12 +33,16 @@ final class CancelDialog {
     boolean signals(JobRecord row, int number) {
         String target = options.has("full") ? "full " : "";
         return isConfirmed(
-                "Signal", row, "Signal " + number + " to " + (target.isEmpty() && options.has("batch") ? "batch " : target) + "job ");
+                "Signal",
+                row,
+                "Signal " + number + " to " + (target.isEmpty() && options.has("batch") ? "batch " : target) + "job ");
     }
 
     /** Whether the step is to get the signal, or without one to be cancelled. */
     boolean signals(StepId step, Optional<Integer> signal) {
-        boolean confirmed = prompt.map(user -> user.confirms((signal.isEmpty() ? "Cancel" : "Signal") + " step_id=" + step)).orElse(true);
+        boolean confirmed = prompt.map(
+                        user -> user.confirms((signal.isEmpty() ? "Cancel" : "Signal") + " step_id=" + step))
+                .orElse(true);
         if (confirmed && options.has("verbose")) {
             say(signal.map(number -> "Signal " + number + " to step ").orElse("Terminating step ") + step);
         }
@@ -61,7 +65,8 @@ final class CancelDialog {
     private boolean isConfirmed(String verb, JobRecord row, String action) {
         String question = verb + " job_id=" + id(row) + " name=" + ClusterQueries.nameOf(row.job()) + " partition="
                 + JobColumns.partition(row);
-        boolean confirmed = prompt.map(user -> user.confirms(printable(question))).orElse(true);
+        boolean confirmed =
+                prompt.map(user -> user.confirms(printable(question))).orElse(true);
         if (confirmed && options.has("verbose")) {
             say(action + id(row));
         }

@@ -17,7 +17,10 @@ final class HostOrder {
         List<String> all = SlurmOptions.expandHosts(option, list);
         return list.chars().filter(letter -> letter == '[').count() < 3
                 ? all
-                : NAME.matcher(list).results().flatMap(name -> expandName(option, name.group()).stream()).toList();
+                : NAME.matcher(list)
+                        .results()
+                        .flatMap(name -> expandName(option, name.group()).stream())
+                        .toList();
     }
 
     private static List<String> expandName(String option, String name) {
@@ -25,7 +28,8 @@ final class HostOrder {
         List<Integer> sizes = new ArrayList<>();
         int before = 1;
         for (int end = name.indexOf(']'); end >= 0; end = name.indexOf(']', end + 1)) {
-            int count = SlurmOptions.expandHosts(option, name.substring(0, end + 1)).size();
+            int count =
+                    SlurmOptions.expandHosts(option, name.substring(0, end + 1)).size();
             sizes.add(count / before);
             before = count;
         }

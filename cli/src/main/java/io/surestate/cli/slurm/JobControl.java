@@ -15,8 +15,8 @@ import io.surestate.cli.CliException;
 import io.surestate.cli.connect.Connection;
 import io.surestate.cli.connect.Session;
 import io.surestate.cli.input.Values;
-import io.surestate.cli.job.change.Requeues;
 import io.surestate.cli.job.change.JobChangeLoop;
+import io.surestate.cli.job.change.Requeues;
 import io.surestate.cli.slurm.batch.ClusterQueries;
 import io.surestate.cli.slurm.step.JobAllocation;
 import io.surestate.statemachine.decision.FeatureLevels;
@@ -108,7 +108,9 @@ final class JobControl {
         try (Session session = connection.open()) {
             ClusterQueries cluster = new ClusterQueries(session, context);
             JobSettings settings = new JobSettings(
-                    words, cluster, context.time().instant().atZone(context.caller().zone()));
+                    words,
+                    cluster,
+                    context.time().instant().atZone(context.caller().zone()));
             List<Job> jobs = find(cluster, List.of(settings.ids()));
             cluster.requireJobChanges();
             JobChangeLoop.run(context, jobs, job -> {
@@ -134,7 +136,9 @@ final class JobControl {
                     job.getSpec().getQos());
             List<String> own = line.apply(first.get(0));
             for (Job job : first) {
-                if (SlurmState.of(job) != SlurmState.PENDING || job.hasElement() || !line.apply(job).equals(own)) {
+                if (SlurmState.of(job) != SlurmState.PENDING
+                        || job.hasElement()
+                        || !line.apply(job).equals(own)) {
                     throw Values.bad(
                             "job",
                             JobNumbers.of(job.getUid()),
@@ -150,14 +154,20 @@ final class JobControl {
             JobChangeLoop.run(
                     context,
                     List.copyOf(reordered(first, others).entrySet()),
-                    next -> update(session, next.getKey(), UpdateJobRequest.newBuilder().setPriority(next.getValue())));
+                    next -> update(
+                            session,
+                            next.getKey(),
+                            UpdateJobRequest.newBuilder().setPriority(next.getValue())));
         }
     }
 
     /** The new priorities. None exceeds the highest so far, and the other jobs keep their order. */
     private static Map<Job, Integer> reordered(List<Job> first, List<Job> others) {
         ToIntFunction<Job> priority = job -> job.getSpec().getPriority();
-        int next = Stream.concat(first.stream(), others.stream()).mapToInt(priority).max().orElse(0);
+        int next = Stream.concat(first.stream(), others.stream())
+                .mapToInt(priority)
+                .max()
+                .orElse(0);
         Map<Job, Integer> priorities = new LinkedHashMap<>();
         for (Job job : first) {
             priorities.put(job, next--);

@@ -90,12 +90,16 @@ final class JobDetails {
                     "UserId",
                     "",
                     row -> row.user()
-                            + SubmitterIds.of(row.group()).map(ids -> "(" + ids.uid() + ")").orElse(""));
+                            + SubmitterIds.of(row.group())
+                                    .map(ids -> "(" + ids.uid() + ")")
+                                    .orElse(""));
         }
         columns.add(
                 "GroupId",
                 "",
-                row -> SubmitterIds.of(row.group()).map(ids -> Long.toString(ids.gid())).orElse(NOT_SET));
+                row -> SubmitterIds.of(row.group())
+                        .map(ids -> Long.toString(ids.gid()))
+                        .orElse(NOT_SET));
         Function<JobRecord, Object> accounted = columns.get("JobState").value();
         columns.add(
                 "JobState",
@@ -129,20 +133,28 @@ final class JobDetails {
 
     private void addRequests() {
         columns.add("ReqNodeList", "", row -> SlurmText.orNull(requiredNodes(row)));
-        columns.add("ExcNodeList", "", row -> SlurmText.orNull(columns.get("ExcNodes").raw(row)));
+        columns.add(
+                "ExcNodeList",
+                "",
+                row -> SlurmText.orNull(columns.get("ExcNodes").raw(row)));
         columns.add("CPUs/Task", "", row -> option(row, "cpus-per-task").orElseGet(() -> cpusPerTask(row)));
-        columns.add("NtasksPerN:B:S:C", "", row -> option(row, "ntasks-per-node").orElse("0") + ":0:*:*");
+        columns.add(
+                "NtasksPerN:B:S:C", "", row -> option(row, "ntasks-per-node").orElse("0") + ":0:*:*");
         columns.add(
                 "MinCPUsNode",
                 "",
-                row -> option(row, "mincpus").orElseGet(() -> columns.get("MinCPUs").text(row)));
+                row -> option(row, "mincpus")
+                        .orElseGet(() -> columns.get("MinCPUs").text(row)));
         columns.add("MinMemoryCPU", "", row -> size(row, "mem-per-cpu").orElse("0"));
         columns.add("MinTmpDiskNode", "", row -> size(row, "tmp").orElse("0"));
         Function<JobRecord, Object> allocated = columns.get("MinMemoryNode").value();
         columns.add(
                 "MinMemoryNode",
                 "",
-                row -> size(row, "mem").filter(asked -> strict).map(Object.class::cast).orElseGet(() -> allocated.apply(row)));
+                row -> size(row, "mem")
+                        .filter(asked -> strict)
+                        .map(Object.class::cast)
+                        .orElseGet(() -> allocated.apply(row)));
         Function<JobRecord, Object> sharing = columns.get("OverSubscribe").value();
         columns.add("OverSubscribe", "", row -> option(row, "oversubscribe").isPresent() ? "YES" : sharing.apply(row));
         columns.add("Contiguous", "", row -> option(row, "contiguous").isPresent() ? 1 : 0);
@@ -202,7 +214,11 @@ final class JobDetails {
 
     /** Such as {@code 0-3,8}. */
     private static String ranges(List<Integer> numbers) {
-        return HostRanges.of(numbers.stream().sorted().distinct().map(number -> "n" + number).toList())
+        return HostRanges.of(numbers.stream()
+                        .sorted()
+                        .distinct()
+                        .map(number -> "n" + number)
+                        .toList())
                 .replaceAll("[n\\[\\]]", "");
     }
 }

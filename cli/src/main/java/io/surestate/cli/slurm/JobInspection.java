@@ -24,7 +24,8 @@ record JobInspection(CliContext context, Connection connection) {
         }
         String id = new LocalProcesses(context.caller())
                 .find(Long.parseLong(pid))
-                .orElseThrow(() -> CliException.refused("NOT_FOUND: process " + pid + " belongs to no job on this node"))
+                .orElseThrow(
+                        () -> CliException.refused("NOT_FOUND: process " + pid + " belongs to no job on this node"))
                 .job();
         try (Session session = connection.open()) {
             ClusterQueries cluster = new ClusterQueries(session, context);
@@ -34,7 +35,10 @@ record JobInspection(CliContext context, Connection connection) {
             long left = Math.max(0, limit - row.elapsedMillis(now));
             context.out()
                     .println("Slurm JobId=" + id + " ends at "
-                            + SlurmText.time(limit == 0 ? 0 : now + left, context.caller().zone(), "Unknown"));
+                            + SlurmText.time(
+                                    limit == 0 ? 0 : now + left,
+                                    context.caller().zone(),
+                                    "Unknown"));
             context.out().println("Job remaining time is " + (limit == 0 ? "UNLIMITED" : left / 1_000 + " seconds"));
         }
     }
@@ -51,7 +55,8 @@ record JobInspection(CliContext context, Connection connection) {
         }
         String script;
         try (Session session = connection.open()) {
-            TaskGroup group = find(new ClusterQueries(session, context), id).getSpec().getGroups(0);
+            TaskGroup group =
+                    find(new ClusterQueries(session, context), id).getSpec().getGroups(0);
             script = BatchSupervisor.script(group)
                     .filter(text -> !BatchSupervisor.isAttached(group) && !text.equals(SbatchJob.SRUN_SCRIPT))
                     .orElseThrow(() -> CliException.refused("NOT_FOUND: "

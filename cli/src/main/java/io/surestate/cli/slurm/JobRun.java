@@ -44,9 +44,8 @@ record JobRun(
                     finish = Optional.of(event);
                 case JOB_EVENT_KIND_RESTARTING -> {
                     // A job that was requeued after it had finished keeps that end.
-                    Termination end = finish.isPresent()
-                            ? finish.get().getTermination()
-                            : Terminations.ofAttempt(event, cause);
+                    Termination end =
+                            finish.isPresent() ? finish.get().getTermination() : Terminations.ofAttempt(event, cause);
                     runs.add(new JobRun(
                             runs.size(),
                             attempt,

@@ -40,10 +40,14 @@ final class JobSelection {
 
     /** Splits lists of ids, expands {@code 17_[1-3]} and drops {@code .batch}. */
     static List<String> ids(List<String> words) {
-        return idsWithSteps(words).stream().map(id -> id.replaceFirst("\\.batch$", "")).distinct().toList();
+        return idsWithSteps(words).stream()
+                .map(id -> id.replaceFirst("\\.batch$", ""))
+                .distinct()
+                .toList();
     }
 
-    static List<String> idsWithSteps(List<String> words) { return words.stream()
+    static List<String> idsWithSteps(List<String> words) {
+        return words.stream()
                 .map(word -> ELEMENTS.matcher(word)
                         .replaceAll(array -> indices(array.group(2))
                                 .mapToObj(index -> array.group(1) + "_" + index)
@@ -178,7 +182,9 @@ final class JobSelection {
         List<SlurmState> states = options.get("state", SlurmState::parse).orElse(List.of(SlurmState.values()));
         requireKnownNodes();
         Predicate<JobRecord> onNodes = nodeFilter();
-        return row -> (states.contains(row.state()) || states.contains(row.shownState())) && isWanted(row) && onNodes.test(row);
+        return row -> (states.contains(row.state()) || states.contains(row.shownState()))
+                && isWanted(row)
+                && onNodes.test(row);
     }
 
     /** Not for sacct, since a job may have run on a node that was removed. */

@@ -82,8 +82,9 @@ final class JobSettings {
                 int nice = SbatchJob.priority(key, value);
                 changes.add((job, request) -> request.setPriority(-nice));
             }
-            case "dependency" -> changes.add((job, request) -> request.getChangesBuilder()
-                    .setDependencies(dependencies(key, value, job)));
+            case "dependency" ->
+                changes.add(
+                        (job, request) -> request.getChangesBuilder().setDependencies(dependencies(key, value, job)));
             default -> changes.add(further(field(word, key + setting.group(2), value)));
         }
     }
@@ -124,8 +125,8 @@ final class JobSettings {
 
     /** In strict mode, as in Slurm, 0 holds the job and any other value releases it. */
     private BiConsumer<Job, UpdateJobRequest.Builder> priority(String key, String text) {
+        OptionalInt priority = SlurmPriority.parse(key, text, cluster.isStrictSlurm());
         return (job, request) -> {
-            OptionalInt priority = SlurmPriority.parse(key, text, cluster.isStrictSlurm());
             priority.ifPresent(request::setPriority);
             if (cluster.isStrictSlurm()) {
                 request.setHeld(priority.isEmpty());

@@ -40,7 +40,9 @@ final class LocalProcesses {
 
         /** The value only for the main process of a task. */
         String ofTask(String variable) {
-            return Long.toString(pid).equals(variables.get("SLURM_TASK_PID")) ? variables.getOrDefault(variable, "-") : "-";
+            return Long.toString(pid).equals(variables.get("SLURM_TASK_PID"))
+                    ? variables.getOrDefault(variable, "-")
+                    : "-";
         }
     }
 
@@ -70,7 +72,9 @@ final class LocalProcesses {
                 .flatMap(process -> find(process.pid()).stream())
                 .filter(one -> id.equals("*") || id.equals(one.job()) || id.equals(one.job() + "." + one.step()))
                 .filter(one -> words.size() < 2 || one.isOn(words.get(1)))
-                .sorted(Comparator.comparing(Member::job).thenComparing(Member::step).thenComparingLong(Member::pid))
+                .sorted(Comparator.comparing(Member::job)
+                        .thenComparing(Member::step)
+                        .thenComparingLong(Member::pid))
                 .toList();
         if (members.isEmpty()) {
             throw CliException.refused("NOT_FOUND: "
@@ -97,7 +101,9 @@ final class LocalProcesses {
 
     private Map<String, String> variables(long pid) {
         try {
-            return Stream.of(new String(caller.read(Path.of("/proc/" + pid + "/environ"), VARIABLES_BYTES_MAX), StandardCharsets.UTF_8)
+            return Stream.of(new String(
+                                    caller.read(Path.of("/proc/" + pid + "/environ"), VARIABLES_BYTES_MAX),
+                                    StandardCharsets.UTF_8)
                             .split("\0", -1))
                     .filter(entry -> entry.startsWith("SURESTATE_") || entry.startsWith("SLURM"))
                     .map(entry -> entry.split("=", 2))

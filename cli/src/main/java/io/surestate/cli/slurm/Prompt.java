@@ -25,7 +25,9 @@ final class Prompt {
         context.out().flush();
         ByteArrayOutputStream line = new ByteArrayOutputStream();
         try {
-            for (int next = context.in().read(); next != '\n'; next = context.in().read()) {
+            for (int next = context.in().read();
+                    next != '\n';
+                    next = context.in().read()) {
                 if (next < 0) {
                     return Optional.of(line.toString(StandardCharsets.UTF_8)).filter(text -> !text.isEmpty());
                 }

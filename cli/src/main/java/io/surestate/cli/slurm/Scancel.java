@@ -1,6 +1,5 @@
 package io.surestate.cli.slurm;
 
-import java.util.Optional;
 import io.surestate.api.JobGates;
 import io.surestate.api.JobNumbers;
 import io.surestate.api.Signals;
@@ -25,6 +24,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -81,7 +81,11 @@ final class Scancel extends SlurmCommand {
         });
         List<StepId> named = StepId.all(options.operands());
         List<StepId> steps = named.stream().filter(StepId::isNumbered).toList();
-        List<String> ids = named.stream().filter(id -> !id.isNumbered()).map(StepId::job).distinct().toList();
+        List<String> ids = named.stream()
+                .filter(id -> !id.isNumbered())
+                .map(StepId::job)
+                .distinct()
+                .toList();
         List<String> filters = FILTERS.stream().filter(options::has).toList();
         if (named.isEmpty() && filters.isEmpty()) {
             throw CliException.usage("job: missing (expected: job ids, or a filter such as --me)");
@@ -133,7 +137,8 @@ final class Scancel extends SlurmCommand {
 
     private void cancelSteps(List<StepId> steps, SlurmOptions options, CancelDialog dialog) {
         StepLookup.prepare(context);
-        Optional<Integer> signal = options.get("signal").flatMap(Signals::number).filter(number -> number != KILL);
+        Optional<Integer> signal =
+                options.get("signal").flatMap(Signals::number).filter(number -> number != KILL);
         List<String> unknown = steps.stream()
                 .filter(step -> dialog.signals(step, signal))
                 .filter(step -> !new StepRequests(context, connection).signal(step, signal))

@@ -155,7 +155,8 @@ final class SchedulingPass implements Capacity, Reservation {
         }
         for (long limit : lowerLimits(entry.requests(), job, spec)) {
             if (tryPlace(entry, job.withLimit(limit))) {
-                found = found.map(gang -> gang.toBuilder().setTimeLimitMillis(limit).build());
+                found = found.map(
+                        gang -> gang.toBuilder().setTimeLimitMillis(limit).build());
                 return true;
             }
         }
@@ -166,7 +167,9 @@ final class SchedulingPass implements Capacity, Reservation {
     private List<Long> lowerLimits(RequestClass requests, QueuedJob job, JobSpec spec) {
         return Stream.concat(
                         closedTo(requests, job.requested()).stream().map(Window::start),
-                        head.stream().flatMap(reservation -> reservation.start().stream().boxed()))
+                        head.stream()
+                                .flatMap(reservation ->
+                                        reservation.start().stream().boxed()))
                 .map(start -> Math.min(start - now, JobLimits.TIME_LIMIT_MILLIS_MAX))
                 .filter(gap -> TimeLimits.canBeLoweredTo(spec, gap))
                 .map(gap -> TimeLimits.within(spec, gap))

@@ -24,7 +24,8 @@ public final class AmendJobHandler {
         if (!txn.hasLevel(FeatureLevels.JOB_CHANGES)) {
             return Outcomes.needsLevel(txn.state().meta(), FeatureLevels.JOB_CHANGES);
         }
-        return LiveJobs.change(txn, command.getTenant(), command.getJob(), (within, job) -> decide(within, job, command));
+        return LiveJobs.change(
+                txn, command.getTenant(), command.getJob(), (within, job) -> decide(within, job, command));
     }
 
     /** A new time limit must suit the new class and deadline, and the reverse, so each is checked with the other in place. */
@@ -38,8 +39,8 @@ public final class AmendJobHandler {
             return refused.get();
         }
         Job changed = further.applyTo(job);
-        Outcome outcome = refusal(further.txn(), changed, command)
-                .orElseGet(() -> amendAll(further.txn(), changed, command));
+        Outcome outcome =
+                refusal(further.txn(), changed, command).orElseGet(() -> amendAll(further.txn(), changed, command));
         refused = outcome.hasRejected() ? Optional.of(outcome) : further.refusalOfResult(outcome.getJob());
         if (refused.isEmpty()) {
             txn.take(further.txn());

@@ -46,8 +46,9 @@ final class FinishedRequeue {
         if (refusal.isPresent()) {
             return refusal;
         }
-        txn.add(new Change.MetaPut(
-                meta.toBuilder().setHistoryRequeues(meta.getHistoryRequeues() + 1).build()));
+        txn.add(new Change.MetaPut(meta.toBuilder()
+                .setHistoryRequeues(meta.getHistoryRequeues() + 1)
+                .build()));
         if (lacksArray) {
             leaveHistory(txn, finished.getArray()).commit();
         }

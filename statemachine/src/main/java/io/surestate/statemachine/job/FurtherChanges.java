@@ -119,7 +119,8 @@ record FurtherChanges(StateTransaction txn, JobPatch changes) {
             setDependencies(edit);
         }
         List<String> fields = differences(job.getSpec(), spec.build());
-        if (fields.isEmpty() && edit.status().getWaitingFor().equals(job.getStatus().getWaitingFor())) {
+        if (fields.isEmpty()
+                && edit.status().getWaitingFor().equals(job.getStatus().getWaitingFor())) {
             return;
         }
         edit.job().setGeneration(job.getGeneration() + 1);

@@ -133,7 +133,8 @@ public final class JobAllocations {
 
     private static void lowerTimeLimit(JobEdit edit, long millis, String purpose) {
         edit.job().getSpecBuilder().setTimeLimitMillis(millis);
-        edit.event(JobEventKind.JOB_EVENT_KIND_UPDATED, "timeLimit lowered to " + Ranges.describe(millis) + " " + purpose);
+        edit.event(
+                JobEventKind.JOB_EVENT_KIND_UPDATED, "timeLimit lowered to " + Ranges.describe(millis) + " " + purpose);
     }
 
     static boolean runs(Job job) {

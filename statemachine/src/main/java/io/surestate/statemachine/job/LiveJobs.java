@@ -33,7 +33,8 @@ final class LiveJobs {
     }
 
     /** Decides on the live job or the queued element, and refuses any other. The decision must use the transaction that it is given. */
-    static Outcome change(StateTransaction txn, String tenant, String job, BiFunction<StateTransaction, Job, Outcome> decision) {
+    static Outcome change(
+            StateTransaction txn, String tenant, String job, BiFunction<StateTransaction, Job, Outcome> decision) {
         return find(txn.state(), tenant, job)
                 .map(entry -> isOutOfReach(txn, entry.job())
                         ? illegal(entry.job(), "a job that is not in another region")

@@ -19,8 +19,10 @@ final class QueuedElements {
     private QueuedElements() {}
 
     /** The element stays queued if the decision refuses or changes nothing. */
-    static Outcome change(StateTransaction txn, Job array, int index, BiFunction<StateTransaction, Job, Outcome> decision) {
-        Job request = JobArrays.element(array, IndexSet.parse(array.getSpec().getArray().getIndices()), index)
+    static Outcome change(
+            StateTransaction txn, Job array, int index, BiFunction<StateTransaction, Job, Outcome> decision) {
+        Job request = JobArrays.element(
+                        array, IndexSet.parse(array.getSpec().getArray().getIndices()), index)
                 .build();
         Optional<Outcome> refusal = SubmitJobHandler.refusal(txn, request).or(() -> tooMany(array));
         if (refusal.isPresent()) {
@@ -52,7 +54,9 @@ final class QueuedElements {
         int index = request.getElement().getIndex();
         JobEdit element = new JobEdit(txn, SubmitJobHandler.create(txn, request));
         if (array.getSpec().hasDependencies()) {
-            element.job().getSpecBuilder().setDependencies(forElement(array.getSpec().getDependencies(), index));
+            element.job()
+                    .getSpecBuilder()
+                    .setDependencies(forElement(array.getSpec().getDependencies(), index));
         }
         element.waitFor(Dependency.listOf(forElement(array.getStatus().getWaitingFor(), index)));
         element.status().setThrottled(true);

@@ -35,7 +35,10 @@ public final class RequeueJobHandler {
         Outcome outcome = refusal(finished)
                 .or(() -> FinishedRequeue.requeue(branch, command.getFinished()))
                 .orElseGet(() -> LiveJobs.change(
-                        branch, finished.getTenant(), finished.getUid(), (within, job) -> requeueAll(within, job, command)));
+                        branch,
+                        finished.getTenant(),
+                        finished.getUid(),
+                        (within, job) -> requeueAll(within, job, command)));
         if (!outcome.hasRejected()) {
             txn.take(branch);
         }

@@ -23,7 +23,8 @@ public final class SignalJobHandler {
         if (!txn.hasLevel(FeatureLevels.JOB_CHANGES)) {
             return Outcomes.needsLevel(txn.state().meta(), FeatureLevels.JOB_CHANGES);
         }
-        return LiveJobs.change(txn, command.getTenant(), command.getJob(), (within, job) -> signalAll(within, job, command));
+        return LiveJobs.change(
+                txn, command.getTenant(), command.getJob(), (within, job) -> signalAll(within, job, command));
     }
 
     private static Outcome signalAll(StateTransaction txn, Job job, SignalJob command) {

@@ -112,7 +112,8 @@ public final class SubmitJobHandler {
     static void addTasks(StateTransaction txn, Job job) {
         for (TaskGroup group : job.getSpec().getGroupsList()) {
             for (int i = 0; i < group.getCount(); i++) {
-                txn.put(Tasks.pending(job.getUid(), group.getName(), i, job.getStatus().getAttempt()));
+                txn.put(Tasks.pending(
+                        job.getUid(), group.getName(), i, job.getStatus().getAttempt()));
             }
         }
     }
@@ -132,7 +133,8 @@ public final class SubmitJobHandler {
         }
         edit.status().setDeferred(request.getSpec().getNotBeforeMillis() > txn.timestampMillis());
         if (request.getSpec().hasDependencies()) {
-            edit.waitFor(LiveJobs.pin(txn.state(), request.getTenant(), request.getSpec().getDependencies()));
+            edit.waitFor(LiveJobs.pin(
+                    txn.state(), request.getTenant(), request.getSpec().getDependencies()));
         }
     }
 

@@ -17,7 +17,8 @@ public final class UpdateJobHandler {
         if (!txn.hasLevel(FeatureLevels.BATCH_JOBS)) {
             return Outcomes.needsLevel(txn.state().meta(), FeatureLevels.BATCH_JOBS);
         }
-        return LiveJobs.change(txn, command.getTenant(), command.getJob(), (within, job) -> update(within, job, command));
+        return LiveJobs.change(
+                txn, command.getTenant(), command.getJob(), (within, job) -> update(within, job, command));
     }
 
     private static Outcome update(StateTransaction txn, Job job, UpdateJob command) {

@@ -32,11 +32,13 @@ final class SimElementChanges {
 
     private void act(StateView view) {
         List<Job> jobs = view.state().jobs().stream().map(JobEntry::job).toList();
-        List<Job> arrays = jobs.stream().filter(job -> job.getStatus().hasArray()).toList();
+        List<Job> arrays =
+                jobs.stream().filter(job -> job.getStatus().hasArray()).toList();
         if (world.faults().over()) {
             jobs.stream()
                     .filter(job -> job.getSpec().getHeld())
-                    .forEach(job -> amend("release", job, job.getUid(), AmendJob.newBuilder().setHeld(false)));
+                    .forEach(job -> amend(
+                            "release", job, job.getUid(), AmendJob.newBuilder().setHeld(false)));
         } else if (arrays.isEmpty() || world.random().nextInt(4) == 0) {
             requeueFinished(view);
         } else {
@@ -89,7 +91,11 @@ final class SimElementChanges {
     }
 
     private void amend(String what, Job owner, String job, AmendJob.Builder change) {
-        ask(what, job, Envelope.newBuilder().setAmendJob(change.setTenant(owner.getTenant()).setJob(job)));
+        ask(
+                what,
+                job,
+                Envelope.newBuilder()
+                        .setAmendJob(change.setTenant(owner.getTenant()).setJob(job)));
     }
 
     private void ask(String what, String job, Envelope.Builder command) {

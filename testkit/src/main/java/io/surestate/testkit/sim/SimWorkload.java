@@ -52,7 +52,9 @@ final class SimWorkload {
 
     private Job vary(Job plain) {
         Random random = world.random();
-        Job job = sometimes(SimFeature.ARRAYS, 5) || sometimes(SimFeature.ELEMENT_CHANGES, 4) ? SimJobs.array(plain, random) : plain;
+        Job job = sometimes(SimFeature.ARRAYS, 5) || sometimes(SimFeature.ELEMENT_CHANGES, 4)
+                ? SimJobs.array(plain, random)
+                : plain;
         job = sometimes(SimFeature.NODE_POOL, 2) ? SimPool.named(job) : job;
         job = settings.has(SimFeature.ELASTIC_GANGS) ? SimJobs.elastic(job, random) : job;
         job = sometimes(SimFeature.HOOKS, 2)

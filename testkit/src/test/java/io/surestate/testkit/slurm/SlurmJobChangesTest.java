@@ -111,7 +111,6 @@ class SlurmJobChangesTest {
                 cat partition
                 scancel $other
                 admin ssctl delete -f classes.yaml >&2
-                """))
-                .containsExactly("maxTimeLimit", "submittedJobs", "partition=brief", "brief");
+                """)).containsExactly("maxTimeLimit", "submittedJobs", "partition=brief", "brief");
     }
 }

@@ -16,7 +16,9 @@ import picocli.CommandLine.Parameters;
 
 /** Holds or releases jobs ({@code ssctl job hold}, {@code ssctl job release}). */
 public abstract class JobHold extends ClusterCommand {
-    @Parameters(paramLabel = "JOB", description = "Job name, uid or number; or elements such as sweep_7 and sweep_[7-9].")
+    @Parameters(
+            paramLabel = "JOB",
+            description = "Job name, uid or number; or elements such as sweep_7 and sweep_[7-9].")
     private String job = "";
 
     @Mixin

@@ -33,7 +33,10 @@ import picocli.CommandLine.Parameters;
             "  ssctl job requeue 'sweep_[3,17]' --finished"
         })
 public final class JobRequeue extends ClusterCommand {
-    @Parameters(index = "0", paramLabel = "JOB", description = "Job name, uid or number; or elements such as sweep_7 and sweep_[7-9].")
+    @Parameters(
+            index = "0",
+            paramLabel = "JOB",
+            description = "Job name, uid or number; or elements such as sweep_7 and sweep_[7-9].")
     private String job = "";
 
     @Option(names = "--hold", description = "Keep it from starting again until it is released.")

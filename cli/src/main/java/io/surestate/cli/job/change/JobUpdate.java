@@ -23,7 +23,8 @@ import picocli.CommandLine.Parameters;
 
 /** Changes the scheduling fields of a job ({@code ssctl job update}). */
 @Command(
-        description = "Change the time limit, priority or other scheduling fields of a job, or of an array and its elements.",
+        description =
+                "Change the time limit, priority or other scheduling fields of a job, or of an array and its elements.",
         footer = {
             "",
             "Only an admin can extend the time limit of a job that has started.",
@@ -34,7 +35,10 @@ import picocli.CommandLine.Parameters;
             "  ssctl job update 'sweep_[90-99]' --time 4h"
         })
 public final class JobUpdate extends ClusterCommand {
-    @Parameters(index = "0", paramLabel = "JOB", description = "Job name, uid or number; or elements such as sweep_7 and sweep_[7-9].")
+    @Parameters(
+            index = "0",
+            paramLabel = "JOB",
+            description = "Job name, uid or number; or elements such as sweep_7 and sweep_[7-9].")
     private String job = "";
 
     @Option(
@@ -47,19 +51,34 @@ public final class JobUpdate extends ClusterCommand {
     @Option(names = "--priority", paramLabel = "N", description = "Priority, -1000 to 1000. Default: unchanged.")
     private Optional<Integer> priority = Optional.empty();
 
-    @Option(names = "--max-running", paramLabel = "N", description = "How many elements of an array run at once; 0 for no limit. Default: unchanged.")
+    @Option(
+            names = "--max-running",
+            paramLabel = "N",
+            description = "How many elements of an array run at once; 0 for no limit. Default: unchanged.")
     private Optional<Integer> maxRunning = Optional.empty();
 
-    @Option(names = "--min-time", paramLabel = "LIMIT", description = "Least time limit with which a pending job may start; 0 for none. Default: unchanged.")
+    @Option(
+            names = "--min-time",
+            paramLabel = "LIMIT",
+            description = "Least time limit with which a pending job may start; 0 for none. Default: unchanged.")
     private Optional<String> minTime = Optional.empty();
 
-    @Option(names = "--not-before", paramLabel = "TIME", description = "Earliest start of a pending job, or none. Default: unchanged.")
+    @Option(
+            names = "--not-before",
+            paramLabel = "TIME",
+            description = "Earliest start of a pending job, or none. Default: unchanged.")
     private Optional<String> notBefore = Optional.empty();
 
-    @Option(names = "--deadline", paramLabel = "TIME", description = "Deadline of a pending job, or none. Default: unchanged.")
+    @Option(
+            names = "--deadline",
+            paramLabel = "TIME",
+            description = "Deadline of a pending job, or none. Default: unchanged.")
     private Optional<String> deadline = Optional.empty();
 
-    @Option(names = "--dependency", paramLabel = "LIST", description = "All dependencies of a pending job, in Slurm's form; empty for none. Default: unchanged.")
+    @Option(
+            names = "--dependency",
+            paramLabel = "LIST",
+            description = "All dependencies of a pending job, in Slurm's form; empty for none. Default: unchanged.")
     private Optional<String> dependency = Optional.empty();
 
     @Option(names = "--class", paramLabel = "CLASS", description = "Partition of a pending job. Default: unchanged.")
@@ -117,6 +136,8 @@ public final class JobUpdate extends ClusterCommand {
         return text.equals("none")
                 ? 0
                 : Times.futureMillis(
-                        option, text, context.time().instant().atZone(context.caller().zone()));
+                        option,
+                        text,
+                        context.time().instant().atZone(context.caller().zone()));
     }
 }

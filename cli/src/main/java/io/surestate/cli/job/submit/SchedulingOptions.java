@@ -82,7 +82,8 @@ public final class SchedulingOptions {
     @Option(
             names = "--dependency",
             paramLabel = "LIST",
-            description = "Dependencies in Slurm's form, by name or number: afterok:prepare,afternotok:17. With ? for the comma, one is enough.")
+            description =
+                    "Dependencies in Slurm's form, by name or number: afterok:prepare,afternotok:17. With ? for the comma, one is enough.")
     private Optional<String> dependency = Optional.empty();
 
     @Option(
@@ -209,8 +210,7 @@ public final class SchedulingOptions {
         if (listed.getAny() && after.size() + afterOk.size() + afterAny.size() > 0) {
             throw Values.bad("--dependency", dependency.orElse(""), "no ? beside --after, --after-ok or --after-any");
         }
-        return listed
-                .toBuilder()
+        return listed.toBuilder()
                 .addAllAfter(after)
                 .addAllAfterOk(afterOk)
                 .addAllAfterAny(afterAny)

@@ -65,8 +65,9 @@ record Submission(Job job, boolean defaultMemory) {
         Dependencies dependencies = job.getSpec().getDependencies();
         if ((job.getSpec().getMinTimeLimitMillis() != 0 || dependencies.getAny() || dependencies.getKeepPending())
                 && session.status().getMeta().getFeatureLevel() < FeatureLevels.DEPENDENCY_OPTIONS) {
-            throw CliException.refused("minTimeLimit, dependencies.any, dependencies.keepPending: set (expected: a cluster"
-                    + " at feature level " + FeatureLevels.DEPENDENCY_OPTIONS + ")");
+            throw CliException.refused(
+                    "minTimeLimit, dependencies.any, dependencies.keepPending: set (expected: a cluster"
+                            + " at feature level " + FeatureLevels.DEPENDENCY_OPTIONS + ")");
         }
         SubmitJobRequest.Builder request =
                 SubmitJobRequest.newBuilder().setHeader(header).setJob(job).setAllowFuture(allowFuture);

@@ -73,6 +73,7 @@ public final class DependencyList {
                                 .map(one -> type.getKey() + ":"
                                         + one.on(JobNumbers.of(one.job())).entry()
                                         + (never.contains(one) ? "(failed)" : "(unfulfilled)")))
-                        .collect(Collectors.joining(job.getSpec().getDependencies().getAny() ? "?" : ","));
+                        .collect(Collectors.joining(
+                                job.getSpec().getDependencies().getAny() ? "?" : ","));
     }
 }

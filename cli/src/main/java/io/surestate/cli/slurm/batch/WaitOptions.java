@@ -16,7 +16,8 @@ final class WaitOptions {
     private WaitOptions() {}
 
     /** Call it once the spec has its other times and its dependencies. */
-    static void applyTo(JobSpec.Builder spec, SlurmOptions options, SbatchJob.ClusterFacts cluster, Submitter submitter) {
+    static void applyTo(
+            JobSpec.Builder spec, SlurmOptions options, SbatchJob.ClusterFacts cluster, Submitter submitter) {
         options.get("time-min", Times::limitMillis).ifPresent(spec::setMinTimeLimitMillis);
         checkTimes(spec, options, submitter.now().toInstant().toEpochMilli());
         if (spec.getMinTimeLimitMillis() == spec.getTimeLimitMillis()) {

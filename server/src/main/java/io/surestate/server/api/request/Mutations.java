@@ -142,7 +142,10 @@ public final class Mutations {
 
     /** A token that was pasted as a name or reason must not reach the log. Jobs and plans are too large to search. */
     private static void refuseTokens(Envelope command) {
-        if (command.hasSubmitJob() || command.getRequeueJob().hasFinished() || command.hasCommitPlan() || command.hasHoldPlan()) {
+        if (command.hasSubmitJob()
+                || command.getRequeueJob().hasFinished()
+                || command.hasCommitPlan()
+                || command.hasHoldPlan()) {
             return;
         }
         String text = command.toByteString().toString(StandardCharsets.ISO_8859_1);

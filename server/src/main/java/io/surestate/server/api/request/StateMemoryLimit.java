@@ -117,7 +117,8 @@ public final class StateMemoryLimit {
             case SUBMIT_JOB -> HeapSize.ofSubmitted(command.getSubmitJob().getJob());
             case REQUEUE_JOB ->
                 command.getRequeueJob().hasFinished()
-                        ? HeapSize.ofSubmitted(command.getRequeueJob().getFinished().getJob())
+                        ? HeapSize.ofSubmitted(
+                                command.getRequeueJob().getFinished().getJob())
                         : 0;
             case COMMIT_PLAN -> growth(command.getCommitPlan().getPlan());
             case HOLD_PLAN -> growth(command.getHoldPlan().getPlan());

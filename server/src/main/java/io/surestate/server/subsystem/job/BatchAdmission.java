@@ -94,7 +94,8 @@ final class BatchAdmission {
             throw Problems.invalid("dependencies.afterCorresponding: set (expected: only in an array)");
         }
         if (spec.getDependencies().getAny()
-                && (spec.getDependencies().getAfterCorrespondingCount() > 0 || spec.getGroupsList().stream().anyMatch(group -> group.getInputsCount() > 0))) {
+                && (spec.getDependencies().getAfterCorrespondingCount() > 0
+                        || spec.getGroupsList().stream().anyMatch(group -> group.getInputsCount() > 0))) {
             throw Problems.invalid("dependencies.any: true (expected: not with afterCorresponding or inputs)");
         }
     }

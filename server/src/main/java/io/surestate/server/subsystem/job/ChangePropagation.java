@@ -137,7 +137,8 @@ record ChangePropagation(RemoteChanges remote, Supplier<ClusterState> state) {
 
     /** Only the values that the job has here now: neither an extension that was denied, nor one that a later request has replaced. */
     private Optional<UpdateJobRequest> forCopy(UpdateJobRequest request, Job job, RequestHeader header) {
-        UpdateJobRequest.Builder copy = request.toBuilder().clearChanges().setHeader(header).setJob(RemoteJobs.copyUid(job));
+        UpdateJobRequest.Builder copy =
+                request.toBuilder().clearChanges().setHeader(header).setJob(RemoteJobs.copyUid(job));
         if (isRecorded(job)) {
             JobSpec spec = job.getSpec();
             if (spec.getHeld() != request.getHeld()) {

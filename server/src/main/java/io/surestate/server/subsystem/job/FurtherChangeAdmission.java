@@ -94,7 +94,8 @@ final class FurtherChangeAdmission {
             throw refused;
         });
         if (waitsForItself(view, resolved)) {
-            throw Problems.invalid("dependencies: a cycle (expected: jobs that do not wait for " + draft.getName() + ")");
+            throw Problems.invalid(
+                    "dependencies: a cycle (expected: jobs that do not wait for " + draft.getName() + ")");
         }
         return resolved.getSpec().getDependencies();
     }
@@ -102,7 +103,8 @@ final class FurtherChangeAdmission {
     /** Two simultaneous updates can still make a cycle. Its jobs then wait until one is changed or cancelled. */
     private static boolean waitsForItself(StateView view, Job job) {
         JobResolver jobs = new JobResolver(view, job.getTenant());
-        Deque<Dependency> open = new ArrayDeque<>(Dependency.listOf(job.getSpec().getDependencies()));
+        Deque<Dependency> open =
+                new ArrayDeque<>(Dependency.listOf(job.getSpec().getDependencies()));
         Set<String> seen = new HashSet<>();
         while (!open.isEmpty()) {
             Optional<Job> other = Optional.of(open.remove().job())
@@ -114,7 +116,8 @@ final class FurtherChangeAdmission {
             }
             other.stream()
                     .flatMap(found -> awaitedWith(view.state(), found))
-                    .forEach(part -> open.addAll(Dependency.listOf(part.getStatus().getWaitingFor())));
+                    .forEach(part ->
+                            open.addAll(Dependency.listOf(part.getStatus().getWaitingFor())));
         }
         return false;
     }

@@ -77,7 +77,9 @@ record JobTarget(String tenant, String job, Optional<Refused> refusal) {
         return resolved.equals(given)
                 ? job
                 : job.toBuilder()
-                        .setSpec(job.getSpec().toBuilder().setDependencies(Dependency.replacing(job.getSpec().getDependencies(), resolved)))
+                        .setSpec(job.getSpec().toBuilder()
+                                .setDependencies(
+                                        Dependency.replacing(job.getSpec().getDependencies(), resolved)))
                         .build();
     }
 }

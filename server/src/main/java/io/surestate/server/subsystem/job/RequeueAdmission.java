@@ -82,7 +82,10 @@ record RequeueAdmission(JobSubmissions submissions) {
         if (holdsResources(state, job)) {
             return Optional.of("a finished job whose nodes have confirmed that its tasks are gone");
         }
-        return hasSameRules(spec, JobSubmissions.withDefaults(state, NetworkAdmission.admit(state, job)).getSpec())
+        return hasSameRules(
+                        spec,
+                        JobSubmissions.withDefaults(state, NetworkAdmission.admit(state, job))
+                                .getSpec())
                 ? Optional.empty()
                 : Optional.of("a finished job whose class, time limit and network policy still apply; submit it again");
     }

@@ -167,7 +167,10 @@ public final class QueueQueries {
                         .filter(entry -> entry.job().getTenant().equals(admitted.getTenant()))
                         .isPresent())
                 .toList();
-        draft.getSpecBuilder().clearArray().clearRegions().setDependencies(Dependency.replacing(admitted.getSpec().getDependencies(), open));
+        draft.getSpecBuilder()
+                .clearArray()
+                .clearRegions()
+                .setDependencies(Dependency.replacing(admitted.getSpec().getDependencies(), open));
         Job job = draft.build();
         return query(queue -> queue.snapshotWith(job), snapshot -> {
             try {

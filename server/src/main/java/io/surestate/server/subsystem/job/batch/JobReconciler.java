@@ -88,13 +88,16 @@ final class JobReconciler {
 
     /** The elements that get the free places: throttled and queued ones alike, by priority and then by index. */
     private IntStream nextElements(Job array) {
-        List<Job> live = view.state().elements(array).stream().map(JobEntry::job).toList();
+        List<Job> live =
+                view.state().elements(array).stream().map(JobEntry::job).toList();
         Map<Integer, Integer> priorities = new TreeMap<>();
         live.stream()
                 .filter(ArrayThrottle::wantsPlace)
-                .forEach(job -> priorities.put(job.getElement().getIndex(), job.getSpec().getPriority()));
+                .forEach(job -> priorities.put(
+                        job.getElement().getIndex(), job.getSpec().getPriority()));
         if (!array.getStatus().getArray().getQueued().isEmpty()) {
-            nextQueued(array, live).forEach(index -> priorities.put(index, array.getSpec().getPriority()));
+            nextQueued(array, live)
+                    .forEach(index -> priorities.put(index, array.getSpec().getPriority()));
         }
         return priorities.entrySet().stream()
                 .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))

@@ -31,7 +31,8 @@ class ElementChangesTest {
     }
 
     private String amend(String job, AmendJob.Builder command) {
-        return cluster.run(Envelope.newBuilder().setAmendJob(command.setTenant("default").setJob(job)))
+        return cluster.run(Envelope.newBuilder()
+                        .setAmendJob(command.setTenant("default").setJob(job)))
                 .getRejected()
                 .getMessage();
     }
@@ -46,7 +47,8 @@ class ElementChangesTest {
 
     private void requeue(String job, boolean hold) {
         cluster.run(Envelope.newBuilder()
-                .setRequeueJob(RequeueJob.newBuilder().setTenant("default").setJob(job).setHold(hold)));
+                .setRequeueJob(
+                        RequeueJob.newBuilder().setTenant("default").setJob(job).setHold(hold)));
     }
 
     private void array(int throttle, Consumer<JobSpec.Builder> more) {
@@ -90,7 +92,8 @@ class ElementChangesTest {
         }
 
         assertThat(order).containsExactly("a_0", "a_8", "a_1", "a_2", "a_4", "a_5", "a_6", "a_7", "a_9");
-        assertThat(Stream.of("a_1", "a_2").map(name -> cluster.job(name).getSpec().getTimeLimitMillis()))
+        assertThat(Stream.of("a_1", "a_2")
+                        .map(name -> cluster.job(name).getSpec().getTimeLimitMillis()))
                 .containsExactly(MINUTE, 5 * MINUTE);
         cluster.cancel("a");
         assertThat(cluster.phase("a")).isEqualTo("CANCELLED");
@@ -99,10 +102,12 @@ class ElementChangesTest {
     @Test
     void anElementThatIsReleasedAloneStillWaitsForWhatItsArrayWaitsFor() {
         cluster.submit("first", spec -> {});
-        array(0, spec -> spec.setHeld(true)
-                .setNotBeforeMillis(cluster.inSeconds(5))
-                .getDependenciesBuilder()
-                .addAfterOk("first"));
+        array(
+                0,
+                spec -> spec.setHeld(true)
+                        .setNotBeforeMillis(cluster.inSeconds(5))
+                        .getDependenciesBuilder()
+                        .addAfterOk("first"));
 
         hold("a_7", false);
         cluster.advanceSeconds(6);

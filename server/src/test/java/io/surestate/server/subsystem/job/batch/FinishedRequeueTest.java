@@ -30,7 +30,8 @@ class FinishedRequeueTest {
     private Envelope.Builder requeueOf(String name) {
         Job job = cluster.job(name);
         Envelope.Builder command = Envelope.newBuilder();
-        RequeueJob.Builder requeue = command.getRequeueJobBuilder().setTenant("default").setJob(job.getUid());
+        RequeueJob.Builder requeue =
+                command.getRequeueJobBuilder().setTenant("default").setJob(job.getUid());
         requeue.getFinishedBuilder()
                 .setJob(job)
                 .setDeletionsBefore(meta().getHistoryDeletions())
@@ -55,7 +56,9 @@ class FinishedRequeueTest {
     @Test
     void aFailedJobRunsAgainAsItsNextAttemptAndIsCountedOnce() {
         String uid = cluster.submit("j", spec -> {}).getUid();
-        cluster.submit("next", spec -> spec.getDependenciesBuilder().setKeepPending(true).addAfterOk("j"));
+        cluster.submit(
+                "next",
+                spec -> spec.getDependenciesBuilder().setKeepPending(true).addAfterOk("j"));
         cluster.fail("j");
 
         assertThat(run(requeueOf("j"))).isEmpty();
@@ -63,7 +66,8 @@ class FinishedRequeueTest {
         assertThat(cluster.running()).containsExactly("j");
         assertThat(cluster.job("next").getStatus().hasNeverSatisfied()).isFalse();
         assertThat(cluster.view().history().jobsBefore("", 10)).isEmpty();
-        assertThat(cluster.view().history().records().jobsAfter("", 100).records()).isEmpty();
+        assertThat(cluster.view().history().records().jobsAfter("", 100).records())
+                .isEmpty();
         cluster.succeed("j");
         assertThat(cluster.running()).containsExactly("next");
         assertThat(cluster.view().history().jobsBefore("", 10))

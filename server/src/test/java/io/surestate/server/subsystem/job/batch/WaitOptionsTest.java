@@ -32,8 +32,7 @@ class WaitOptionsTest {
     void ofAlternativesOneMustHold(boolean succeeds, String phase) {
         List.of("x", "y", "z").forEach(name -> cluster.submit(name, spec -> {}));
         cluster.submit(
-                "next",
-                spec -> spec.getDependenciesBuilder().setAny(true).addAllAfterOk(List.of("x", "y", "z")));
+                "next", spec -> spec.getDependenciesBuilder().setAny(true).addAllAfterOk(List.of("x", "y", "z")));
 
         cluster.fail("x");
         assertThat(cluster.phase("next")).isEqualTo("PENDING");
@@ -64,7 +63,9 @@ class WaitOptionsTest {
     @Test
     void aJobThatAsksToStayPendingDoesSoWithoutFurtherEntries() {
         cluster.submit("first", spec -> {});
-        cluster.submit("next", spec -> spec.getDependenciesBuilder().setKeepPending(true).addAfterOk("first"));
+        cluster.submit(
+                "next",
+                spec -> spec.getDependenciesBuilder().setKeepPending(true).addAfterOk("first"));
         cluster.fail("first");
         long revision = cluster.job("next").getRevision();
 
@@ -114,7 +115,10 @@ class WaitOptionsTest {
         cluster.submit("running", spec -> spec.setTimeLimitMillis(10 * MINUTE));
         cluster.submit(
                 "head",
-                spec -> spec.setPriority(1).setTimeLimitMillis(MINUTE).getGroupsBuilder(0).setCount(4));
+                spec -> spec.setPriority(1)
+                        .setTimeLimitMillis(MINUTE)
+                        .getGroupsBuilder(0)
+                        .setCount(4));
         cluster.advanceSeconds(1);
 
         cluster.submit("filler", spec -> spec.setTimeLimitMillis(60 * MINUTE).setMinTimeLimitMillis(least * MINUTE));
