@@ -26,7 +26,7 @@ class SlurmComparisonTest {
         List<String> expected;
         try (RealSlurm slurm = new RealSlurm(
                 Files.createDirectory(root.resolve("real")),
-                "DefMemPerCPU=100\nEnforcePartLimits=ALL\nPartitionName=all Nodes=fake-[00000-00001] Default=YES\n",
+                "DefMemPerCPU=100\nEnforcePartLimits=ALL\nPartitionName=all Nodes=ALL Default=YES\n",
                 "")) {
             Path project = project("on-slurm");
             slurm.succeed("cd '%s'; setpriv --reuid=nobody --regid=nogroup --clear-groups bash cases >printed 2>errors"
