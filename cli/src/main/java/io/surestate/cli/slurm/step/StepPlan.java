@@ -185,6 +185,9 @@ this.job = part.job();
         env.put("SLURM_STEP_ID", Integer.toString(id));
         env.put("SLURM_STEPID", Integer.toString(id));
         env.put("SLURM_SRUN_COMM_HOST", job.variable("SLURMD_NODENAME"));
+        if (job.isStrict()) {
+            env.put("SLURM_DISTRIBUTION", tasks > shares.size() ? "block" : "cyclic");
+        }
         env.putAll(Distribution.of(options).variables());
         if (options.has("overcommit")) {
             env.put("SLURM_OVERCOMMIT", "1");

@@ -23,7 +23,7 @@ sub run_prolog {
         }
     }
     return if $pid && close $output;
-    report(error => "TaskProlog failed status=$?");
+    warn "srun: error: TaskProlog failed status=$? on $ENV{SURESTATE_NODE}\n";
     exit 1;
 }
 
@@ -60,7 +60,7 @@ sub start_epilog {
 # Takes the wait status of any child of the step.
 sub process_ended {
     my ($self, $pid, $status) = @_;
-    report(error => "TaskEpilog failed status=$status") if delete $self->{deadlines}{$pid} && $status;
+    warn "srun: error: TaskEpilog failed status=$status on $ENV{SURESTATE_NODE}\n" if delete $self->{deadlines}{$pid} && $status;
     return;
 }
 

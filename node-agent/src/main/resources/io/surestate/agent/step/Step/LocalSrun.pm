@@ -127,6 +127,7 @@ sub variable_fields {
         (map { uc(tr/-/_/r) => $options->{$_} } grep { $options->{$_} } qw(cpus-per-task ntasks-per-node)),
         (map { $_ => $ENV{SLURMD_NODENAME} } qw(STEP_NODELIST LAUNCH_NODE_IPADDR SRUN_COMM_HOST)),
         (map { $_ => $number } qw(STEP_ID STEPID)),
+        ($ENV{ +STRICT_VARIABLE } ? (DISTRIBUTION => 'cyclic') : ()),
         (map { $_ => 0 } qw(NODEID GTIDS PROCID LOCALID)),
     );
     $variables{"SLURM_$_"} = $slurm{$_} for keys %slurm;
