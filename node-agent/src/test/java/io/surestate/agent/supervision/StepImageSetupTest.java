@@ -171,20 +171,20 @@ class StepImageSetupTest extends StepContainerFixture {
         assertNothingIsLeft();
     }
 
-    /** The image has this machine's apt and dpkg, and the repository is a directory. */
+    /** The image has this machine's apt, dpkg, bash and profile, and the repository is a directory. */
     @Test
     void aptInstallsAPackageAsRemappedRoot() throws Exception {
         assumeTrue(Tools.path("apt-get").isPresent() && Tools.path("dpkg-deb").isPresent(), "apt is missing");
         changeImage("""
                 for file in $(dpkg -L apt dpkg tar | grep -E '^(/usr)?/(s?bin|lib/apt/methods|share/dpkg)/' | grep -v /sh/) \\
-                  /usr/bin/diff /sbin/ldconfig; do
+                  /usr/bin/diff /sbin/ldconfig /bin/bash; do
                   [ -f $file ] || continue
                   for needed in $file $(ldd $file 2>/dev/null | grep -o '/[^ ]*'); do
                     [ -e ".$needed" -a "${needed#/bin/}" = $needed ] || cp -L --remove-destination --parents $needed .
                   done
                 done
                 mkdir -p etc/apt/preferences.d var/lib/dpkg/info var/lib/dpkg/updates var/lib/apt/lists var/cache/apt var/log/apt
-                : >var/lib/dpkg/status; echo PATH=/usr/sbin:/usr/bin:/sbin:/bin >etc/environment
+                cp /etc/profile etc; : >var/lib/dpkg/status; echo PATH=/usr/sbin:/usr/bin:/sbin:/bin >etc/environment
                 printf 'root:x:0:0::/root:/bin/sh\\n_apt:x:42:65534::/:/bin/false\\n' >etc/passwd
                 printf 'root:x:0:\\nadm:x:4:\\n' >etc/group
                 echo 'deb [trusted=yes] copy:/repository ./' >etc/apt/sources.list

@@ -147,7 +147,7 @@ sub set_image_variables {
     my ($self) = @_;
     my $plan = $self->{plan};
     my %kept = map { $_ => $ENV{$_} } grep { defined $ENV{$_} } @{ $plan->{'container-env'} // [] };
-    my $set = sub {
+    my $assign = sub {
         my ($name, $value) = @_;
         $ENV{$name} = $value if !defined $kept{$name} && ($name !~ $RESERVED || !defined $ENV{$name});
     };
@@ -155,8 +155,8 @@ sub set_image_variables {
     delete @ENV{qw(LANG LANGUAGE LC_ALL)} if !$plan->{'own-job'};
     @ENV{qw(PATH OMPI_MCA_plm PRTE_MCA_plm)} = (Step::Container::SYSTEM_PATH, '^slurm', '^slurm');
     @ENV{ keys %kept } = values %kept;
-    $set->(split /=/, $_, 2) for @{ $self->config->{variable} // [] };
-    $set->($_, $self->{set_up}{$_}) for keys %{ $self->{set_up} };
+    $assign->(split /=/, $_, 2) for @{ $self->config->{variable} // [] };
+    $assign->($_, $self->{set_up}{$_}) for keys %{ $self->{set_up} };
     for (@{ $self->config->{'driver-variable'} // [] }) {
         my ($name, $value) = split /=/, $_, 2;
         my $adds = $name eq 'LD_LIBRARY_PATH' && length $ENV{$name};
