@@ -191,7 +191,8 @@ final class JobSelection {
     private void requireKnownNodes() {
         for (String name : options.readingFilesOf(cluster.caller()).hosts("nodelist")) {
             if (!cluster.hardware().containsKey(name) && nodesAt(name).findAny().isEmpty()) {
-                throw CliException.refused("NOT_FOUND: Invalid node name " + Names.shown(name));
+                throw CliException.refused(
+                        "NOT_FOUND: Invalid node name " + (name.matches("[\\w.:-]+") ? name : Names.shown(name)));
             }
         }
     }

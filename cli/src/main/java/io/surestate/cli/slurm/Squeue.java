@@ -1,12 +1,10 @@
 package io.surestate.cli.slurm;
 
-import io.surestate.api.Names;
 import io.surestate.api.limits.SchedulingLimits;
 import io.surestate.api.v1.GetQueueRequest;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.SchedulingGrpc;
 import io.surestate.cli.CliContext;
-import io.surestate.cli.CliException;
 import io.surestate.cli.ExitCode;
 import io.surestate.cli.connect.Connection;
 import io.surestate.cli.connect.Session;
@@ -15,7 +13,6 @@ import io.surestate.cli.slurm.batch.ClusterQueries;
 import io.surestate.cli.slurm.batch.OptionSyntax;
 import io.surestate.cli.slurm.batch.SlurmOptions;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -91,7 +88,6 @@ final class Squeue extends SlurmCommand {
         new Listing(context, connection, options).run(session -> {
             now.set(context.time().millis());
             ClusterQueries cluster = new ClusterQueries(session, context).withWaitReasons();
-            resolveNodes(options, cluster);
             JobSelection selection = new JobSelection(cluster, options);
             List<Job> jobs = ids.isEmpty()
                     ? selection.since(now.get() - FINISHED_AGE_MAX.toMillis(), finishedToo)
@@ -131,7 +127,6 @@ final class Squeue extends SlurmCommand {
                 .toList());
         new Listing(context, connection, options).run(session -> {
             ClusterQueries cluster = new ClusterQueries(session, context);
-            resolveNodes(options, cluster);
             List<StepRow> rows = new StepLookup(context, session, cluster).running(ids, options);
             format.print(
                     columns.sort(rows, Values.list(options.get("sort").orElse("P,i"))),
@@ -139,33 +134,6 @@ final class Squeue extends SlurmCommand {
                     context.out());
         });
         return ExitCode.DONE;
-    }
-
-    /** Replaces the addresses in {@code --nodelist}, which a job's variables hold, by the names of their nodes. */
-    private void resolveNodes(SlurmOptions options, ClusterQueries cluster) {
-        List<String> names = new ArrayList<>();
-        for (String host : options.readingFilesOf(context.caller()).hosts("nodelist")) {
-            List<String> found = cluster.hardware().containsKey(host)
-                    ? List.of(host)
-                    : cluster.hardware().entrySet().stream()
-                            .filter(node -> List.of(
-                                            node.getValue().getAddress(),
-                                            node.getValue().getHostname())
-                                    .contains(host))
-                            .map(Map.Entry::getKey)
-                            .toList();
-            if (found.isEmpty()) {
-                String problem = "Invalid node name " + (host.matches("[\\w.:-]+") ? host : Names.shown(host));
-                if (cluster.isStrictSlurm()) {
-                    throw CliException.refused("NOT_FOUND: " + problem);
-                }
-                context.err().println("squeue: warning: " + problem);
-            }
-            names.addAll(found.isEmpty() ? List.of(host) : found);
-        }
-        if (!names.isEmpty()) {
-            options.put("nodelist", String.join(",", names));
-        }
     }
 
     private static boolean hasLicense(JobRecord row, SlurmOptions options) {

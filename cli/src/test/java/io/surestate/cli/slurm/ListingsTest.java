@@ -153,10 +153,7 @@ class ListingsTest {
     }
 
     @Test
-    void anUnknownNodeIsAnErrorInStrictMode() {
-        assertThat(run("squeue -w nowhere"))
-                .matches(run -> run.code() == 0 && run.err().contains("Invalid node name nowhere"));
-        beStrict();
+    void anUnknownNodeIsAnError() {
         assertThat(run("squeue -w nowhere"))
                 .matches(run -> run.code() == 1 && run.err().contains("Invalid node name nowhere"));
     }
@@ -191,7 +188,7 @@ class ListingsTest {
         assertThat(printed("sacct -nP -a -s PD -S @1 -E @2 -o Planned")).isEqualTo("00:00:02");
         beStrict();
         assertThat(printed("sacct -nP -a -s PD -S @1 -E @2 -o JobID")).isEmpty();
-        assertThat(printed("sacct -nP -a -s PD -S @1 -E @4 -o JobID")).isEqualTo("31");
+        assertThat(printed("sacct -nPX -a -s PD -S @1 -E @4 -o JobID")).isEqualTo("31");
 
         job.getJobBuilder().getStatusBuilder().clearStartedMillis().setPhase(JobPhase.JOB_PHASE_PENDING);
         job.getJobBuilder().getSpecBuilder().setHeld(true);
