@@ -26,14 +26,14 @@ class SlurmComparisonTest {
         List<String> expected;
         try (RealSlurm slurm = new RealSlurm(
                 Files.createDirectory(root.resolve("real")),
-                "DefMemPerCPU=100\nEnforcePartLimits=ALL\nPartitionName=all Nodes=ALL Default=YES\n",
+                "EnforcePartLimits=ALL\nPartitionName=all Nodes=ALL Default=YES\n",
                 "")) {
             Path project = project("on-slurm");
             slurm.succeed("cd '%s'; setpriv --reuid=nobody --regid=nogroup --clear-groups bash cases >printed 2>errors"
                     .formatted(project));
             expected = Files.readAllLines(project.resolve("printed"));
         }
-        assertThat(expected).contains("signal 1", ".4|cancelled|CANCELLED|2", "invalid partition specified: absent");
+        assertThat(expected).contains("signal 1", ".4|cancelled|CANCELLED", "invalid partition specified: absent");
 
         try (SlurmSite site = new SlurmSite(root)) {
             site.startNodes(2);

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 record StepRequest(
         List<JobAllocation.Host> candidates, List<List<Integer>> ranks, int cpusPerTask, int gpusPerTask, int gpusPerNode) {
     static StepRequest of(SlurmOptions options, JobAllocation job) {
-        TaskLayout layout = TaskLayout.of(options, job);
+        RankLayout layout = RankLayout.of(options, job);
         List<JobAllocation.Host> candidates = layout.candidates();
         int nodes = layout.ranks().size();
         int most = layout.ranks().stream().mapToInt(List::size).max().orElseThrow();

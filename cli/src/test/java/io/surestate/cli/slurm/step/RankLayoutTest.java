@@ -13,13 +13,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class TaskLayoutTest {
+class RankLayoutTest {
     /** In a job of three nodes, each with four CPUs and two tasks. */
     private static String ranks(String options, Map<String, String> environment) {
         List<JobAllocation.Host> hosts = IntStream.range(0, 3)
                 .mapToObj(at -> new JobAllocation.Host(at, "n" + at, "10.0.0." + at, 2, 4, 0, "", 0))
                 .toList();
-        return TaskLayout.of(SbatchOptions.SRUN.parse(List.of(options.split(" ", -1))), new JobAllocation(environment, Path.of("/"), hosts))
+        return RankLayout.of(SbatchOptions.SRUN.parse(List.of(options.split(" ", -1))), new JobAllocation(environment, Path.of("/"), hosts))
                 .ranks()
                 .toString();
     }
@@ -29,7 +29,8 @@ class TaskLayoutTest {
             -n4                                      | [[0, 1], [2], [3]]
             -n4 -m cyclic                            | [[0, 3], [1], [2]]
             -n9 -m plane=2                           | [[0, 1, 6], [2, 3, 7], [4, 5, 8]]
-            -n7 -m block,Pack                        | [[0, 1, 2, 3], [4, 5], [6]]
+            -n7 -m block,Pack                        | [[0, 1, 2, 3], [4, 5, 6]]
+            -n7 -N3 -m Pack                          | [[0, 1, 2, 3], [4, 5], [6]]
             -m arbitrary -w n2*2,10.0.0.0,n2         | [[2], [0, 1, 3]]
             -m arbitrary -w n[1-2],n0 -n2            | [[0], [1]]
             """)

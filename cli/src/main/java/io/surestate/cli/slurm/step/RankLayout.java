@@ -22,8 +22,8 @@ import java.util.stream.Stream;
  * @param candidates the nodes that it may use
  * @param ranks of each node that it uses
  */
-record TaskLayout(List<JobAllocation.Host> candidates, List<List<Integer>> ranks) {
-    static TaskLayout of(SlurmOptions options, JobAllocation job) {
+record RankLayout(List<JobAllocation.Host> candidates, List<List<Integer>> ranks) {
+    static RankLayout of(SlurmOptions options, JobAllocation job) {
         List<JobAllocation.Host> candidates = candidates(options, job.hosts());
         Distribution distribution = Distribution.of(options);
         if (distribution.isArbitrary()) {
@@ -45,13 +45,15 @@ record TaskLayout(List<JobAllocation.Host> candidates, List<List<Integer>> ranks
             throw Values.bad(
                     "--ntasks", Integer.toString(tasks), "no more than --ntasks-per-node on " + Words.counted(available, "node"));
         }
-        int nodes = Math.min(tasks, requested.orElse(needed));
+        
         int capacity = candidates.stream().mapToInt(JobAllocation.Host::cpus).min().orElseThrow()
                 / options.count("cpus-per-task").orElse(1);
+        int filled = distribution.packs() ? Math.min(needed, Values.divideUp(tasks, Math.max(1, perNode.orElse(capacity)))) : needed;
+        int nodes = Math.min(tasks, requested.orElse(filled));
         List<Integer> counts = distribution.packs()
                 ? packed(tasks, nodes, Math.max(Values.divideUp(tasks, nodes), perNode.orElse(capacity)))
                 : TaskCounts.distribute(tasks, nodes);
-        return new TaskLayout(candidates, distribution.ranks(counts));
+        return new RankLayout(candidates, distribution.ranks(counts));
     }
 
     /** Of a range, the fewest; in strict Slurm mode, as many as the step can use. */
@@ -99,7 +101,7 @@ record TaskLayout(List<JobAllocation.Host> candidates, List<List<Integer>> ranks
         return counts;
     }
 
-    private static TaskLayout ofHostList(SlurmOptions options, List<JobAllocation.Host> candidates) {
+    private static RankLayout ofHostList(SlurmOptions options, List<JobAllocation.Host> candidates) {
         List<String> names = options.hostsInOrder("nodelist");
         int tasks = options.count("ntasks").orElse(names.size());
         if (tasks > names.size()) {
@@ -115,7 +117,7 @@ record TaskLayout(List<JobAllocation.Host> candidates, List<List<Integer>> ranks
             }
             ranks.computeIfAbsent(host, first -> new ArrayList<>()).add(rank);
         }
-        return new TaskLayout(List.copyOf(ranks.keySet()), List.copyOf(ranks.values()));
+        return new RankLayout(List.copyOf(ranks.keySet()), List.copyOf(ranks.values()));
     }
 
     private static List<JobAllocation.Host> candidates(SlurmOptions options, List<JobAllocation.Host> hosts) {
