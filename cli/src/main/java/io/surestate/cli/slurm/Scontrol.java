@@ -177,10 +177,12 @@ final class Scontrol extends SlurmCommand {
         List<StepId> ids = StepId.all(List.of(list));
         Columns<StepRow> columns = StepRow.columns(context.caller().zone(), context.time()::millis, false);
         connected(session -> {
-            List<StepRow> steps =
-                    new StepLookup(context, session, new ClusterQueries(session, context)).running(ids, options);
+            ClusterQueries cluster = new ClusterQueries(session, context);
+            List<StepRow> steps = new StepLookup(context, session, cluster).running(ids, options);
             if (steps.isEmpty() && !ids.isEmpty()) {
-                throw CliException.refused("NOT_FOUND: Job step " + list + " not found");
+                throw cluster.find(list.replaceFirst("[.,].*", "")).isEmpty()
+                        ? JobSelection.invalidId(list)
+                        : CliException.refused("NOT_FOUND: Job step " + list + " not found");
             }
             if (steps.isEmpty()) {
                 context.out().println("No job steps in the system");

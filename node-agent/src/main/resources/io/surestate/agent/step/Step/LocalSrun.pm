@@ -56,7 +56,7 @@ sub place_task {
     my ($first, $tasks) = split / slots=/, $hosts[0];
     my $one_task = $options->{ntasks} || (@hosts == 1 || $options->{nodes}) && ($tasks == 1 || $options->{'ntasks-per-node'});
     # ssctl decides what follows from a number of tasks that the script has set, or in strict mode from --cpus-per-task alone.
-    my @counts = grep { defined } @ENV{qw(SLURM_NTASKS SLURM_NTASKS_PER_NODE)};
+    my @counts = map { $ENV{$_} // () } qw(SLURM_NTASKS SLURM_NTASKS_PER_NODE);
     my $is_counted = $options->{ntasks} || $options->{'ntasks-per-node'};
     return if !$is_counted && (grep({ $_ ne '1' } @counts) || $ENV{ +STRICT_VARIABLE } && $options->{'cpus-per-task'});
     my ($inherited) = grep { /\A[0-9]{1,6}\z/ } map { $ENV{$_} // '' } qw(SRUN_CPUS_PER_TASK SLURM_CPUS_PER_TASK);
