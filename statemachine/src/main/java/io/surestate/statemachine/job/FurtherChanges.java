@@ -171,15 +171,15 @@ record FurtherChanges(StateTransaction txn, JobPatch changes) {
 
     /** The names of the fields that differ. */
     private static List<String> differences(JobSpec before, JobSpec after) {
-        Map<String, Function<JobSpec, Object>> fields = new TreeMap<>(Map.of(
-                "annotations", JobSpec::getAnnotationsList,
-                "class", JobSpec::getJobClass,
-                "deadline", JobSpec::getDeadlineMillis,
-                "dependencies", JobSpec::getDependencies,
-                "maxRunning", JobSpec::getArray,
-                "minTimeLimit", JobSpec::getMinTimeLimitMillis,
-                "notBefore", JobSpec::getNotBeforeMillis,
-                "qos", JobSpec::getQos));
+        Map<String, Function<JobSpec, Object>> fields = new TreeMap<>();
+        fields.put("annotations", JobSpec::getAnnotationsList);
+        fields.put("class", JobSpec::getJobClass);
+        fields.put("deadline", JobSpec::getDeadlineMillis);
+        fields.put("dependencies", JobSpec::getDependencies);
+        fields.put("maxRunning", JobSpec::getArray);
+        fields.put("minTimeLimit", JobSpec::getMinTimeLimitMillis);
+        fields.put("notBefore", JobSpec::getNotBeforeMillis);
+        fields.put("qos", JobSpec::getQos);
         fields.values().removeIf(value -> value.apply(before).equals(value.apply(after)));
         return List.copyOf(fields.keySet());
     }
