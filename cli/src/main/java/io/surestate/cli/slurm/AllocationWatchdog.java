@@ -1,6 +1,5 @@
 package io.surestate.cli.slurm;
 
-import java.util.function.Supplier;
 import io.surestate.api.v1.Job;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.connect.Connection;
@@ -11,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Cancels a job if this process is killed while it waits for the job, which no shutdown hook can do after SIGKILL. A shell

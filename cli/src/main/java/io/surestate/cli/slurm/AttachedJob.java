@@ -1,6 +1,5 @@
 package io.surestate.cli.slurm;
 
-import io.surestate.cli.connect.Session;
 import io.surestate.api.HostRanges;
 import io.surestate.api.JobNumbers;
 import io.surestate.api.StepProtocol;
@@ -13,6 +12,7 @@ import io.surestate.api.v1.TaskState;
 import io.surestate.api.v1.Termination;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.ExitCode;
+import io.surestate.cli.connect.Session;
 import io.surestate.cli.job.follow.JobReader;
 import io.surestate.cli.job.follow.PendingReason;
 import io.surestate.cli.job.follow.PollInterval;
@@ -45,8 +45,6 @@ final class AttachedJob {
         this.id = JobNumbers.of(job.getUid());
     }
 
-    
-
     /** Returns the job once its tasks have started or it has ended; empty if {@code --immediate} passed first. */
     Optional<Job> awaitStart() {
         long begunMillis = context.time().millis();
@@ -55,7 +53,9 @@ final class AttachedJob {
         while (true) {
             GetJobResponse reply = new JobReader(context, session).getPatiently(job.getUid());
             boolean pending = SlurmState.of(reply.getJob()) == SlurmState.PENDING;
-            if (!pending && reply.getTasksList().stream().noneMatch(task -> task.getState() == TaskState.TASK_STATE_ALLOCATED)) {
+            if (!pending
+                    && reply.getTasksList().stream()
+                            .noneMatch(task -> task.getState() == TaskState.TASK_STATE_ALLOCATED)) {
                 announceStart(reply);
                 return Optional.of(reply.getJob());
             }
@@ -80,7 +80,11 @@ final class AttachedJob {
     private boolean hasRunOut(long waitedMillis) {
         return log.options()
                 .get("immediate")
-                .filter(seconds -> waitedMillis >= Math.max(DECISION_MILLIS, Duration.ofSeconds(Long.parseLong("0" + seconds)).toMillis()))
+                .filter(seconds -> waitedMillis
+                        >= Math.max(
+                                DECISION_MILLIS,
+                                Duration.ofSeconds(Long.parseLong("0" + seconds))
+                                        .toMillis()))
                 .isPresent();
     }
 
@@ -93,7 +97,11 @@ final class AttachedJob {
     }
 
     private void announceStart(GetJobResponse reply) {
-        List<String> nodes = reply.getTasksList().stream().map(Task::getNode).filter(node -> !node.isEmpty()).distinct().toList();
+        List<String> nodes = reply.getTasksList().stream()
+                .map(Task::getNode)
+                .filter(node -> !node.isEmpty())
+                .distinct()
+                .toList();
         started = !nodes.isEmpty() || reply.getJob().getStatus().getStartedMillis() != 0;
         if (!started) {
             log.info("Force Terminated job " + id);
@@ -127,8 +135,12 @@ final class AttachedJob {
         Termination exit = new JobRecord(now, "", new ClusterQueries(session, context)).exit();
         // The step has reported the exit codes of its tasks.
         if (state != SlurmState.FAILED || now.getStatus().getTermination().getCode() != EndCode.END_CODE_NONZERO_EXIT) {
-            context.err().println("srun: " + (started ? "Job step aborted" : "error: Job allocation " + id + " has been revoked") + ": job " + id + " "
-                    + (state == SlurmState.TIMEOUT ? "CANCELLED DUE TO TIME LIMIT" : state) + ": " + now.getStatus().getReason());
+            context.err()
+                    .println("srun: "
+                            + (started ? "Job step aborted" : "error: Job allocation " + id + " has been revoked")
+                            + ": job " + id + " "
+                            + (state == SlurmState.TIMEOUT ? "CANCELLED DUE TO TIME LIMIT" : state) + ": "
+                            + now.getStatus().getReason());
         }
         return exit.getSignal() != 0
                 ? StepProtocol.SIGNAL_BASE + exit.getSignal()

@@ -1,6 +1,5 @@
 package io.surestate.cli.slurm;
 
-import io.surestate.cli.slurm.step.Immediate;
 import io.surestate.api.JobNumbers;
 import io.surestate.api.v1.Job;
 import io.surestate.cli.CliContext;
@@ -13,6 +12,7 @@ import io.surestate.cli.slurm.batch.SbatchOptions;
 import io.surestate.cli.slurm.batch.Script;
 import io.surestate.cli.slurm.batch.SlurmOptions;
 import io.surestate.cli.slurm.step.ExitGuard;
+import io.surestate.cli.slurm.step.Immediate;
 import java.util.List;
 import picocli.CommandLine.Command;
 
@@ -31,16 +31,16 @@ final class Salloc extends SlurmCommand {
 
     @Override
     int run(List<String> words) {
-return SlurmErrors.withExitCode(context.environment(), () -> submit(words));
-}
+        return SlurmErrors.withExitCode(context.environment(), () -> submit(words));
+    }
 
-private int submit(List<String> words) {
+    private int submit(List<String> words) {
         SlurmOptions commandLine = Components.parseJob(SbatchOptions.SALLOC, words);
         Submitter submitter = Submitter.of(context, "salloc");
         SlurmOptions options = SbatchOptions.mergeForSalloc(commandLine, submitter);
         Verbosity log = new Verbosity("salloc", options, context.err());
-log.listOptions();
-boolean detached = options.has("no-shell");
+        log.listOptions();
+        boolean detached = options.has("no-shell");
         if (detached) {
             commandLine.requireNoOperands();
         }
@@ -81,6 +81,4 @@ boolean detached = options.has("no-shell");
             });
         }
     }
-
-    
 }

@@ -41,10 +41,10 @@ final class Sbatch extends SlurmCommand {
 
     @Override
     int run(List<String> words) {
-return SlurmErrors.withExitCode(context.environment(), () -> submit(words));
-}
+        return SlurmErrors.withExitCode(context.environment(), () -> submit(words));
+    }
 
-private int submit(List<String> words) {
+    private int submit(List<String> words) {
         SlurmOptions commandLine = Components.parseJob(SbatchOptions.SBATCH, words);
         Script script = script(commandLine);
         if (script.has(Script.SURESTATE) && !script.has(Script.SBATCH)) {
@@ -54,8 +54,8 @@ private int submit(List<String> words) {
         Submitter submitter = Submitter.of(context, "sbatch");
         SlurmOptions options = SbatchOptions.merge(script, commandLine, submitter);
         Verbosity log = new Verbosity("sbatch", options, context.err());
-log.listOptions();
-if (options.has("wait")) {
+        log.listOptions();
+        if (options.has("wait")) {
             context.caller().attach();
         }
         try (Session session = connection.open()) {
@@ -90,7 +90,8 @@ if (options.has("wait")) {
                 .orElseGet(() -> {
                     if (file.isPresent()
                             && context.caller().status(Path.of(file.get())).isEmpty()) {
-                        throw CliException.usage(file.get() + ": no such file (expected: a batch script)").inSlurm("Unable to open file");
+                        throw CliException.usage(file.get() + ": no such file (expected: a batch script)")
+                                .inSlurm("Unable to open file");
                     }
                     return ManifestFiles.read(
                             context.caller(),

@@ -1,13 +1,13 @@
 package io.surestate.cli.slurm;
 
-import io.surestate.cli.ExitCode;
-import java.util.Locale;
-import io.surestate.cli.slurm.batch.UsageRequested;
 import io.surestate.cli.CliContext;
+import io.surestate.cli.ExitCode;
 import io.surestate.cli.Version;
 import io.surestate.cli.connect.Connection;
+import io.surestate.cli.slurm.batch.UsageRequested;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Stack;
@@ -100,7 +100,8 @@ public abstract class SlurmCommand implements Callable<Integer> {
             return run(arguments);
         } catch (UsageRequested options) {
             String name = getClass().getSimpleName().toLowerCase(Locale.ROOT);
-            context.out().println(folded("Usage: " + name + " " + options.getMessage() + OPERANDS.getOrDefault(name, "")));
+            context.out()
+                    .println(folded("Usage: " + name + " " + options.getMessage() + OPERANDS.getOrDefault(name, "")));
             return ExitCode.DONE;
         }
     }

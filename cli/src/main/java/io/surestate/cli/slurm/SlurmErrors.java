@@ -1,18 +1,17 @@
 package io.surestate.cli.slurm;
 
-import io.surestate.cli.slurm.batch.InputVariables;
 import io.surestate.api.ErrorCodes;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.cli.CliException;
 import io.surestate.cli.slurm.batch.ClusterQueries;
+import io.surestate.cli.slurm.batch.InputVariables;
 import io.surestate.cli.slurm.batch.SlurmOptions;
 import io.surestate.client.SurestateException;
 import java.util.Collection;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 
@@ -26,11 +25,11 @@ final class SlurmErrors {
             return command.getAsInt();
         } catch (CliException failure) {
             throw InputVariables.exitCode(environment, "SLURM_EXIT_ERROR")
-                    .map(code -> new CliException(code, String.valueOf(failure.getMessage())).inSlurm(failure.slurmPhrase()))
+                    .map(code ->
+                            new CliException(code, String.valueOf(failure.getMessage())).inSlurm(failure.slurmPhrase()))
                     .orElse(failure);
         }
     }
-
 
     /** What to throw for a submission that the servers have refused. */
     static RuntimeException ofSubmission(
@@ -43,7 +42,8 @@ final class SlurmErrors {
             case "salloc" -> "Job submit/allocate failed: ";
             default -> "Unable to allocate resources: ";
         };
-        return CliException.refused(ErrorCodes.shortName(refused.code()) + ": " + refused.detail().getMessage())
+        return CliException.refused(ErrorCodes.shortName(refused.code()) + ": "
+                        + refused.detail().getMessage())
                 .inSlurm(lead + cause(options, group, cluster));
     }
 
@@ -57,7 +57,8 @@ final class SlurmErrors {
             return "Invalid feature specification";
         }
         if (group.getResources().getCountablesList().stream()
-                .anyMatch(wanted -> wanted.getName().startsWith("licenses/") && !cluster.hasConsumable(wanted.getName()))) {
+                .anyMatch(wanted ->
+                        wanted.getName().startsWith("licenses/") && !cluster.hasConsumable(wanted.getName()))) {
             return "Invalid license specification";
         }
         return group.getCount() > nodes.size()
@@ -68,8 +69,11 @@ final class SlurmErrors {
     private static boolean exists(String feature, Collection<NodeSpec> nodes) {
         String lower = feature.toLowerCase(Locale.ROOT);
         return nodes.stream()
-                .anyMatch(node -> node.getLabelsList().stream().anyMatch(label -> label.getKey().equals(feature))
+                .anyMatch(node -> node.getLabelsList().stream()
+                                .anyMatch(label -> label.getKey().equals(feature))
                         || node.getDevicesList().stream()
-                                .anyMatch(device -> device.getModel().toLowerCase(Locale.ROOT).contains(lower)));
+                                .anyMatch(device -> device.getModel()
+                                        .toLowerCase(Locale.ROOT)
+                                        .contains(lower)));
     }
 }

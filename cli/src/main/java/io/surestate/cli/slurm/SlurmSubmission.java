@@ -1,12 +1,12 @@
 package io.surestate.cli.slurm;
 
-import io.surestate.api.v1.SignalJobRequest;
 import io.surestate.api.SlurmMail;
 import io.surestate.api.v1.CancelJobRequest;
 import io.surestate.api.v1.ErrorCategory;
 import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobsGrpc;
+import io.surestate.api.v1.SignalJobRequest;
 import io.surestate.api.v1.SubmitJobRequest;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.api.v1.Termination;
@@ -78,11 +78,14 @@ final class SlurmSubmission {
         try {
             return submit(job, log.options());
         } catch (SurestateException refused) {
-            throw SlurmErrors.ofSubmission(refused, log.command(), log.options(), job.getSpec().getGroups(0), cluster);
+            throw SlurmErrors.ofSubmission(
+                    refused, log.command(), log.options(), job.getSpec().getGroups(0), cluster);
         }
     }
 
-    private Job submit(Job.Builder job, SlurmOptions options) { boolean testOnly = options.has("test-only"); Job admitted = session.call(
+    private Job submit(Job.Builder job, SlurmOptions options) {
+        boolean testOnly = options.has("test-only");
+        Job admitted = session.call(
                         JobsGrpc.getSubmitJobMethod(),
                         SubmitJobRequest.newBuilder()
                                 .setHeader(session.header("").toBuilder().setValidateOnly(testOnly))
@@ -114,7 +117,6 @@ final class SlurmSubmission {
                         .reduce(ExitCode.REFUSED, Math::max);
     }
 
-
     private boolean succeeds(Job job) {
         boolean done = cluster.find(job.getUid())
                 .filter(reply -> SlurmState.of(reply.getJob()) == SlurmState.COMPLETED)
@@ -145,7 +147,9 @@ final class SlurmSubmission {
                             .setSignal(Integer.toString(number))
                             .build());
         } catch (SurestateException refused) {
-            context.err().println("srun: warning: signal " + number + " was not delivered: " + refused.detail().getMessage());
+            context.err()
+                    .println("srun: warning: signal " + number + " was not delivered: "
+                            + refused.detail().getMessage());
         }
     }
 

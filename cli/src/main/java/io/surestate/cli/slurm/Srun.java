@@ -1,10 +1,5 @@
 package io.surestate.cli.slurm;
 
-import io.surestate.cli.slurm.batch.Distribution;
-import io.surestate.cli.slurm.batch.MultiProgram;
-import io.surestate.cli.slurm.step.SrunSignals;
-import io.surestate.cli.slurm.step.Immediate;
-import io.surestate.cli.slurm.batch.ExportedEnvironment;
 import io.surestate.api.JobNumbers;
 import io.surestate.api.StepProtocol;
 import io.surestate.api.v1.Job;
@@ -19,13 +14,18 @@ import io.surestate.cli.job.exec.RemoteCommand;
 import io.surestate.cli.job.follow.OutputFollower;
 import io.surestate.cli.slurm.batch.Components;
 import io.surestate.cli.slurm.batch.ContainerOptions;
+import io.surestate.cli.slurm.batch.Distribution;
+import io.surestate.cli.slurm.batch.ExportedEnvironment;
+import io.surestate.cli.slurm.batch.MultiProgram;
 import io.surestate.cli.slurm.batch.SbatchJob;
 import io.surestate.cli.slurm.batch.SbatchOptions;
 import io.surestate.cli.slurm.batch.Script;
 import io.surestate.cli.slurm.batch.SlurmOptions;
 import io.surestate.cli.slurm.step.ExitGuard;
+import io.surestate.cli.slurm.step.Immediate;
 import io.surestate.cli.slurm.step.JobAllocation;
 import io.surestate.cli.slurm.step.JobComponents;
+import io.surestate.cli.slurm.step.SrunSignals;
 import io.surestate.cli.slurm.step.Step;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +55,15 @@ final class Srun extends SlurmCommand {
             "gpu-bind",
             "input",
             "wait",
-            "propagate", "unbuffered", "task-prolog", "task-epilog", "multi-prog", "distribution", "overcommit", "job-name", ContainerOptions.AS_TASKS);
+            "propagate",
+            "unbuffered",
+            "task-prolog",
+            "task-epilog",
+            "multi-prog",
+            "distribution",
+            "overcommit",
+            "job-name",
+            ContainerOptions.AS_TASKS);
 
     Srun(CliContext context, Connection connection) {
         super(context, connection);
@@ -63,10 +71,10 @@ final class Srun extends SlurmCommand {
 
     @Override
     int run(List<String> words) {
-return SlurmErrors.withExitCode(context.environment(), () -> launch(words));
-}
+        return SlurmErrors.withExitCode(context.environment(), () -> launch(words));
+    }
 
-private int launch(List<String> words) {
+    private int launch(List<String> words) {
         SlurmOptions options = Components.parseStep(words, context.environment().containsKey("SLURM_HET_SIZE"));
         if (options.has("surestate-components")) {
             JobAllocation.find(context.environment())
@@ -78,12 +86,15 @@ private int launch(List<String> words) {
             context.out().println("MPI plugin types are...\n\tnone\n\tpmi2\n\tpmix");
             return ExitCode.DONE;
         }
-        if (options.components().stream() .anyMatch(component -> component.operands().isEmpty())) {
+        if (options.components().stream()
+                .anyMatch(component -> component.operands().isEmpty())) {
             throw CliException.usage("COMMAND: missing (expected: a program and its arguments)");
         }
         Submitter submitter = Submitter.of(context, "srun");
         SbatchOptions.completeForSrun(options, submitter);
-        if (needsOwnProcess(options)) { context.caller().requireOwnProcess(); }
+        if (needsOwnProcess(options)) {
+            context.caller().requireOwnProcess();
+        }
         if (!context.environment().containsKey(StepProtocol.SRUN_JOB_VARIABLE)) {
             log(options).listOptions();
         }
@@ -132,7 +143,8 @@ private int launch(List<String> words) {
         Stream.of("ntasks", "nodes", "ntasks-per-node")
                 .filter(name -> !options.list(name).equals(List.of("1")))
                 .forEach(name -> options.refuse(name, "1" + reason));
-        Stream.of("input", "output", "error", "chdir", "multi-prog", "task-prolog", "task-epilog").forEach(name -> options.refuse(name, "none" + reason));
+        Stream.of("input", "output", "error", "chdir", "multi-prog", "task-prolog", "task-epilog")
+                .forEach(name -> options.refuse(name, "none" + reason));
         if (ExportedEnvironment.items(options).stream().anyMatch(item -> !item.matches("(?i)ALL|NONE"))) {
             options.refuse("export", "no variables" + reason);
         }
@@ -147,7 +159,8 @@ private int launch(List<String> words) {
             options.count("ntasks").ifPresent(file::requireTasks);
         });
         if (options.has("pty")) {
-            Stream.of("multi-prog", "task-prolog", "task-epilog").forEach(name -> options.refuse(name, "none with --pty outside a job"));
+            Stream.of("multi-prog", "task-prolog", "task-epilog")
+                    .forEach(name -> options.refuse(name, "none with --pty outside a job"));
         } else {
             options.put(SbatchJob.SRUN_JOB, "");
         }
@@ -167,12 +180,19 @@ private int launch(List<String> words) {
         }
         AttachedJob attached = new AttachedJob(context, session, log(options), job);
         return ExitGuard.run(context, () -> revoke(submission, job, attached), () -> {
-            if (options.has("pty")) { return enterOnceRunning(session, job, attached, onTerminal); }
+            if (options.has("pty")) {
+                return enterOnceRunning(session, job, attached, onTerminal);
+            }
             input.ifPresent(forwarded -> forwarded.forward(session, job, submission));
             if (attached.awaitStart().isEmpty()) {
                 return giveUp(submission, job);
             }
-            SrunSignals signals = new SrunSignals(context, options, JobNumbers.of(job.getUid()) + ".0", number -> submission.signal(job, number), () -> submission.cancel(job, "srun was interrupted"));
+            SrunSignals signals = new SrunSignals(
+                    context,
+                    options,
+                    JobNumbers.of(job.getUid()) + ".0",
+                    number -> submission.signal(job, number),
+                    () -> submission.cancel(job, "srun was interrupted"));
             signals.trap(submission.isStrict());
             try {
                 OutputFollower.followFirstTask(context, session, job.getUid());
@@ -203,7 +223,9 @@ private int launch(List<String> words) {
         }
         AttachedJob attached = new AttachedJob(context, session, log(options), job);
         return ExitGuard.run(context, () -> revoke(submission, job, attached), () -> {
-            if (options.has("pty")) { return enterOnceRunning(session, job, attached, options.operands()); }
+            if (options.has("pty")) {
+                return enterOnceRunning(session, job, attached, options.operands());
+            }
             if (attached.awaitStart().isEmpty()) {
                 return giveUp(submission, job);
             }
@@ -216,7 +238,9 @@ private int launch(List<String> words) {
 
     private int enterOnceRunning(Session session, Job job, AttachedJob attached, List<String> command) {
         InteractiveJob interactive = new InteractiveJob(context, session, job);
-        return interactive.awaitStart(connection, attached) ? interactive.run(command, true) : giveUp(new SlurmSubmission(context, session), job);
+        return interactive.awaitStart(connection, attached)
+                ? interactive.run(command, true)
+                : giveUp(new SlurmSubmission(context, session), job);
     }
 
     private int giveUp(SlurmSubmission submission, Job job) {
@@ -264,7 +288,17 @@ private int launch(List<String> words) {
             if (components.size() > 1) {
                 words.add("--het-group=" + at);
             }
-            (at == 0 ? STEP_OPTIONS : List.of("gpu-bind", "output", "error", "open-mode", "distribution", "overcommit", "task-prolog", "task-epilog"))
+            (at == 0
+                            ? STEP_OPTIONS
+                            : List.of(
+                                    "gpu-bind",
+                                    "output",
+                                    "error",
+                                    "open-mode",
+                                    "distribution",
+                                    "overcommit",
+                                    "task-prolog",
+                                    "task-epilog"))
                     .forEach(name -> component
                             .get(name)
                             .ifPresent(value -> words.add("--" + name + (value.isEmpty() ? "" : "=" + value))));
@@ -275,8 +309,12 @@ private int launch(List<String> words) {
                 words.add("--nodelist=" + String.join(",", component.hostsInOrder("nodelist")));
                 component.get("ntasks").ifPresent(count -> words.add("--ntasks=" + count));
             }
-            component.get("cpus-per-task").filter(count -> strict).ifPresent(count -> words.add("--cpus-per-task=" + count));
-            if (ContainerOptions.areGiven(component)) { words.add("--" + ContainerOptions.OWN_JOB);
+            component
+                    .get("cpus-per-task")
+                    .filter(count -> strict)
+                    .ifPresent(count -> words.add("--cpus-per-task=" + count));
+            if (ContainerOptions.areGiven(component)) {
+                words.add("--" + ContainerOptions.OWN_JOB);
                 words.addAll(new ContainerOptions(component, submitter).removeForSrun());
             }
             boolean last = at == components.size() - 1;

@@ -1,6 +1,5 @@
 package io.surestate.cli.slurm;
 
-import java.util.Optional;
 import io.surestate.api.HostRanges;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskUsage;
@@ -15,6 +14,7 @@ import io.surestate.cli.slurm.batch.SlurmOptions;
 import java.util.Comparator;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -39,16 +39,21 @@ final class Sstat extends SlurmCommand {
     @Override
     int run(List<String> words) {
         SlurmOptions options = SYNTAX.parse(words);
-        List<StepId> steps = StepId.all(Stream.concat(options.get("jobs").stream(), options.operands().stream()).toList());
+        List<StepId> steps = StepId.all(Stream.concat(options.get("jobs").stream(), options.operands().stream())
+                .toList());
         List<String> ids = steps.stream().map(StepId::job).distinct().toList();
         if (ids.isEmpty()) {
             throw CliException.usage("job: missing (expected: -j with job ids)");
         }
         Columns<StepRow> ofSteps = StepRow.columns(context.caller().zone(), context.time()::millis, true);
-        Columns<Line> columns = columns().derive((column, line) -> line.step()
-                .map(step -> ofSteps.has(column.name()) ? ofSteps.get(column.name()).value().apply(step) : "")
-                .orElseGet(() -> column.value().apply(line.job())));
-        AccountingTable<Line> table = new AccountingTable<>(columns, options.get("format").orElse(DEFAULT), options);
+        Columns<Line> columns = columns()
+                .derive((column, line) -> line.step()
+                        .map(step -> ofSteps.has(column.name())
+                                ? ofSteps.get(column.name()).value().apply(step)
+                                : "")
+                        .orElseGet(() -> column.value().apply(line.job())));
+        AccountingTable<Line> table =
+                new AccountingTable<>(columns, options.get("format").orElse(DEFAULT), options);
         try (Session session = connection.open()) {
             ClusterQueries cluster = new ClusterQueries(session, context);
             boolean allSteps = options.has("allsteps") && cluster.isStrictSlurm();
@@ -69,7 +74,8 @@ final class Sstat extends SlurmCommand {
 
     private static Stream<Line> lines(MeasuredJob job, List<StepId> ids, boolean allSteps, StepLookup lookup) {
         boolean whole = ids.stream().anyMatch(id -> id.namesJobOf(job.record()) && !id.isNumbered());
-        List<StepRow> steps = allSteps || ids.stream().anyMatch(StepId::isNumbered) ? lookup.of(job.record()) : List.of();
+        List<StepRow> steps =
+                allSteps || ids.stream().anyMatch(StepId::isNumbered) ? lookup.of(job.record()) : List.of();
         return Stream.concat(
                 whole ? Stream.of(new Line(job, Optional.empty())) : Stream.empty(),
                 steps.stream()

@@ -3,9 +3,9 @@ package io.surestate.cli.slurm;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.Locale;
 
 /** The lines of sacct with those of steps: in strict Slurm mode, with {@code --steps}, or for ids such as {@code 17.0}. */
 final class StepAccounting {
@@ -13,7 +13,8 @@ final class StepAccounting {
     private static final Set<String> OF_JOB = Set.of("account", "cluster");
 
     /** Usage is measured for the job as a whole, and shown on the line of its script too. */
-    private static final Set<String> OF_SCRIPT = Set.of("maxrss", "maxrssnode", "totalcpu", "consumedenergy", "consumedenergyraw");
+    private static final Set<String> OF_SCRIPT =
+            Set.of("maxrss", "maxrssnode", "totalcpu", "consumedenergy", "consumedenergyraw");
 
     /** @param step empty on the job's own line */
     record Line(JobRecord job, Optional<StepRow> step) {}
@@ -24,10 +25,14 @@ final class StepAccounting {
         Columns<StepRow> ofSteps = StepRow.columns(zone, () -> nowMillis, true);
         return ofJobs.derive((column, line) -> {
             String name = column.name().toLowerCase(Locale.ROOT);
-            if (line.step().isEmpty() || OF_JOB.contains(name) || (line.step().get().isBatch() && OF_SCRIPT.contains(name))) {
+            if (line.step().isEmpty()
+                    || OF_JOB.contains(name)
+                    || (line.step().get().isBatch() && OF_SCRIPT.contains(name))) {
                 return column.value().apply(line.job());
             }
-            return ofSteps.has(column.name()) ? ofSteps.get(column.name()).value().apply(line.step().get()) : "";
+            return ofSteps.has(column.name())
+                    ? ofSteps.get(column.name()).value().apply(line.step().get())
+                    : "";
         });
     }
 
@@ -37,12 +42,16 @@ final class StepAccounting {
         boolean anyNamed = ids.stream().anyMatch(StepId::isNumbered);
         for (JobRecord job : jobs) {
             List<StepRow> steps = allSteps || anyNamed ? lookup.of(job) : List.of();
-            boolean whole = ids.isEmpty() || ids.stream().anyMatch(id -> id.namesJobOf(job) && (id.step().isEmpty() || (!allSteps && !id.isNumbered())));
+            boolean whole = ids.isEmpty()
+                    || ids.stream()
+                            .anyMatch(id ->
+                                    id.namesJobOf(job) && (id.step().isEmpty() || (!allSteps && !id.isNumbered())));
             if (whole) {
                 lines.add(new Line(job, Optional.empty()));
             }
             steps.stream()
-                    .filter(step -> (whole && allSteps) || ids.stream().anyMatch(id -> !id.step().isEmpty() && id.names(step)))
+                    .filter(step -> (whole && allSteps)
+                            || ids.stream().anyMatch(id -> !id.step().isEmpty() && id.names(step)))
                     .forEach(step -> lines.add(new Line(job, Optional.of(step))));
         }
         return lines;

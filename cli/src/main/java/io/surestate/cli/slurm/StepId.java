@@ -39,7 +39,8 @@ record StepId(String job, String step) {
     boolean namesJobOf(JobRecord row) {
         String id = JobNumbers.unpadded(job).replaceFirst("^0+", "");
         return !id.matches("[0-9_]+")
-                || List.of(row.id(), row.arrayId(), JobNumbers.of(row.job().getUid())).contains(id)
+                || List.of(row.id(), row.arrayId(), JobNumbers.of(row.job().getUid()))
+                        .contains(id)
                 || (row.index().startsWith("[") && id.startsWith(row.arrayId() + "_"));
     }
 

@@ -1,21 +1,21 @@
 package io.surestate.cli.slurm;
 
-import io.surestate.api.StepProtocol;
-import io.surestate.api.StepLogFile;
-import io.surestate.cli.connect.Session;
-import io.surestate.cli.slurm.step.JobAllocation;
-import io.surestate.api.v1.Job;
-import io.surestate.cli.slurm.batch.ClusterQueries;
-import io.surestate.cli.CliContext;
 import io.surestate.api.BatchSupervisor;
+import io.surestate.api.StepLogFile;
+import io.surestate.api.StepProtocol;
 import io.surestate.api.v1.GetJobResponse;
+import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobStep;
 import io.surestate.api.v1.JobSteps;
 import io.surestate.api.v1.StepState;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskGroup;
+import io.surestate.cli.CliContext;
+import io.surestate.cli.connect.Session;
 import io.surestate.cli.job.LiveUsages;
+import io.surestate.cli.slurm.batch.ClusterQueries;
 import io.surestate.cli.slurm.batch.SlurmOptions;
+import io.surestate.cli.slurm.step.JobAllocation;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -57,10 +57,14 @@ final class StepLookup {
 
     /** The script and the recorded steps of a job's last run. Warns if it had more. */
     List<StepRow> of(JobRecord job) {
-        if (job.state() == SlurmState.PENDING || !job.run().isLast() || job.run().startMillis() == 0 || job.component().orElse(0) > 0) {
+        if (job.state() == SlurmState.PENDING
+                || !job.run().isLast()
+                || job.run().startMillis() == 0
+                || job.component().orElse(0) > 0) {
             return List.of();
         }
-        Optional<GetJobResponse> reply = cluster.find(job.job().getTenant(), job.job().getUid());
+        Optional<GetJobResponse> reply =
+                cluster.find(job.job().getTenant(), job.job().getUid());
         List<Task> tasks = reply.map(GetJobResponse::getTasksList).orElse(List.of());
         Map<String, JobSteps> live = reply.map(this::live).orElse(Map.of());
         List<StepRow> rows = new ArrayList<>();
@@ -71,11 +75,15 @@ final class StepLookup {
             steps.getStepsList().forEach(step -> rows.add(new StepRow(job, step, false, task.getNode())));
         }
         if (total > rows.size()) {
-            context.err().println("warning: job " + job.id() + " has started " + total + " steps, of which " + rows.size() + " are recorded");
+            context.err()
+                    .println("warning: job " + job.id() + " has started " + total + " steps, of which " + rows.size()
+                            + " are recorded");
         }
         rows.sort(Comparator.comparingInt(row -> row.step().getId()));
         tasks.stream()
-                .filter(task -> task.getIndex() == 0 && task.getGroup().equals(job.group().getName()) && hasScript(job.group()))
+                .filter(task -> task.getIndex() == 0
+                        && task.getGroup().equals(job.group().getName())
+                        && hasScript(job.group()))
                 .forEach(task -> rows.add(0, script(job, task)));
         return rows;
     }
@@ -84,14 +92,18 @@ final class StepLookup {
     private Map<String, JobSteps> live(GetJobResponse reply) {
         Map<String, JobSteps> steps = new HashMap<>();
         LiveUsages.of(session, reply)
-                .ifPresent(usage -> usage.getTasksList().forEach(task -> steps.put(task.getUsage().getAllocationId(), task.getUsage().getSteps())));
+                .ifPresent(usage -> usage.getTasksList()
+                        .forEach(task -> steps.put(
+                                task.getUsage().getAllocationId(),
+                                task.getUsage().getSteps())));
         reply.getTasksList().stream().filter(Task::hasSteps).forEach(task -> steps.remove(task.getAllocationId()));
         return steps;
     }
 
     private Optional<JobSteps> own(JobRecord job, Task task) {
         return JobAllocation.find(context.environment())
-                .filter(own -> own.hasId(job.job().getUid()) && task.getNode().equals(context.environment().get("SURESTATE_NODE")))
+                .filter(own -> own.hasId(job.job().getUid())
+                        && task.getNode().equals(context.environment().get("SURESTATE_NODE")))
                 .filter(own -> task.getGroup().equals(context.environment().get("SURESTATE_GROUP")))
                 .map(own -> new StepLogFile(own.state().resolve("..").normalize()).records());
     }
@@ -100,7 +112,8 @@ final class StepLookup {
     private static boolean hasScript(TaskGroup group) {
         return BatchSupervisor.runs(group)
                 && !group.getCommandList().contains(InteractiveJob.SCRIPT)
-                && group.getEnvList().stream().noneMatch(variable -> variable.getName().equals(StepProtocol.SRUN_JOB_VARIABLE));
+                && group.getEnvList().stream()
+                        .noneMatch(variable -> variable.getName().equals(StepProtocol.SRUN_JOB_VARIABLE));
     }
 
     private static StepRow script(JobRecord job, Task task) {
@@ -115,7 +128,10 @@ final class StepLookup {
                 .setNodes(task.getNode())
                 .setNodeCount(1)
                 .setTasks(1)
-                .setCpus((int) SlurmText.cpus(Optional.ofNullable(job.allocatedByNode().get(task.getNode())).map(Tres::millicores).orElse(0L)))
+                .setCpus((int)
+                        SlurmText.cpus(Optional.ofNullable(job.allocatedByNode().get(task.getNode()))
+                                .map(Tres::millicores)
+                                .orElse(0L)))
                 .setState(state)
                 .setStartedMillis(job.run().startMillis())
                 .build();

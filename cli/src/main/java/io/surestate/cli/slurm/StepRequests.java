@@ -1,21 +1,21 @@
 package io.surestate.cli.slurm;
 
-import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.StepProtocol;
-import io.surestate.cli.slurm.step.StepNumbers;
-import io.surestate.cli.connect.Session;
-import io.surestate.cli.slurm.step.JobAllocation;
-import io.surestate.client.ExecCall;
-import io.surestate.cli.connect.Connection;
-import io.surestate.cli.slurm.batch.ClusterQueries;
-import io.surestate.cli.CliException;
-import io.surestate.cli.CliContext;
 import io.surestate.api.v1.ExecResponse;
 import io.surestate.api.v1.ExecStart;
+import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.Job;
+import io.surestate.cli.CliContext;
+import io.surestate.cli.CliException;
+import io.surestate.cli.connect.Connection;
+import io.surestate.cli.connect.Session;
 import io.surestate.cli.input.Times;
 import io.surestate.cli.input.Values;
+import io.surestate.cli.slurm.batch.ClusterQueries;
 import io.surestate.cli.slurm.batch.SlurmOptions;
+import io.surestate.cli.slurm.step.JobAllocation;
+import io.surestate.cli.slurm.step.StepNumbers;
+import io.surestate.client.ExecCall;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -31,7 +31,9 @@ final class StepRequests {
     }
 
     /** Without a signal, it cancels the step. Returns whether the step was running. */
-    boolean signal(StepId id, Optional<Integer> signal) { return send(id, signal.map(number -> List.of("signal", number.toString())).orElse(List.of("cancel")));
+    boolean signal(StepId id, Optional<Integer> signal) {
+        return send(
+                id, signal.map(number -> List.of("signal", number.toString())).orElse(List.of("cancel")));
     }
 
     /** For {@code scontrol update StepId=JOB[.STEP] TimeLimit=TIME}. */
@@ -46,12 +48,19 @@ final class StepRequests {
         StepId id = StepId.of(settings.get(0).replaceFirst("^[^=]*=", ""));
         long millis = Times.limitMillis("TimeLimit", settings.get(1).replaceFirst("^[^=]*=", ""));
         List<String> request = List.of("limit", Long.toString(millis / 1_000));
-        if (id.isNumbered()) { if (!send(id, request)) { throw JobSelection.invalidId(id.toString()); } return; }
+        if (id.isNumbered()) {
+            if (!send(id, request)) {
+                throw JobSelection.invalidId(id.toString());
+            }
+            return;
+        }
         StepLookup.prepare(context);
         List<StepRow> steps;
         try (Session session = connection.open()) {
             steps = new StepLookup(context, session, new ClusterQueries(session, context))
-                    .running(List.of(id), new SlurmOptions()).stream().filter(row -> !row.isBatch()).toList();
+                    .running(List.of(id), new SlurmOptions()).stream()
+                            .filter(row -> !row.isBatch())
+                            .toList();
         }
         if (steps.isEmpty()) {
             throw JobSelection.invalidId(id.toString());
@@ -62,7 +71,8 @@ final class StepRequests {
     /** A job reaches its own steps with its own token, so its account needs no credentials. */
     private boolean send(StepId id, List<String> request) {
         StepLookup.prepare(context);
-        Optional<JobAllocation> inside = JobAllocation.find(context.environment()).filter(job -> job.uidIfNamed(id.job()).isPresent());
+        Optional<JobAllocation> inside = JobAllocation.find(context.environment())
+                .filter(job -> job.uidIfNamed(id.job()).isPresent());
         try (Session session = inside.map(job -> job.connect(connection)).orElseGet(connection::open)) {
             ExecStart.Builder start = ExecStart.newBuilder();
             if (inside.isPresent()) {
@@ -70,17 +80,27 @@ final class StepRequests {
                         .setJob(inside.get().uidIfNamed(id.job()).orElseThrow())
                         .setGroup("main");
             } else {
-                Job job = new ClusterQueries(session, context).find(id.job()).map(GetJobResponse::getJob).orElse(null);
-if (job == null || SlurmState.of(job) != SlurmState.RUNNING || JobSelection.isArray(job)) { return false; }
-                start.setTenant(job.getTenant()).setJob(job.getUid()).setGroup(job.getSpec().getGroups(0).getName());
+                Job job = new ClusterQueries(session, context)
+                        .find(id.job())
+                        .map(GetJobResponse::getJob)
+                        .orElse(null);
+                if (job == null || SlurmState.of(job) != SlurmState.RUNNING || JobSelection.isArray(job)) {
+                    return false;
+                }
+                start.setTenant(job.getTenant())
+                        .setJob(job.getUid())
+                        .setGroup(job.getSpec().getGroups(0).getName());
             }
             start.setIndex(StepNumbers.nodeOf(Long.parseLong(id.step())))
                     .addAllCommand(List.of(StepProtocol.CONTROL_PROGRAM, id.step()))
                     .addAllCommand(request);
             int code = exitCode(session, start.build());
             // The end of the step may end the job, and this command with it.
-            if (code > 1 && code <= StepProtocol.SIGNAL_BASE) { throw CliException.refused("step " + id + ": not reached (expected: a job of sbatch, and an agent of version 0.5.0 or newer)"); }
-return code != 1;
+            if (code > 1 && code <= StepProtocol.SIGNAL_BASE) {
+                throw CliException.refused("step " + id
+                        + ": not reached (expected: a job of sbatch, and an agent of version 0.5.0 or newer)");
+            }
+            return code != 1;
         }
     }
 

@@ -1,10 +1,10 @@
 package io.surestate.cli.slurm;
 
 import io.surestate.api.JobNumbers;
-import io.surestate.manifest.dialect.EnumNames;
 import io.surestate.api.StepProtocol;
 import io.surestate.api.v1.JobStep;
 import io.surestate.api.v1.StepState;
+import io.surestate.manifest.dialect.EnumNames;
 import java.time.ZoneId;
 import java.util.Optional;
 import java.util.function.LongFunction;
@@ -31,7 +31,9 @@ record StepRow(JobRecord job, JobStep step, boolean isBatch, String origin) {
     }
 
     private long endMillis() {
-        return step.getFinishedMillis() != 0 || isRunning() ? step.getFinishedMillis() : job.run().endMillis();
+        return step.getFinishedMillis() != 0 || isRunning()
+                ? step.getFinishedMillis()
+                : job.run().endMillis();
     }
 
     private long elapsedMillis(long nowMillis) {
@@ -55,22 +57,39 @@ record StepRow(JobRecord job, JobStep step, boolean isBatch, String origin) {
         columns.add("JobIDRaw", "JOBID", row -> JobNumbers.of(row.job().job().getUid()) + "." + row.number());
         columns.add("j Name JobName StepName", "NAME", row -> row.step().getName());
         columns.add("N NodeList", "NODELIST", row -> row.step().getNodes());
-        columns.add("D Nodes NNodes NumNodes AllocNodes", "NODES", row -> row.step().getNodeCount());
+        columns.add(
+                "D Nodes NNodes NumNodes AllocNodes", "NODES", row -> row.step().getNodeCount());
         columns.add("A NTasks NumTasks Tasks", "TASKS", row -> row.step().getTasks());
         columns.add("C CPUs NCPUS NumCPUs AllocCPUS", "CPUS", row -> row.step().getCpus());
-        columns.add("State StepState", "STATE", row -> EnumNames.shortName(row.step().getState().getValueDescriptor()));
+        columns.add(
+                "State StepState",
+                "STATE",
+                row -> EnumNames.shortName(row.step().getState().getValueDescriptor()));
         columns.add("ExitCode", "EXIT_CODE", StepRow::exitCode);
-        columns.add("S Start StartTime Submit Eligible", "START_TIME", row -> SlurmText.time(row.step().getStartedMillis(), zone, "Unknown"));
+        columns.add(
+                "S Start StartTime Submit Eligible",
+                "START_TIME",
+                row -> SlurmText.time(row.step().getStartedMillis(), zone, "Unknown"));
         columns.add("End", "END_TIME", row -> SlurmText.time(row.endMillis(), zone, "Unknown"));
         columns.add("M Elapsed TimeUsed", "TIME", row -> duration.apply(row.elapsedMillis(now.getAsLong())));
         columns.add("ElapsedRaw", "TIME", row -> row.elapsedMillis(now.getAsLong()) / 1_000);
-        columns.add("CPUTime", "", row -> duration.apply(row.elapsedMillis(now.getAsLong()) * row.step().getCpus()));
-        columns.add("CPUTimeRAW", "", row -> row.elapsedMillis(now.getAsLong()) / 1_000 * row.step().getCpus());
+        columns.add(
+                "CPUTime",
+                "",
+                row -> duration.apply(
+                        row.elapsedMillis(now.getAsLong()) * row.step().getCpus()));
+        columns.add(
+                "CPUTimeRAW",
+                "",
+                row -> row.elapsedMillis(now.getAsLong()) / 1_000 * row.step().getCpus());
         if (!accounting) {
             columns.add(
                     "l TimeLimit",
                     "TIME_LIMIT",
-                    row -> Optional.of(row.step().getTimeLimitMillis()).filter(limit -> limit > 0).map(SlurmText::duration).orElse("UNLIMITED"));
+                    row -> Optional.of(row.step().getTimeLimitMillis())
+                            .filter(limit -> limit > 0)
+                            .map(SlurmText::duration)
+                            .orElse("UNLIMITED"));
             columns.add("P Partition", "PARTITION", row -> JobColumns.partition(row.job()));
             columns.add("u User UserName UserId", "USER", row -> row.job().user());
         }

@@ -1,10 +1,10 @@
 package io.surestate.cli.slurm;
 
-import io.surestate.manifest.Quantity;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.cli.input.Times;
 import io.surestate.cli.slurm.batch.SlurmOptions;
+import io.surestate.manifest.Quantity;
 import java.io.PrintStream;
 import java.util.Locale;
 
@@ -32,7 +32,9 @@ record Verbosity(String command, SlurmOptions options, PrintStream err) {
             return;
         }
         verbose("defined options");
-        options.names().stream().sorted().forEach(name -> verbose(String.format(Locale.ROOT, "%-20s: %s", name, value(name))));
+        options.names().stream()
+                .sorted()
+                .forEach(name -> verbose(String.format(Locale.ROOT, "%-20s: %s", name, value(name))));
         verbose("end of defined options");
     }
 
@@ -42,7 +44,9 @@ record Verbosity(String command, SlurmOptions options, PrintStream err) {
             return millis == 0 ? "UNLIMITED" : SlurmText.duration(millis);
         }
         // Its values may be secrets.
-        String value = options.get(name).map(text -> name.equals("export") ? text.replaceAll("=.*", "=...") : text).orElse("");
+        String value = options.get(name)
+                .map(text -> name.equals("export") ? text.replaceAll("=.*", "=...") : text)
+                .orElse("");
         return value.isEmpty() ? "set" : value;
     }
 
@@ -56,7 +60,9 @@ record Verbosity(String command, SlurmOptions options, PrintStream err) {
                     + SlurmText.cpus(group.getResources().getCpuMillicores()) + " CPUs, "
                     + Quantity.formatBytes(group.getResources().getMemoryBytes()) + ")"
                     + (group.getExclusive() ? ", exclusive" : "")
-                    + (group.getNodeSelectorCount() == 0 ? "" : " on " + String.join(" & ", group.getNodeSelectorList())));
+                    + (group.getNodeSelectorCount() == 0
+                            ? ""
+                            : " on " + String.join(" & ", group.getNodeSelectorList())));
         }
     }
 }

@@ -1,12 +1,12 @@
 package io.surestate.agent.environment;
 
-import io.surestate.api.v1.DeviceShare;
 import io.surestate.api.BatchSupervisor;
 import io.surestate.api.HostRanges;
 import io.surestate.api.JobNumbers;
 import io.surestate.api.v1.ArrayElement;
 import io.surestate.api.v1.CoreShare;
 import io.surestate.api.v1.DesiredTask;
+import io.surestate.api.v1.DeviceShare;
 import io.surestate.api.v1.Gang;
 import io.surestate.api.v1.GangNode;
 import io.surestate.api.v1.Rank;
@@ -47,9 +47,10 @@ final class SlurmVariables {
             bounded(env, "SURESTATE_GPUS_PER_NODE", perNode(gang, GangNode::getGpus));
         }
         if (BatchSupervisor.runs(task.getGroup())) {
-addOfBatchJob(env, task);
-}
-if (task.hasElement()) { addArray(env, task.getElement());
+            addOfBatchJob(env, task);
+        }
+        if (task.hasElement()) {
+            addArray(env, task.getElement());
         }
         env.put("SLURM_RESTART_COUNT", text(ref.getAttempt() - 1));
 
@@ -96,11 +97,15 @@ if (task.hasElement()) { addArray(env, task.getElement());
             env.put("SLURM_JOB_END_TIME", Long.toString((startMillis + task.getTimeLimitMillis()) / MILLI));
         }
         // As under Slurm without a topology plug-in.
-        env.put("SLURM_TOPOLOGY_ADDR", task.getGang().getNodes(task.getRank().getNode()).getName());
+        env.put(
+                "SLURM_TOPOLOGY_ADDR",
+                task.getGang().getNodes(task.getRank().getNode()).getName());
         env.put("SLURM_TOPOLOGY_ADDR_PATTERN", "node");
         List<DeviceShare> devices = task.getAllocation().getClaim().getDevicesList();
         if (!devices.isEmpty()) {
-            env.put("SLURM_JOB_GPUS", devices.stream().map(share -> text(share.getOrdinal())).collect(Collectors.joining(",")));
+            env.put(
+                    "SLURM_JOB_GPUS",
+                    devices.stream().map(share -> text(share.getOrdinal())).collect(Collectors.joining(",")));
         }
     }
 

@@ -1,9 +1,9 @@
 package io.surestate.testkit.slurm;
 
-import io.surestate.testkit.example.Repository;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.testkit.access.RealSlurm;
+import io.surestate.testkit.example.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +38,9 @@ class SlurmComparisonTest {
         try (SlurmSite site = new SlurmSite(root)) {
             site.startNodes(2);
             // The jobs of bob run as nobody.
-            assertThat(site.run(project("on-surestate"), "admin ssctl cluster queue --strict-slurm true >/dev/null; bob bash cases 2>errors"))
+            assertThat(site.run(
+                            project("on-surestate"),
+                            "admin ssctl cluster queue --strict-slurm true >/dev/null; bob bash cases 2>errors"))
                     .containsExactlyElementsOf(expected);
         }
     }

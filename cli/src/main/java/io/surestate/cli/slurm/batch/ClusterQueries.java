@@ -292,7 +292,9 @@ public final class ClusterQueries implements SbatchJob.ClusterFacts {
 
     /** Whether the cluster or a node has this consumable resource. */
     public boolean hasConsumable(String name) {
-        return Stream.concat(meta().getCountablesList().stream(), hardware().values().stream().flatMap(node -> node.getCountablesList().stream()))
+        return Stream.concat(
+                        meta().getCountablesList().stream(),
+                        hardware().values().stream().flatMap(node -> node.getCountablesList().stream()))
                 .anyMatch(consumable -> consumable.getName().equals(name));
     }
 

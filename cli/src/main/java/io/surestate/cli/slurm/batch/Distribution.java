@@ -43,7 +43,8 @@ public record Distribution(String text, int planeSize) {
             return new Distribution("plane" + packing, Values.count(option, form.group(1), 1));
         }
         String nodes = form.group(2).replace("*", "block");
-        Optional<String> sockets = Optional.ofNullable(form.group(3)).map(method -> ":" + method.replace("*", "cyclic"));
+        Optional<String> sockets =
+                Optional.ofNullable(form.group(3)).map(method -> ":" + method.replace("*", "cyclic"));
         String cores = Optional.ofNullable(form.group(4))
                 .map(method -> method.equals("*") ? sockets.orElseThrow() : ":" + method)
                 .orElse("");
@@ -63,10 +64,11 @@ public record Distribution(String text, int planeSize) {
                 .ifPresent(given -> options.put(OPTION, "plane=" + size + given.substring("plane".length())));
         if (of(options).isArbitrary() && !options.has("nodelist") && !options.has("nodefile")) {
             Optional.ofNullable(environment.get(HOSTS_VARIABLE))
-                    .ifPresentOrElse(hosts -> options.put("nodelist", hosts, HOSTS_VARIABLE + ": "), () -> options.put(OPTION, "block"));
+                    .ifPresentOrElse(
+                            hosts -> options.put("nodelist", hosts, HOSTS_VARIABLE + ": "),
+                            () -> options.put(OPTION, "block"));
         }
     }
-
 
     /** Whether {@code --nodelist} names the node of each rank. */
     public boolean isArbitrary() {

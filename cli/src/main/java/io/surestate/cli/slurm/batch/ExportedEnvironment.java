@@ -1,14 +1,14 @@
 package io.surestate.cli.slurm.batch;
 
-import java.util.HexFormat;
-import io.surestate.api.StepProtocol;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.surestate.api.Names;
+import io.surestate.api.StepProtocol;
 import io.surestate.api.Tokens;
 import io.surestate.cli.input.Submitter;
 import io.surestate.cli.input.Values;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -51,7 +51,8 @@ public final class ExportedEnvironment {
         if (exportsAll(export)) {
             withFunctions(submitter.environment()).forEach((name, value) -> {
                 String stored = storedName(name);
-if (LOCAL.matcher(name).matches() || OF_SLURM_JOB.matcher(name).matches()
+                if (LOCAL.matcher(name).matches()
+                        || OF_SLURM_JOB.matcher(name).matches()
                         || (inJob && OF_PARENT_JOB.matcher(name).matches())
                         || (inJob && value.endsWith(RANK_TABLE_OF_PARENT_JOB))
                         || Names.envNameProblem("", stored).isPresent()
@@ -91,7 +92,8 @@ if (LOCAL.matcher(name).matches() || OF_SLURM_JOB.matcher(name).matches()
 
     /** The items of {@code --export}. As in Slurm, a comma within quotes ends none, and the quotes stay in the value. */
     public static List<String> items(SlurmOptions options) {
-        return EXPORT_ITEM.matcher(options.get("export").orElse(""))
+        return EXPORT_ITEM
+                .matcher(options.get("export").orElse(""))
                 .results()
                 .map(item -> item.group().strip())
                 .filter(item -> !item.isEmpty())

@@ -1,9 +1,9 @@
 package io.surestate.cli.slurm.batch;
 
-import java.util.Optional;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -27,8 +27,8 @@ public final class InputVariables {
     kill-command=KILL_CMD
     """;
 
-    private static final Map<String, String> OF_SRUN_ONLY = named(
-            "SRUN_", "container export=EXPORT_ENV input output error segment=SEGMENT_SIZE");
+    private static final Map<String, String> OF_SRUN_ONLY =
+            named("SRUN_", "container export=EXPORT_ENV input output error segment=SEGMENT_SIZE");
 
     private static final Map<String, String> OF_STEPS = named("SLURM_", OF_JOBS_AND_STEPS + """
     open-mode label=LABELIO wait task-prolog task-epilog mpi=MPI_TYPE input=STDINMODE output=STDOUTMODE error=STDERRMODE
@@ -54,7 +54,8 @@ public final class InputVariables {
 
     /** The names of those that srun reads wherever it runs. */
     public static List<String> ofSteps() {
-        return Stream.concat(OF_SRUN_ONLY.keySet().stream(), OF_STEPS.keySet().stream()).toList();
+        return Stream.concat(OF_SRUN_ONLY.keySet().stream(), OF_STEPS.keySet().stream())
+                .toList();
     }
 
     /** @param prefix {@code SBATCH_} or {@code SALLOC_} */
@@ -64,20 +65,26 @@ public final class InputVariables {
         names.values().removeIf(name -> !syntax.declares(name));
         names.put("SLURM_HINT", "hint");
         values(names, syntax, environment)
-                .forEach((variable, value) -> options.put(Objects.requireNonNull(names.get(variable)), value, variable + ": "));
+                .forEach((variable, value) ->
+                        options.put(Objects.requireNonNull(names.get(variable)), value, variable + ": "));
         return options;
     }
 
     /** Adds those of a step, and with {@code newJob} those of the job that srun submits for it. */
     static void addToSrun(SlurmOptions options, Map<String, String> environment, boolean newJob) {
         List<Map<String, String>> byPrecedence = newJob
-                ? List.of(OF_SRUN_ONLY, OF_STEPS, OF_NEW_JOBS, Map.of("SLURM_NPROCS", "ntasks", "SRUN_CPUS_PER_TASK", "cpus-per-task"))
+                ? List.of(
+                        OF_SRUN_ONLY,
+                        OF_STEPS,
+                        OF_NEW_JOBS,
+                        Map.of("SLURM_NPROCS", "ntasks", "SRUN_CPUS_PER_TASK", "cpus-per-task"))
                 : List.of(OF_SRUN_ONLY, OF_STEPS, Map.of("SLURM_STEP_GRES", "gres"));
         byPrecedence.forEach(names -> options.addDefaults(values(names, SbatchOptions.SRUN, environment), names));
     }
 
     /** As in Slurm, a flag is set by no value, {@code yes} or a number other than 0. */
-    private static Map<String, String> values(Map<String, String> names, OptionSyntax syntax, Map<String, String> environment) {
+    private static Map<String, String> values(
+            Map<String, String> names, OptionSyntax syntax, Map<String, String> environment) {
         Map<String, String> values = new TreeMap<>();
         names.forEach((variable, name) -> {
             String value = environment.get(variable);

@@ -1,12 +1,12 @@
 package io.surestate.cli.slurm.batch;
 
-import io.surestate.cli.input.ManifestFiles;
-import java.util.Collections;
-import io.surestate.cli.CliException;
-import io.surestate.cli.input.Values;
 import io.surestate.cli.Caller;
+import io.surestate.cli.CliException;
+import io.surestate.cli.input.ManifestFiles;
+import io.surestate.cli.input.Values;
 import java.io.InputStream;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +58,9 @@ public final class MultiProgram {
     private void add(String line) {
         List<Word> words = words(line);
         String ranks = words.get(0).text();
-        if (words.size() < 2 || !(ranks.equals(OTHERS) || Stream.of(ranks.split(",", -1)).allMatch(range -> range.matches("[0-9]+(-[0-9]+)?")))) {
+        if (words.size() < 2
+                || !(ranks.equals(OTHERS)
+                        || Stream.of(ranks.split(",", -1)).allMatch(range -> range.matches("[0-9]+(-[0-9]+)?")))) {
             throw invalid(Values.bad(file, line, "ranks such as 0,2-5 or *, and then a command"));
         }
         List<Word> command = words.subList(1, words.size());
@@ -122,11 +124,15 @@ public final class MultiProgram {
                 .filter(rank -> ofOthers.isEmpty() && !byRank.containsKey(rank))
                 .findFirst()
                 .ifPresent(rank -> {
-                    throw invalid(CliException.usage(file + ": no command for task " + rank + " (expected: one for each of " + tasks + ")"));
+                    throw invalid(CliException.usage(
+                            file + ": no command for task " + rank + " (expected: one for each of " + tasks + ")"));
                 });
-        byRank.keySet().stream().filter(rank -> rank >= tasks).min(Integer::compare).ifPresent(rank -> {
-            throw invalid(Values.bad(file + ": task", rank.toString(), "0 to " + (tasks - 1)));
-        });
+        byRank.keySet().stream()
+                .filter(rank -> rank >= tasks)
+                .min(Integer::compare)
+                .ifPresent(rank -> {
+                    throw invalid(Values.bad(file + ": task", rank.toString(), "0 to " + (tasks - 1)));
+                });
     }
 
     /** With {@code %t} as the rank, and {@code %o} as its place among the ranks of its line. */
@@ -135,7 +141,9 @@ public final class MultiProgram {
         Stream<String> words = entry.command().stream()
                 .map(word -> word.quoted()
                         ? word.text()
-                        : word.text().replace("%t", Integer.toString(rank)).replace("%o", Integer.toString(entry.offset())));
+                        : word.text()
+                                .replace("%t", Integer.toString(rank))
+                                .replace("%o", Integer.toString(entry.offset())));
         return Stream.concat(words, arguments.stream()).toList();
     }
 }

@@ -1,19 +1,19 @@
 package io.surestate.cli.slurm.batch;
 
-import java.util.Collections;
-import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import java.util.function.IntFunction;
 import io.surestate.api.v1.NodeUsage;
 import io.surestate.cli.input.Values;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * What an sbatch job holds on each of its nodes. All shares are equal, and sized for the node with the most tasks.
@@ -80,9 +80,12 @@ record NodeShare(int nodes, int tasks, int cpus, long memoryBytes, List<Gres> gr
                 throw Values.bad(option, text, "a number, or a range such as 2-4");
             }
             String count = Objects.requireNonNullElse(range.group(bound), range.group(1));
-            long nodes = count.matches(".*[kK]") ? Long.parseLong(count.replaceAll("[kK]", "")) << 10 : Long.parseLong(count);
+            long nodes = count.matches(".*[kK]")
+                    ? Long.parseLong(count.replaceAll("[kK]", "")) << 10
+                    : Long.parseLong(count);
             if (nodes > COUNT_MAX) {
-                throw Values.bad(option, text, "at most " + COUNT_MAX).inSlurm("More processors requested than permitted");
+                throw Values.bad(option, text, "at most " + COUNT_MAX)
+                        .inSlurm("More processors requested than permitted");
             }
             return Values.count(option, Long.toString(nodes), 1);
         });
@@ -106,7 +109,8 @@ record NodeShare(int nodes, int tasks, int cpus, long memoryBytes, List<Gres> gr
         options.get("gres", Gres::parse).orElse(List.of()).stream()
                 .filter(other -> !other.isGpu())
                 .forEach(gres::add);
-        long forTasks = (overcommitted ? 1L : tasksPerNode) * options.count("cpus-per-task").orElse(1);
+        long forTasks = (overcommitted ? 1L : tasksPerNode)
+                * options.count("cpus-per-task").orElse(1);
         long forGpus = (long) gpus * options.count("cpus-per-gpu").orElse(0);
         int cpus = Values.count(
                 "CPUs per node",

@@ -1,18 +1,18 @@
 package io.surestate.cli.slurm.batch;
 
-import java.util.stream.Collectors;
-import java.util.Comparator;
-import java.util.HashMap;
 import io.surestate.cli.CliException;
 import io.surestate.cli.input.Values;
 import io.surestate.manifest.NearestKey;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Parses options as getopt_long does for Slurm's commands. picocli differs where scripts depend on it: it takes the
@@ -45,7 +45,9 @@ public final class OptionSyntax {
             Declared option = new Declared(
                     names.get(0),
                     match.group(2).matches("[=+]"),
-                    match.group(2).matches("[=?+]"), match.group(2).equals("+"), match.group(2).equals("*"));
+                    match.group(2).matches("[=?+]"),
+                    match.group(2).equals("+"),
+                    match.group(2).equals("*"));
             names.forEach(name -> byName.put((name.length() == 1 ? "-" : "--") + name, option));
         });
     }
@@ -63,9 +65,11 @@ public final class OptionSyntax {
     /** Such as {@code [-N|--nodes=VALUE] [--usage]}, without the options that are refused. */
     private String synopsis() {
         Map<Declared, String> letters = new HashMap<>();
-        byName.forEach((spelling, option) -> letters.merge(option, spelling.length() == 2 ? spelling + "|" : "", String::concat));
+        byName.forEach((spelling, option) ->
+                letters.merge(option, spelling.length() == 2 ? spelling + "|" : "", String::concat));
         return letters.keySet().stream()
-                .filter(option -> !refused.contains("--" + option.name()) && !option.name().startsWith("surestate-"))
+                .filter(option -> !refused.contains("--" + option.name())
+                        && !option.name().startsWith("surestate-"))
                 .sorted(Comparator.comparing(Declared::name))
                 .map(option -> "[" + letters.get(option) + "--" + option.name()
                         + (option.needsValue() ? "=VALUE" : option.takesValue() ? "[=VALUE]" : "") + "]")
@@ -129,10 +133,11 @@ public final class OptionSyntax {
 
     private static void set(Declared option, String value, String where, SlurmOptions options) {
         if (option.counts()) {
-options.put(option.name(), Integer.toString(options.count(option.name()).orElse(0) + 1), where);
-return;
-}
-String earlier = options.get(option.name())
+            options.put(
+                    option.name(), Integer.toString(options.count(option.name()).orElse(0) + 1), where);
+            return;
+        }
+        String earlier = options.get(option.name())
                 .filter(list -> option.addsUp())
                 .map(list -> list + ",")
                 .orElse("");
@@ -152,9 +157,9 @@ String earlier = options.get(option.name())
             return exact;
         }
         if (where.isEmpty() && typed.matches("--usage|--help")) {
-throw new UsageRequested(synopsis());
-}
-List<Declared> matches = byName.entrySet().stream()
+            throw new UsageRequested(synopsis());
+        }
+        List<Declared> matches = byName.entrySet().stream()
                 .filter(entry -> entry.getKey().startsWith(typed))
                 .map(Map.Entry::getValue)
                 .distinct()

@@ -15,8 +15,11 @@ final class OptionValues {
             new Choice("exclusive", "|exclusive|1|yes|true|user|mcs|topo", "no value, user, mcs or topo"),
             new Choice("wait-all-nodes", "0|1", "0 or 1"),
             new Choice("immediate", "[0-9]{0,6}", "no value, or seconds"),
-new Choice("kill-command", "|15|(sig)?term", "no value or TERM, since the command runs within the job and is stopped with it"),
-new Choice("kill-on-bad-exit", "[0-9]*", "no value, 0 or 1"),
+            new Choice(
+                    "kill-command",
+                    "|15|(sig)?term",
+                    "no value or TERM, since the command runs within the job and is stopped with it"),
+            new Choice("kill-on-bad-exit", "[0-9]*", "no value, 0 or 1"),
             new Choice(
                     "mpi",
                     "none|pmi2|pmix(_v[0-9]+)?|cray_shasta|openmpi|mvapich",

@@ -1,9 +1,9 @@
 package io.surestate.cli.slurm.batch;
 
-import io.surestate.cli.CliException;
 import io.surestate.api.Names;
 import io.surestate.api.v1.JobClass;
 import io.surestate.api.v1.NodeSpec;
+import io.surestate.cli.CliException;
 import io.surestate.cli.input.Submitter;
 import java.util.Comparator;
 import java.util.List;
@@ -26,11 +26,15 @@ record PartitionChoice(String jobClass, String qos, List<String> pools, List<Job
         List<String> named = options.list("partition");
         if (!named.isEmpty() && cluster.isStrictSlurm()) {
             named.stream()
-                    .filter(name -> !name.equals("all") && !classes.containsKey(name) && !cluster.pools().contains(name))
+                    .filter(name -> !name.equals("all")
+                            && !classes.containsKey(name)
+                            && !cluster.pools().contains(name))
                     .findFirst()
                     .ifPresent(name -> {
-                        throw CliException.refused("INVALID_ARGUMENT: " + Names.message("--partition", name, "one that sinfo lists"))
-                                .inSlurm("invalid partition specified: " + name.replaceAll("\\p{Cc}", "?") + ": Invalid partition name specified");
+                        throw CliException.refused("INVALID_ARGUMENT: "
+                                        + Names.message("--partition", name, "one that sinfo lists"))
+                                .inSlurm("invalid partition specified: " + name.replaceAll("\\p{Cc}", "?")
+                                        + ": Invalid partition name specified");
                     });
         }
         if (named.contains("all") && !classes.containsKey("all")) {

@@ -11,11 +11,19 @@ import java.util.TreeMap;
 final class RequestVariables {
     /** Options whose value is repeated as it was given. */
     private static final List<String> REPEATED = List.of(
-            "ntasks-per-node", "ntasks-per-gpu", "cpus-per-task", "cpus-per-gpu", "gpus", "gpus-per-node", "gpus-per-task", "gpu-bind");
+            "ntasks-per-node",
+            "ntasks-per-gpu",
+            "cpus-per-task",
+            "cpus-per-gpu",
+            "gpus",
+            "gpus-per-node",
+            "gpus-per-task",
+            "gpu-bind");
 
     private RequestVariables() {}
 
-    static Map<String, String> of(SlurmOptions options, NodeShare share, String name, boolean strict, Submitter submitter) {
+    static Map<String, String> of(
+            SlurmOptions options, NodeShare share, String name, boolean strict, Submitter submitter) {
         Map<String, String> env = new TreeMap<>(Distribution.of(options).variables());
         env.put("SLURM_JOB_NAME", name);
         Segments.addVariable(options, env);
@@ -27,15 +35,18 @@ final class RequestVariables {
             env.put("SLURM_NTASKS", Integer.toString(share.tasks()));
             env.put("SLURM_NPROCS", Integer.toString(share.tasks()));
         }
-        REPEATED.forEach(option -> options.get(option).ifPresent(value -> env.put(SbatchOptions.variable("SLURM_", option), value)));
-        List.of("qos", "dependency").forEach(option -> options.get(option).ifPresent(value -> env.put(SbatchOptions.variable("SLURM_JOB_", option), value)));
+        REPEATED.forEach(option ->
+                options.get(option).ifPresent(value -> env.put(SbatchOptions.variable("SLURM_", option), value)));
+        List.of("qos", "dependency")
+                .forEach(option -> options.get(option)
+                        .ifPresent(value -> env.put(SbatchOptions.variable("SLURM_JOB_", option), value)));
         Map.of("mem", "NODE", "mem-per-cpu", "CPU", "mem-per-gpu", "GPU")
                 .forEach((option, unit) -> options.get(option, Values::bytes)
                         .ifPresent(bytes -> env.put("SLURM_MEM_PER_" + unit, Long.toString(bytes / Values.MEBIBYTE))));
         if (Distribution.of(options).isArbitrary()) {
-env.put(Distribution.HOSTS_VARIABLE, String.join(",", options.hostsInOrder("nodelist")));
-}
-if (options.has("overcommit")) {
+            env.put(Distribution.HOSTS_VARIABLE, String.join(",", options.hostsInOrder("nodelist")));
+        }
+        if (options.has("overcommit")) {
             env.put("SLURM_OVERCOMMIT", "1");
         }
         if (options.has(SbatchJob.SRUN_JOB)) {

@@ -176,7 +176,8 @@ public final class SbatchJob {
 
     private JobSpec.Builder onNodes(List<String> arguments, Map<String, String> variables) {
         Map<String, NodeUsage> nodes = nodes();
-        NodeShare share = NodeShare.of(options, List.copyOf(nodes.values()), choice().minNodes(), cluster.isStrictSlurm());
+        NodeShare share =
+                NodeShare.of(options, List.copyOf(nodes.values()), choice().minNodes(), cluster.isStrictSlurm());
         JobSpec.Builder spec = scheduling()
                 .setJobClass(choice().jobClass())
                 .setQos(choice().qos())
@@ -302,8 +303,11 @@ public final class SbatchJob {
                         ? submitter.absolute(script.source())
                         : "(null)"));
         options.get("comment").ifPresent(comment -> notes.put(COMMENT, comment));
-        Stream.of("mincpus", "cpus-per-task", "ntasks-per-node").forEach(name -> options.get(name).ifPresent(value -> notes.put("slurm/" + name, value)));
-        Stream.of("mem", "mem-per-cpu").forEach(name -> options.get(name, Values::bytes).ifPresent(bytes -> notes.put("slurm/" + name, Long.toString(bytes / Values.MEBIBYTE))));
+        Stream.of("mincpus", "cpus-per-task", "ntasks-per-node")
+                .forEach(name -> options.get(name).ifPresent(value -> notes.put("slurm/" + name, value)));
+        Stream.of("mem", "mem-per-cpu")
+                .forEach(name -> options.get(name, Values::bytes)
+                        .ifPresent(bytes -> notes.put("slurm/" + name, Long.toString(bytes / Values.MEBIBYTE))));
         MailOptions.request(options, submitter).ifPresent(mail -> notes.put(SlurmMail.ANNOTATION, mail));
         notes.put(USER, ClusterQueries.localUser(submitter.environment(), submitter.caller()));
         return notes;
@@ -365,7 +369,9 @@ public final class SbatchJob {
 
     private void files(TaskGroup.Builder group) {
         group.setSubmitDir(submitter.directory().toString())
-                .setOutput(options.get("output").map(SbatchJob::fileOrNull).orElse(options.has("array") ? "slurm-%A_%a.out" : "slurm-%j.out"));
+                .setOutput(options.get("output")
+                        .map(SbatchJob::fileOrNull)
+                        .orElse(options.has("array") ? "slurm-%A_%a.out" : "slurm-%j.out"));
         options.get("error").map(SbatchJob::fileOrNull).ifPresent(group::setError);
         options.get("chdir").map(submitter::absolute).ifPresent(group::setWorkingDir);
         options.get("open-mode", SbatchOptions::appends).ifPresent(group::setAppendOutput);

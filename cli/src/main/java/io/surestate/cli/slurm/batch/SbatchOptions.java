@@ -28,7 +28,8 @@ public final class SbatchOptions {
                     + "array|a= kill-on-invalid-dep= attempts= requeue no-requeue wrap= parsable wait|W wait-all-nodes= ignore-pbs",
             UnsupportedOptions.REFUSED_BY_SBATCH);
     public static final OptionSyntax SALLOC = new OptionSyntax(
-            SHARED + UnsupportedOptions.IGNORED_BY_SBATCH + "kill-on-invalid-dep= no-shell bell no-bell wait-all-nodes= immediate|I? kill-command|K?",
+            SHARED + UnsupportedOptions.IGNORED_BY_SBATCH
+                    + "kill-on-invalid-dep= no-shell bell no-bell wait-all-nodes= immediate|I? kill-command|K?",
             UnsupportedOptions.REFUSED_BY_SBATCH);
     public static final OptionSyntax SRUN = new OptionSyntax(
             SHARED + UnsupportedOptions.IGNORED_BY_SRUN
@@ -66,7 +67,11 @@ public final class SbatchOptions {
     }
 
     private static SlurmOptions mergeComponents(
-            List<SlurmOptions> inScript, String prefix, OptionSyntax syntax, SlurmOptions commandLine, Submitter submitter) {
+            List<SlurmOptions> inScript,
+            String prefix,
+            OptionSyntax syntax,
+            SlurmOptions commandLine,
+            Submitter submitter) {
         List<SlurmOptions> given = commandLine.components();
         List<SlurmOptions> merged = IntStream.range(0, Math.max(inScript.size(), given.size()))
                 .mapToObj(at -> mergeOne(
@@ -99,7 +104,6 @@ public final class SbatchOptions {
         return all;
     }
 
-
     public static String variable(String prefix, String option) {
         return prefix + option.toUpperCase(Locale.ROOT).replace('-', '_');
     }
@@ -125,7 +129,8 @@ public final class SbatchOptions {
         if (!environment.containsKey(StepProtocol.SRUN_JOB_VARIABLE)) {
             boolean newJob = !environment.containsKey("SURESTATE_JOB_UID") && !options.has("jobid");
             if (newJob && environment.containsKey("SLURM_JOB_ID")) {
-                submitter.warn("SLURM_JOB_ID and the variables that describe that job are ignored; to enter a job, use --jobid");
+                submitter.warn(
+                        "SLURM_JOB_ID and the variables that describe that job are ignored; to enter a job, use --jobid");
             }
             InputVariables.addToSrun(options, environment, newJob && !environment.containsKey("SLURM_JOB_ID"));
         }

@@ -1,12 +1,9 @@
 package io.surestate.cli.slurm.batch;
 
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
-import java.util.Collections;
-import io.surestate.cli.CliException;
 import io.surestate.api.Text;
 import io.surestate.api.limits.NodeLimits;
 import io.surestate.cli.Caller;
+import io.surestate.cli.CliException;
 import io.surestate.cli.FileStatus;
 import io.surestate.cli.input.Values;
 import io.surestate.manifest.hardware.HardwareException;
@@ -15,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +20,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Parsed options of a Slurm command, by long name, and its operands. The last value wins. Not thread-safe. */
@@ -72,7 +72,8 @@ public final class SlurmOptions {
      *
      * @param optionsByVariable such as {@code SQUEUE_STATES} for {@code state}
      */
-    public void addDefaults(Map<String, String> environment, Map<String, String> optionsByVariable) { new TreeMap<>(optionsByVariable).forEach((variable, name) -> {
+    public void addDefaults(Map<String, String> environment, Map<String, String> optionsByVariable) {
+        new TreeMap<>(optionsByVariable).forEach((variable, name) -> {
             boolean given = has(name)
                     || ALTERNATIVES.stream()
                             .filter(set -> set.contains(name))
@@ -140,14 +141,13 @@ public final class SlurmOptions {
 
     /** Parses a value; the parser gets the option's name with its file and line, for messages. */
     public <T> Optional<T> get(String name, BiFunction<String, String, T> parser) {
-        return Optional.ofNullable(values.get(name))
-                .map(given -> {
-                    try {
-                        return parser.apply(given.where() + "--" + name, given.value());
-                    } catch (CliException bad) {
-                        throw bad.inSlurm("Invalid --" + name + " specification");
-                    }
-                });
+        return Optional.ofNullable(values.get(name)).map(given -> {
+            try {
+                return parser.apply(given.where() + "--" + name, given.value());
+            } catch (CliException bad) {
+                throw bad.inSlurm("Invalid --" + name + " specification");
+            }
+        });
     }
 
     /** Throws a usage error if the option is given. */

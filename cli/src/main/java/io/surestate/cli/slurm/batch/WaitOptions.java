@@ -48,6 +48,13 @@ final class WaitOptions {
         if (spec.getTimeLimitMillis() != 0 && least > spec.getTimeLimitMillis()) {
             throw invalid(true, "--time-min", options.get("time-min").orElse(""), "at most --time");
         }
+        if (spec.getDeadlineMillis() != 0 && spec.getDeadlineMillis() < spec.getNotBeforeMillis()) {
+            throw CliException.refused("INVALID_ARGUMENT: Incompatible begin and deadline time specification: "
+                    + Names.message(
+                            "deadline",
+                            options.get("deadline").orElse(""),
+                            "later than the earliest start, which is --begin"));
+        }
         long earliestEnd = Math.max(nowMillis, spec.getNotBeforeMillis()) + TimeLimits.shortest(spec);
         if (spec.getDeadlineMillis() != 0 && spec.getDeadlineMillis() <= earliestEnd) {
             throw invalid(

@@ -38,7 +38,9 @@ final class ControlRelay implements AutoCloseable {
             if (file.toFile().length() > offset) {
                 String text = read();
                 int end = Math.max(offset, text.lastIndexOf('\n') + 1);
-                text.substring(Math.min(offset, text.length()), Math.min(end, text.length())).lines().forEach(this::repeat);
+                text.substring(Math.min(offset, text.length()), Math.min(end, text.length()))
+                        .lines()
+                        .forEach(this::repeat);
                 offset = end;
             }
             context.pause().sleep(POLL_INTERVAL);
@@ -56,7 +58,8 @@ final class ControlRelay implements AutoCloseable {
     private void repeat(String request) {
         CompletableFuture.allOf(nodes.stream()
                         .map(node -> CompletableFuture.runAsync(
-                                () -> node.control(request), work -> context.threads().newThread(work).start()))
+                                () -> node.control(request),
+                                work -> context.threads().newThread(work).start()))
                         .toArray(CompletableFuture[]::new))
                 .handle((done, failure) -> true)
                 .join();

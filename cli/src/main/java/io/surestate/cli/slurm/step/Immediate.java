@@ -11,7 +11,8 @@ public final class Immediate {
 
     /** Prints the error, and returns the exit code that {@code SLURM_EXIT_IMMEDIATE} or {@code SLURM_EXIT_ERROR} asks for, or 1. */
     public static int refuse(CliContext context, String command, String failure) {
-        context.err().println(command + ": error: " + failure + ": Requested nodes are busy, or the job cannot start yet");
+        context.err()
+                .println(command + ": error: " + failure + ": Requested nodes are busy, or the job cannot start yet");
         return Stream.of("SLURM_EXIT_IMMEDIATE", "SLURM_EXIT_ERROR")
                 .flatMap(variable -> InputVariables.exitCode(context.environment(), variable).stream())
                 .findFirst()

@@ -1,8 +1,5 @@
 package io.surestate.cli.slurm.step;
 
-import io.surestate.cli.Caller;
-import java.util.Optional;
-import io.surestate.cli.slurm.batch.MultiProgram;
 import io.surestate.api.BatchSupervisor;
 import io.surestate.api.HostRanges;
 import io.surestate.api.v1.DeviceRequest;
@@ -12,11 +9,13 @@ import io.surestate.api.v1.JobsGrpc;
 import io.surestate.api.v1.Resources;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskGroup;
+import io.surestate.cli.Caller;
 import io.surestate.cli.CliException;
 import io.surestate.cli.connect.Connection;
 import io.surestate.cli.connect.Session;
 import io.surestate.cli.input.Values;
 import io.surestate.cli.slurm.batch.Components;
+import io.surestate.cli.slurm.batch.MultiProgram;
 import io.surestate.cli.slurm.batch.SlurmOptions;
 import io.surestate.cli.slurm.batch.TaskCounts;
 import java.util.ArrayList;
@@ -25,6 +24,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -149,10 +149,10 @@ public record JobComponents(List<JobAllocation> all) {
                 }
                 JobAllocation job = new JobAllocation(whole.environment(), whole.state(), free);
                 Optional<MultiProgram> programs = MultiProgram.of(options, Caller.SELF);
-programs.ifPresent(file -> file.addTasksTo(options));
-StepRequest request = StepRequest.of(options, job);
-int tasks = request.ranks().stream().mapToInt(List::size).sum();
-programs.ifPresent(file -> file.requireTasks(tasks));
+                programs.ifPresent(file -> file.addTasksTo(options));
+                StepRequest request = StepRequest.of(options, job);
+                int tasks = request.ranks().stream().mapToInt(List::size).sum();
+                programs.ifPresent(file -> file.requireTasks(tasks));
                 if (components.size() > 1) {
                     request = request.onFirstCandidates();
                 }

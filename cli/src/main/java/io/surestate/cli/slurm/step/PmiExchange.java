@@ -1,6 +1,5 @@
 package io.surestate.cli.slurm.step;
 
-import java.util.stream.Collectors;
 import com.google.common.collect.Comparators;
 import io.surestate.api.StepProtocol;
 import io.surestate.cli.CliContext;
@@ -23,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -61,7 +61,7 @@ final class PmiExchange implements AutoCloseable {
         this.openMpi = openMpi;
         this.context = context;
         this.shares = shares;
-this.mapping = mapping(shares);
+        this.mapping = mapping(shares);
         byte[] random = new byte[SECRET_BYTES];
         context.random().nextBytes(random);
         this.secret = HexFormat.of().formatHex(random);
@@ -87,7 +87,8 @@ this.mapping = mapping(shares);
             fields.add("mpirun-node " + node);
             List<Integer> nodeOfRank = node == 0 ? Slots.Share.nodeOfEachRank(shares) : List.of();
             if (!Comparators.isInOrder(nodeOfRank, Integer::compare)) {
-                fields.add("mpirun-nodes " + nodeOfRank.stream().map(String::valueOf).collect(Collectors.joining(" ")));
+                fields.add("mpirun-nodes "
+                        + nodeOfRank.stream().map(String::valueOf).collect(Collectors.joining(" ")));
             }
         }
         Optional.of(mapping)
@@ -107,7 +108,9 @@ this.mapping = mapping(shares);
             int first = nodeOfRank.get(rank);
             int ranksOnEach = consecutive(nodeOfRank, rank);
             int nodesInRun = 0;
-            while (rank < nodeOfRank.size() && nodeOfRank.get(rank) == first + nodesInRun && consecutive(nodeOfRank, rank) == ranksOnEach) {
+            while (rank < nodeOfRank.size()
+                    && nodeOfRank.get(rank) == first + nodesInRun
+                    && consecutive(nodeOfRank, rank) == ranksOnEach) {
                 rank += ranksOnEach;
                 nodesInRun++;
             }

@@ -1,7 +1,7 @@
 package io.surestate.cli.slurm.step;
 
-import io.surestate.api.Words;
 import io.surestate.api.StepProtocol;
+import io.surestate.api.Words;
 import io.surestate.cli.input.Values;
 import io.surestate.cli.slurm.batch.Distribution;
 import io.surestate.cli.slurm.batch.SlurmOptions;
@@ -29,12 +29,15 @@ record RankLayout(List<JobAllocation.Host> candidates, List<List<Integer>> ranks
         if (distribution.isArbitrary()) {
             return ofHostList(options, candidates);
         }
-        Optional<Integer> requested = options.get("nodes", (option, text) -> nodes(option, text, candidates.size(), job))
+        Optional<Integer> requested = options.get(
+                        "nodes", (option, text) -> nodes(option, text, candidates.size(), job))
                 .or(() -> changedByScript(job, job.hosts().size(), "SLURM_JOB_NUM_NODES", "SLURM_NNODES"));
         int available = requested.orElse(candidates.size());
         if (available == 0 || available > candidates.size()) {
             throw Values.bad(
-                    "--nodes", Integer.toString(available), "1 or more of the " + candidates.size() + " that this step can use");
+                    "--nodes",
+                    Integer.toString(available),
+                    "1 or more of the " + candidates.size() + " that this step can use");
         }
         Optional<Integer> perNode = options.count("ntasks-per-node");
         int tasks = options.count("ntasks")
@@ -43,12 +46,17 @@ record RankLayout(List<JobAllocation.Host> candidates, List<List<Integer>> ranks
         int needed = perNode.map(each -> Values.divideUp(tasks, each)).orElse(available);
         if (needed > available) {
             throw Values.bad(
-                    "--ntasks", Integer.toString(tasks), "no more than --ntasks-per-node on " + Words.counted(available, "node"));
+                    "--ntasks",
+                    Integer.toString(tasks),
+                    "no more than --ntasks-per-node on " + Words.counted(available, "node"));
         }
-        
-        int capacity = candidates.stream().mapToInt(JobAllocation.Host::cpus).min().orElseThrow()
-                / options.count("cpus-per-task").orElse(1);
-        int filled = distribution.packs() ? Math.min(needed, Values.divideUp(tasks, Math.max(1, perNode.orElse(capacity)))) : needed;
+
+        int capacity =
+                candidates.stream().mapToInt(JobAllocation.Host::cpus).min().orElseThrow()
+                        / options.count("cpus-per-task").orElse(1);
+        int filled = distribution.packs()
+                ? Math.min(needed, Values.divideUp(tasks, Math.max(1, perNode.orElse(capacity))))
+                : needed;
         int nodes = Math.min(tasks, requested.orElse(filled));
         List<Integer> counts = distribution.packs()
                 ? packed(tasks, nodes, Math.max(Values.divideUp(tasks, nodes), perNode.orElse(capacity)))
@@ -60,27 +68,33 @@ record RankLayout(List<JobAllocation.Host> candidates, List<List<Integer>> ranks
     private static int nodes(String option, String text, int candidates, JobAllocation job) {
         String[] ends = text.split("-(?=[0-9]+$)", 2);
         int least = Values.count(option, ends[0], 1);
-        return job.isStrict() ? Math.max(least, Math.min(candidates, Values.count(option, ends[ends.length - 1], least))) : least;
+        return job.isStrict()
+                ? Math.max(least, Math.min(candidates, Values.count(option, ends[ends.length - 1], least)))
+                : least;
     }
 
     /** Those of the job on these nodes, unless the script has set another number. */
     private static int usualTasks(SlurmOptions options, JobAllocation job, List<JobAllocation.Host> hosts) {
         Optional<Integer> fillingCpus = options.count("cpus-per-task")
                 .filter(cpus -> job.isStrict() && job.variable("SLURM_NTASKS").isEmpty())
-                .map(cpus -> hosts.stream().mapToInt(host -> Math.max(1, host.cpus() / cpus)).sum());
+                .map(cpus -> hosts.stream()
+                        .mapToInt(host -> Math.max(1, host.cpus() / cpus))
+                        .sum());
         int ofJob = job.hosts().stream().mapToInt(JobAllocation.Host::tasks).sum();
         // With a number of tasks, Slurm takes that for each node as a maximum.
         Optional<Integer> perNode = changedByScript(job, job.hosts().get(0).tasks(), "SLURM_NTASKS_PER_NODE")
                 .filter(each -> job.variable("SLURM_NTASKS").isEmpty());
         return changedByScript(job, ofJob, "SLURM_NTASKS")
-                .or(() -> perNode.map(each -> Values.count("SLURM_NTASKS_PER_NODE", Long.toString((long) each * hosts.size()), 1)))
+                .or(() -> perNode.map(
+                        each -> Values.count("SLURM_NTASKS_PER_NODE", Long.toString((long) each * hosts.size()), 1)))
                 .or(() -> fillingCpus)
                 .orElse(hosts.stream().mapToInt(JobAllocation.Host::tasks).sum());
     }
 
     /** Within a step or a component, these variables describe that instead. */
     private static Optional<Integer> changedByScript(JobAllocation job, int allocated, String... variables) {
-        if (Stream.of("SURESTATE_STEP", "SLURM_HET_SIZE", StepProtocol.SRUN_JOB_VARIABLE).anyMatch(job.environment()::containsKey)) {
+        if (Stream.of("SURESTATE_STEP", "SLURM_HET_SIZE", StepProtocol.SRUN_JOB_VARIABLE)
+                .anyMatch(job.environment()::containsKey)) {
             return Optional.empty();
         }
         return Stream.of(variables)
@@ -108,8 +122,10 @@ record RankLayout(List<JobAllocation.Host> candidates, List<List<Integer>> ranks
             throw Values.bad("--ntasks", Integer.toString(tasks), "at most the " + names.size() + " hosts of the list");
         }
         Map<String, JobAllocation.Host> byName = new HashMap<>();
-        candidates.forEach(host -> Stream.of(host.address(), host.name()).forEach(name -> byName.putIfAbsent(name, host)));
-        Map<JobAllocation.Host, List<Integer>> ranks = new TreeMap<>(Comparator.comparingInt(JobAllocation.Host::index));
+        candidates.forEach(
+                host -> Stream.of(host.address(), host.name()).forEach(name -> byName.putIfAbsent(name, host)));
+        Map<JobAllocation.Host, List<Integer>> ranks =
+                new TreeMap<>(Comparator.comparingInt(JobAllocation.Host::index));
         for (int rank = 0; rank < tasks; rank++) {
             JobAllocation.Host host = byName.get(names.get(rank));
             if (host == null) {
@@ -134,5 +150,4 @@ record RankLayout(List<JobAllocation.Host> candidates, List<List<Integer>> ranks
                 .filter(host -> (wanted.isEmpty() || host.isIn(wanted)) && !host.isIn(excluded))
                 .toList();
     }
-
 }

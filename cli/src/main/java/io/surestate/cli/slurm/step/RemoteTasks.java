@@ -126,7 +126,9 @@ final class RemoteTasks {
         try (ExecCall call = session.exec(start)) {
             failure = copyOutput(call, context.out()) == 0 ? "" : "expected: an agent of version 0.5.0 or newer";
         } catch (SurestateException refused) {
-            failure = refused.code() == ErrorCode.ERROR_CODE_ILLEGAL_STATE ? "" : refused.detail().getMessage();
+            failure = refused.code() == ErrorCode.ERROR_CODE_ILLEGAL_STATE
+                    ? ""
+                    : refused.detail().getMessage();
         }
         if (!failure.isEmpty() && request.equals("cancel")) {
             stop();

@@ -1,18 +1,18 @@
 package io.surestate.cli.slurm.step;
 
 import com.google.common.primitives.Ints;
-import java.util.function.IntPredicate;
-import java.util.Objects;
-import java.nio.charset.StandardCharsets;
-import java.nio.ByteBuffer;
 import io.surestate.api.StepProtocol;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /**
@@ -48,7 +48,10 @@ final class Slots implements AutoCloseable {
     /** @param overlap whether to ignore other steps */
     Slots(Path state, boolean overlap) throws IOException {
         this.file = FileChannel.open(
-                state.resolve(StepProtocol.SLOTS_FILE), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+                state.resolve(StepProtocol.SLOTS_FILE),
+                StandardOpenOption.CREATE,
+                StandardOpenOption.READ,
+                StandardOpenOption.WRITE);
         this.overlap = overlap;
     }
 
@@ -74,7 +77,8 @@ final class Slots implements AutoCloseable {
         FileLock turn = file.lock(0, 1, false);
         try {
             ByteBuffer content = ByteBuffer.allocate(NUMBER_DIGITS);
-            String stored = new String(content.array(), 0, Math.max(0, file.read(content, 0)), StandardCharsets.US_ASCII);
+            String stored =
+                    new String(content.array(), 0, Math.max(0, file.read(content, 0)), StandardCharsets.US_ASCII);
             int number = Math.max(least, Objects.requireNonNullElse(Ints.tryParse(stored), 0));
             while (!claim.test(number)) {
                 number++;
@@ -100,7 +104,13 @@ final class Slots implements AutoCloseable {
                 releaseFrom(before);
                 continue;
             }
-            shares.add(new Share(host, request.ranks().get(shares.size() - first).stream().map(rank -> firstRank + rank).toList(), cpus, gpus));
+            shares.add(new Share(
+                    host,
+                    request.ranks().get(shares.size() - first).stream()
+                            .map(rank -> firstRank + rank)
+                            .toList(),
+                    cpus,
+                    gpus));
             if (shares.size() - first == request.ranks().size()) {
                 return true;
             }

@@ -50,11 +50,13 @@ public final class SrunSignals {
     private void interrupt() {
         boolean repeated = isRepeated();
         if (!repeated && !options.has("quit-on-interrupt") && !options.has("disable-status")) {
-            context.err().println("srun: interrupt (one more within 1 sec to abort)\nsrun: StepId=" + step + ": running");
+            context.err()
+                    .println("srun: interrupt (one more within 1 sec to abort)\nsrun: StepId=" + step + ": running");
             return;
         }
         boolean ends = repeated || options.has("quit-on-interrupt");
-        context.err().println("srun: sending Ctrl-C to StepId=" + step + (ends ? "\nsrun: forcing job termination" : ""));
+        context.err()
+                .println("srun: sending Ctrl-C to StepId=" + step + (ends ? "\nsrun: forcing job termination" : ""));
         if (ends) {
             aborted = true;
         }

@@ -1,6 +1,5 @@
 package io.surestate.cli.slurm.step;
 
-import java.util.stream.Collectors;
 import com.google.protobuf.ByteString;
 import io.surestate.api.StepProtocol;
 import io.surestate.cli.CliContext;
@@ -24,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -93,7 +93,8 @@ public final class Step {
             Optional<Integer> patience = options.get("immediate").map(seconds -> Integer.valueOf("0" + seconds));
             for (int polls = 0; shares.isEmpty(); polls++) {
                 if (patience.isPresent() && POLL_INTERVAL.multipliedBy(polls).toSeconds() >= patience.get()) {
-                    return Immediate.refuse(context, "srun", "Unable to create step for job " + job.variable("SLURM_JOB_ID"));
+                    return Immediate.refuse(
+                            context, "srun", "Unable to create step for job " + job.variable("SLURM_JOB_ID"));
                 }
                 if (polls == StepProtocol.SLOT_SILENT_POLLS) {
                     context.err().println(StepProtocol.SLOT_WAIT_MESSAGE);
@@ -116,12 +117,14 @@ public final class Step {
 
     private int launch(List<StepPart> parts, List<Slots.Share> shares, StepJournal journal) throws IOException {
         List<StepPlan> plans = parts.stream()
-                .map(part -> new StepPlan(part, container(part), shares, journal.number())).toList();
+                .map(part -> new StepPlan(part, container(part), shares, journal.number()))
+                .toList();
         journal.start(plans.get(0).name(), shares, plans.get(0).timeLimit().orElse(Duration.ZERO));
         boolean single = shares.size() == 1 && shares.get(0).tasks() == 1;
         String mpi = options.get("mpi").orElse("").toLowerCase(Locale.ROOT);
         boolean servesMpi = single ? mpi.equals("pmi2") : !mpi.equals("none");
-        List<String> openMpi = servesMpi && !single ? new OpenMpiDetection(job.variable("PATH"), plans.get(0).directory()).fields(parts, mpi)
+        List<String> openMpi = servesMpi && !single
+                ? new OpenMpiDetection(job.variable("PATH"), plans.get(0).directory()).fields(parts, mpi)
                 : List.of();
         if (!options.has("pty")) {
             List<Integer> partOfNode = partOfNode(parts);
@@ -134,12 +137,18 @@ public final class Step {
                 || parts.stream().anyMatch(part -> container(part).isPresent());
         session = needsSession ? Optional.of(job.connect(connection)) : Optional.empty();
         ControlRelay relay = ControlRelay.start(
-                context, journal, shares.stream().filter(share -> !job.isLocal(share.host())).map(share -> remote(share, journal)).toList());
+                context,
+                journal,
+                shares.stream()
+                        .filter(share -> !job.isLocal(share.host()))
+                        .map(share -> remote(share, journal))
+                        .toList());
         try (relay) {
             if (options.has("verbose")) {
-                shares.forEach(share -> context.err().println("srun: launching StepId=" + journal.slurmId() + " on host "
-                        + share.host().name() + ", " + share.tasks() + " tasks: "
-                        + share.ranks().stream().map(String::valueOf).collect(Collectors.joining(","))));
+                shares.forEach(share -> context.err()
+                        .println("srun: launching StepId=" + journal.slurmId() + " on host "
+                                + share.host().name() + ", " + share.tasks() + " tasks: "
+                                + share.ranks().stream().map(String::valueOf).collect(Collectors.joining(","))));
             }
             if (!startContainers(parts, shares, journal)) {
                 return ExitCode.REFUSED;
@@ -204,11 +213,17 @@ public final class Step {
                 direct || !plan.forwardsInput() ? Optional.empty() : Optional.of(openInput(plan));
         Optional<ByteString> whole = chunks.flatMap(InputChunks::whole);
         boolean streamed = chunks.isPresent() && whole.isEmpty();
-        SrunSignals signals = new SrunSignals(context, options, journal.slurmId(), signal -> journal.request("signal " + signal), () -> cancel(journal));
+        SrunSignals signals = new SrunSignals(
+                context,
+                options,
+                journal.slurmId(),
+                signal -> journal.request("signal " + signal),
+                () -> cancel(journal));
         return ExitGuard.run(context, () -> cancel(journal), () -> {
             signals.trap(job.isStrict());
             List<InputFeed> feeds = new ArrayList<>();
-            ByteString running = ByteString.copyFromUtf8(allLocal ? "" : "running-steps " + journal.runningSteps() + "\0");
+            ByteString running =
+                    ByteString.copyFromUtf8(allLocal ? "" : "running-steps " + journal.runningSteps() + "\0");
             for (int node = 0; node < shares.size(); node++) {
                 JobAllocation.Host host = shares.get(node).host();
                 int own = node;
@@ -265,7 +280,9 @@ public final class Step {
     }
 
     private void startLocal(StepJournal journal, ByteString plan, Optional<ByteString> input) {
-        write(journal.file(StepProtocol.PLAN_FILE), plan); input.ifPresent(data -> write(journal.file(StepProtocol.INPUT_FILE), data)); stops.add(() -> write(journal.file(StepProtocol.STOP_FILE), ByteString.EMPTY));
+        write(journal.file(StepProtocol.PLAN_FILE), plan);
+        input.ifPresent(data -> write(journal.file(StepProtocol.INPUT_FILE), data));
+        stops.add(() -> write(journal.file(StepProtocol.STOP_FILE), ByteString.EMPTY));
         try {
             results.add(new ProcessBuilder(program().toString(), "run", journal.id())
                     .inheritIO()

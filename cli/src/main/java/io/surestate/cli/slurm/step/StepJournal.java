@@ -33,7 +33,11 @@ final class StepJournal {
     StepJournal(JobAllocation job, Slots slots, InstantSource time) throws IOException {
         this.job = job;
         this.time = time;
-        int node = job.hosts().stream().filter(job::isLocal).mapToInt(JobAllocation.Host::index).findFirst().orElse(0);
+        int node = job.hosts().stream()
+                .filter(job::isLocal)
+                .mapToInt(JobAllocation.Host::index)
+                .findFirst()
+                .orElse(0);
         this.number = slots.nextNumber(StepNumbers.first(node), next -> {
             Path directory = job.state().resolve(StepProtocol.STEP_DIRECTORY_PREFIX + origin(job) + next);
             boolean claimed = directory.toFile().mkdir();
@@ -72,7 +76,8 @@ final class StepJournal {
     String runningSteps() {
         String prefix = StepProtocol.STEP_DIRECTORY_PREFIX + origin(job);
         return Stream.of(Objects.requireNonNullElse(job.state().toFile().list(), new String[0]))
-                .filter(name -> name.startsWith(prefix) && Files.exists(job.state().resolve(name).resolve(StepProtocol.RUNNING_FILE)))
+                .filter(name -> name.startsWith(prefix)
+                        && Files.exists(job.state().resolve(name).resolve(StepProtocol.RUNNING_FILE)))
                 .map(name -> name.substring(prefix.length()))
                 .collect(Collectors.joining(" "));
     }
@@ -106,7 +111,8 @@ final class StepJournal {
         }
         log("end", exitCode);
         boolean unused = file(PIDS_FILE).toFile().length() == 0 || Files.exists(file(TERMINAL_FILE));
-        Stream<String> rest = Stream.of(StepProtocol.CONTROL_FILE, StepProtocol.STOP_FILE, PIDS_FILE, TERMINAL_FILE, "");
+        Stream<String> rest =
+                Stream.of(StepProtocol.CONTROL_FILE, StepProtocol.STOP_FILE, PIDS_FILE, TERMINAL_FILE, "");
         Stream.concat(Stream.of(StepProtocol.RUNNING_FILE), unused ? rest : Stream.empty())
                 .map(name -> file(name).toFile())
                 .forEach(File::delete);

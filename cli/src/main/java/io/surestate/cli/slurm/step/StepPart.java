@@ -1,9 +1,9 @@
 package io.surestate.cli.slurm.step;
 
-import java.util.Optional;
-import java.util.List;
 import io.surestate.cli.slurm.batch.MultiProgram;
 import io.surestate.cli.slurm.batch.SlurmOptions;
+import java.util.List;
+import java.util.Optional;
 
 /** One component of a step: a command, and what it needs of one component of the job. Most steps have one. */
 record StepPart(JobAllocation job, SlurmOptions options, StepRequest request, Optional<MultiProgram> programs) {

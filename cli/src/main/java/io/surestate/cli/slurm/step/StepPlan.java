@@ -1,6 +1,5 @@
 package io.surestate.cli.slurm.step;
 
-import io.surestate.cli.slurm.batch.Distribution;
 import com.google.protobuf.ByteString;
 import io.surestate.api.HostRanges;
 import io.surestate.api.StepProtocol;
@@ -9,6 +8,7 @@ import io.surestate.cli.input.Times;
 import io.surestate.cli.input.Values;
 import io.surestate.cli.slurm.batch.CallerLimits;
 import io.surestate.cli.slurm.batch.ContainerOptions;
+import io.surestate.cli.slurm.batch.Distribution;
 import io.surestate.cli.slurm.batch.ExportedEnvironment;
 import io.surestate.cli.slurm.batch.FileNames;
 import io.surestate.cli.slurm.batch.SbatchOptions;
@@ -25,7 +25,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Describes a step's tasks on each node, in the format of the agent's {@code surestate-step}. Immutable. */
@@ -34,7 +33,9 @@ final class StepPlan {
 
     /** What an agent runs that would otherwise pass over the commands of ranks, or their hooks. */
     private static final List<String> OUTDATED_AGENT = List.of(
-            "sh", "-c", "echo 'srun: --multi-prog, --task-prolog and --task-epilog need an agent of version 0.5.0' >&2; exit 1");
+            "sh",
+            "-c",
+            "echo 'srun: --multi-prog, --task-prolog and --task-epilog need an agent of version 0.5.0' >&2; exit 1");
 
     private final JobAllocation job;
     private final SlurmOptions options;
@@ -49,7 +50,7 @@ final class StepPlan {
     /** @param shares of all parts of the step */
     StepPlan(StepPart part, Optional<ContainerOptions> container, List<Slots.Share> shares, int id) {
         this.part = part;
-this.job = part.job();
+        this.job = part.job();
         this.options = part.options();
         this.request = part.request();
         this.container = container;
@@ -105,7 +106,8 @@ this.job = part.job();
                 .forEach((name, value) -> fields.add("variable " + name + "=" + value));
         if (!pmi.isEmpty()) {
             String slurmId = job.variable("SLURM_JOB_ID") + "." + id;
-            fields.addAll(List.of("variable PMI_SIZE=" + tasks, "variable PMI_JOBID=" + slurmId, "pmi-job-id " + slurmId));
+            fields.addAll(
+                    List.of("variable PMI_SIZE=" + tasks, "variable PMI_JOBID=" + slurmId, "pmi-job-id " + slurmId));
         }
         for (int local = 0; local < shares.get(node).tasks(); local++) {
             addRank(fields, node, local);
@@ -117,13 +119,16 @@ this.job = part.job();
     }
 
     private boolean hasCommandPerRank() {
-        return part.programs().isPresent() || HOOKS.stream().anyMatch(name -> hook(name).isPresent());
+        return part.programs().isPresent()
+                || HOOKS.stream().anyMatch(name -> hook(name).isPresent());
     }
 
     private Optional<String> hook(String option) {
         return options.get(option)
                 .filter(program -> !program.isEmpty() && !program.equals("none"))
-                .map(program -> Files.isRegularFile(Path.of(program)) ? Path.of(program).toAbsolutePath().toString() : program);
+                .map(program -> Files.isRegularFile(Path.of(program))
+                        ? Path.of(program).toAbsolutePath().toString()
+                        : program);
     }
 
     /** Its {@code --job-name}, or else its program. */
@@ -192,10 +197,7 @@ this.job = part.job();
         if (options.has("overcommit")) {
             env.put("SLURM_OVERCOMMIT", "1");
         }
-        env.put(
-                "SLURM_GTIDS",
-                share.ranks().stream().map(String::valueOf)
-                        .collect(Collectors.joining(",")));
+        env.put("SLURM_GTIDS", share.ranks().stream().map(String::valueOf).collect(Collectors.joining(",")));
         env.put("SLURM_LAUNCH_NODE_IPADDR", job.variable("SLURMD_NODENAME"));
         return env;
     }
@@ -248,7 +250,9 @@ this.job = part.job();
     }
 
     private Optional<String> mode(String stream) {
-        return options.get(stream).or(() -> options.get("output").filter(mode -> stream.equals("error"))).map(mode -> mode.equals("-") ? "all" : mode);
+        return options.get(stream)
+                .or(() -> options.get("output").filter(mode -> stream.equals("error")))
+                .map(mode -> mode.equals("-") ? "all" : mode);
     }
 
     private boolean isTask(String mode) {
@@ -279,8 +283,9 @@ this.job = part.job();
         String number = job.variable("SLURM_JOB_ID");
         Slots.Share share = shares.get(node);
         return mode(stream)
-                .filter(mode ->
-                        !mode.equals("all") && !(isTask(mode) && Integer.parseInt(mode) == share.ranks().get(local)))
+                .filter(mode -> !mode.equals("all")
+                        && !(isTask(mode)
+                                && Integer.parseInt(mode) == share.ranks().get(local)))
                 .map(pattern -> pattern.equals("none") || isTask(pattern)
                         ? "/dev/null"
                         : FileNames.expand(
@@ -295,6 +300,8 @@ this.job = part.job();
                                         Map.entry("u", job.variable("USER")),
                                         Map.entry("N", share.host().name()),
                                         Map.entry("n", Integer.toString(node)),
-                                        Map.entry("t", Integer.toString(share.ranks().get(local))))));
+                                        Map.entry(
+                                                "t",
+                                                Integer.toString(share.ranks().get(local))))));
     }
 }

@@ -1,14 +1,11 @@
 package io.surestate.cli.slurm.step;
 
-import io.surestate.api.Words;
 import io.surestate.cli.CliException;
 import io.surestate.cli.input.Values;
 import io.surestate.cli.slurm.batch.Gres;
 import io.surestate.cli.slurm.batch.SlurmOptions;
-import io.surestate.cli.slurm.batch.TaskCounts;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -20,7 +17,11 @@ import java.util.stream.Stream;
  * @param gpusPerNode GPUs that the tasks of a node share; 0 = they see all and reserve none
  */
 record StepRequest(
-        List<JobAllocation.Host> candidates, List<List<Integer>> ranks, int cpusPerTask, int gpusPerTask, int gpusPerNode) {
+        List<JobAllocation.Host> candidates,
+        List<List<Integer>> ranks,
+        int cpusPerTask,
+        int gpusPerTask,
+        int gpusPerNode) {
     static StepRequest of(SlurmOptions options, JobAllocation job) {
         RankLayout layout = RankLayout.of(options, job);
         List<JobAllocation.Host> candidates = layout.candidates();
@@ -61,14 +62,17 @@ record StepRequest(
                 .orElseGet(() -> Gres.gpus(Gres.parseGpus("SLURM_GPUS_PER_TASK", job.variable("SLURM_GPUS_PER_TASK"))));
     }
 
-
     private static Optional<Integer> gpus(SlurmOptions options, String name) {
         return options.get(name, Gres::parseGpus).map(Gres::gpus);
     }
 
     private static void require(String what, long needed, int held) {
         if (needed > held) {
-            throw CliException.usage(what + " per node: " + needed + " (expected: at most the job's " + held + ")").inSlurm(what.equals("CPUs") ? "Unable to create step: More processors requested than permitted" : "");
+            throw CliException.usage(what + " per node: " + needed + " (expected: at most the job's " + held + ")")
+                    .inSlurm(
+                            what.equals("CPUs")
+                                    ? "Unable to create step: More processors requested than permitted"
+                                    : "");
         }
     }
 

@@ -313,7 +313,7 @@ class SbatchJobTest implements SbatchJob.ClusterFacts {
     void warnsOfVariablesThatExcludeEachOther() {
         environment.putAll(Map.of("SBATCH_MEM_PER_NODE", "1G", "SBATCH_MEM_PER_CPU", "1G"));
         translate("");
-        assertThat(warnings).containsExactly("--mem is ignored, because --mem-per-cpu excludes it");
+        assertThat(warnings).containsExactly("--mem-per-cpu is ignored, because --mem excludes it");
     }
 
     @Test
@@ -376,7 +376,7 @@ class SbatchJobTest implements SbatchJob.ClusterFacts {
                 "--gpus-per-socket=2",
                 "--tres-per-task=license/x=1",
                 "--gpu-bind=map_gpu:1,0",
-                "--distribution=cyclic",
+                "--distribution=spiral",
                 "--ntasks-per-socket=4",
                 "--propagate=COLOUR",
                 "--stop-grace=2h"
@@ -391,7 +391,10 @@ class SbatchJobTest implements SbatchJob.ClusterFacts {
     void onlyWarnsOfWhatChangesNoResult() {
         translate("#SBATCH -n 8 --ntasks-per-socket=4 -m block:cyclic --gpu-bind=closest");
 
-        assertThat(warnings).singleElement().asString().endsWith("--ntasks-per-socket, --distribution, --gpu-bind");
+        assertThat(warnings)
+                .containsExactly(
+                        "tasks are not bound to CPUs, ignored: what follows the colon in --distribution",
+                        "no counterpart in Surestate, ignored: --ntasks-per-socket, --gpu-bind");
     }
 
     @Test

@@ -19,7 +19,9 @@ class RankLayoutTest {
         List<JobAllocation.Host> hosts = IntStream.range(0, 3)
                 .mapToObj(at -> new JobAllocation.Host(at, "n" + at, "10.0.0." + at, 2, 4, 0, "", 0))
                 .toList();
-        return RankLayout.of(SbatchOptions.SRUN.parse(List.of(options.split(" ", -1))), new JobAllocation(environment, Path.of("/"), hosts))
+        return RankLayout.of(
+                        SbatchOptions.SRUN.parse(List.of(options.split(" ", -1))),
+                        new JobAllocation(environment, Path.of("/"), hosts))
                 .ranks()
                 .toString();
     }
@@ -41,13 +43,15 @@ class RankLayoutTest {
     @Test
     void aNumberThatTheScriptHasSetCountsButNotThatOfASurroundingStep() {
         assertThat(ranks("-l", Map.of("SLURM_NTASKS", "3"))).isEqualTo("[[0], [1], [2]]");
-        assertThat(ranks("-l", Map.of("SLURM_NTASKS", "3", "SURESTATE_STEP", "main.0.0"))).isEqualTo("[[0, 1], [2, 3], [4, 5]]");
+        assertThat(ranks("-l", Map.of("SLURM_NTASKS", "3", "SURESTATE_STEP", "main.0.0")))
+                .isEqualTo("[[0, 1], [2, 3], [4, 5]]");
     }
 
     @Test
     void onlyStrictModeTakesTheMostNodesAndFillsTheirCpus() {
         assertThat(ranks("-N1-2 -c1", Map.of())).isEqualTo("[[0, 1]]");
-        assertThat(ranks("-N1-2 -c1", Map.of(StepProtocol.STRICT_VARIABLE, "1"))).isEqualTo("[[0, 1, 2, 3], [4, 5, 6, 7]]");
+        assertThat(ranks("-N1-2 -c1", Map.of(StepProtocol.STRICT_VARIABLE, "1")))
+                .isEqualTo("[[0, 1, 2, 3], [4, 5, 6, 7]]");
     }
 
     @ParameterizedTest
