@@ -54,6 +54,12 @@ final class Assumptions {
     @Option(names = "--nodes", converter = Positive.class, description = "Nodes of 8 GPUs. Default: 32.")
     int nodes = 32;
 
+    @Option(
+            names = "--resize-time",
+            converter = Positive.class,
+            description = "Seconds for which training stands still after each resize. Default: 60.")
+    int resizeSeconds = 60;
+
     /** Replicas and training tasks that the cluster holds. */
     int places() {
         return nodes * (GPUS_PER_NODE / gpus);

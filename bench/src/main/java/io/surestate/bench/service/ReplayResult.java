@@ -6,6 +6,7 @@ import java.util.IntSummaryStatistics;
  * One replay, from the first arrival to the last. The waits include those of requests that start later.
  *
  * @param meanReplicas the places that training does not have
+ * @param trainingGpuHours without the time for which it stands still after a resize
  * @param resizes steps in which the size of training changed
  * @param shortShare of the time, in which a request waits for a slot
  */
@@ -24,13 +25,19 @@ record ReplayResult(
         Split.Shares shares = split.step(0);
         int mostReady = 0;
         int resizes = 0;
+        long resumeMillis = 0;
+        long working = 0;
         long now = 0;
         for (; now < trace.lastMillis() + RequestQueue.STEP_MILLIS; now += RequestQueue.STEP_MILLIS) {
             queue.step(now, shares.ready());
             training.accept(shares.training());
+            working += now >= resumeMillis ? shares.training() : 0;
             mostReady = Math.max(mostReady, shares.ready());
             Split.Shares next = split.step(queue.load());
-            resizes += next.training() == shares.training() ? 0 : 1;
+            if (next.training() != shares.training()) {
+                resizes++;
+                resumeMillis = now + RequestQueue.STEP_MILLIS + 1_000L * assumed.resizeSeconds;
+            }
             shares = next;
         }
         double shortShare = queue.shortShare();
@@ -40,7 +47,7 @@ record ReplayResult(
         return new ReplayResult(
                 assumed.places() - training.getAverage(),
                 mostReady,
-                training.getSum() * assumed.gpus * RequestQueue.STEP_MILLIS / 3_600_000.0,
+                working * assumed.gpus * RequestQueue.STEP_MILLIS / 3_600_000.0,
                 resizes,
                 shortShare,
                 queue.waits().getMean() / 1_000,

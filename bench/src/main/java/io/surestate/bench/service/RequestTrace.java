@@ -22,7 +22,8 @@ import java.util.Optional;
 record RequestTrace(List<Request> requests) {
 
     private static final long TOKENS_MAX = 10_000_000;
-    private static final int DAYS_MAX = 31;
+    static final int DAYS_MAX = 31;
+    private static final double NIGHT_SHARE = 0.1;
 
     /**
      * One request.
@@ -69,6 +70,26 @@ record RequestTrace(List<Request> requests) {
         } catch (DateTimeParseException | ArithmeticException noTime) {
             throw row.wrong("timestamp", text, "a time such as 2023-11-16 18:17:03.98");
         }
+    }
+
+    /**
+     * Returns these requests repeated for whole days, and thinned evenly by a sine wave: all of them at noon, and a tenth at midnight.
+     */
+    RequestTrace daily(int days) {
+        List<Request> kept = new ArrayList<>();
+        long day = Duration.ofDays(1).toMillis();
+        double due = 0;
+        for (long start = 0; start < days * day; start += Math.max(lastMillis(), 1_000)) {
+            for (Request request : requests) {
+                long millis = start + request.millis();
+                due += NIGHT_SHARE + (1 - NIGHT_SHARE) * (1 - Math.cos(2 * Math.PI * millis / day)) / 2;
+                if (due >= 1 && millis < days * day) {
+                    due--;
+                    kept.add(new Request(millis, request.promptTokens(), request.outputTokens()));
+                }
+            }
+        }
+        return new RequestTrace(kept);
     }
 
     long lastMillis() {

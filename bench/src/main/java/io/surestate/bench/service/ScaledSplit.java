@@ -42,6 +42,9 @@ final class ScaledSplit implements Split, ServiceSignals {
 
     private static final String TENANT = "default";
 
+    /** How often the planner and the queue run. */
+    private static final long PASS_MILLIS = 1_000;
+
     private final VirtualCluster cluster = VirtualCluster.empty();
     private final VirtualScheduler scheduler = new VirtualScheduler(cluster, new ClusterQueue(new SplittableRandom(1)));
     private final ServicePlanner planner = new ServicePlanner();
@@ -49,6 +52,8 @@ final class ScaledSplit implements Split, ServiceSignals {
     private final Assumptions assumed;
     private final String training;
     private OptionalDouble gauge = OptionalDouble.empty();
+    private Shares shares = new Shares(0, 0);
+    private long sinceMillis;
 
     /** Begins with this many ready replicas. */
     ScaledSplit(int replicas, Assumptions assumed) {
@@ -115,7 +120,16 @@ final class ScaledSplit implements Split, ServiceSignals {
 
     @Override
     public Shares step(int load) {
-        long now = cluster.timeMillis() + RequestQueue.STEP_MILLIS;
+        sinceMillis += RequestQueue.STEP_MILLIS;
+        if (sinceMillis >= PASS_MILLIS) {
+            sinceMillis = 0;
+            shares = pass(load);
+        }
+        return shares;
+    }
+
+    private Shares pass(int load) {
+        long now = cluster.timeMillis() + PASS_MILLIS;
         cluster.advance(now);
         if (now % ServiceLimits.PERIOD_MILLIS_DEFAULT == 0) {
             gauge = OptionalDouble.of(load);

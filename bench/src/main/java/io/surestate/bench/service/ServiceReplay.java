@@ -1,5 +1,6 @@
 package io.surestate.bench.service;
 
+import io.surestate.bench.harness.IntegerArgument.Positive;
 import io.surestate.sim.trace.TraceException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -10,6 +11,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
@@ -33,11 +35,19 @@ public final class ServiceReplay implements Callable<Integer> {
             description = "Requests, with the columns TIMESTAMP, ContextTokens and GeneratedTokens.")
     private List<Path> files = List.of();
 
+    @Option(
+            names = "--days",
+            converter = Positive.class,
+            description =
+                    "Repeat each trace for this many days, with all its requests at noon and a tenth at midnight.")
+    private int days;
+
     @Mixin
     private Assumptions assumed = new Assumptions();
 
     @Override
     public Integer call() {
+        atMost("--days", days, RequestTrace.DAYS_MAX);
         atMost("--gpus", assumed.gpus, Assumptions.GPUS_PER_NODE);
         atMost("--nodes", assumed.nodes, NODES_MAX);
         atMost("--factor", assumed.factor, FACTOR_MAX);
@@ -48,7 +58,7 @@ public final class ServiceReplay implements Callable<Integer> {
         }
         List<RequestTrace> traces = files.stream().map(this::read).toList();
         for (int at = 0; at < files.size(); at++) {
-            compare(files.get(at), traces.get(at));
+            compare(files.get(at), days == 0 ? traces.get(at) : traces.get(at).daily(days));
         }
         return 0;
     }

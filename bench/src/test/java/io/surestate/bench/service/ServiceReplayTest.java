@@ -8,6 +8,9 @@ import io.surestate.sim.trace.TraceException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +33,7 @@ class ServiceReplayTest {
         assumed.nodes = 2;
         assumed.loadSeconds = 20;
         assumed.downDelaySeconds = 30;
+        assumed.resizeSeconds = 1;
         return read("2023-11-16 18:00:00.0000000,50000,3600\r\n".repeat(3) + "2023-11-16 18:06:00.0000000,0,1");
     }
 
@@ -59,9 +63,33 @@ class ServiceReplayTest {
         assertThat(result.mostReady()).isEqualTo(3);
         assertThat(result.p99WaitSeconds())
                 .as("the load time and a probe period")
-                .isBetween(20.0, 23.0);
+                .isBetween(20.0, 25.0);
         assertThat(result.trainingGpuHours()).isStrictlyBetween(4 * 0.1, 10 * 0.1);
         assertThat(split.step(0)).isEqualTo(new Split.Shares(1, 3));
+    }
+
+    @Test
+    void trainingStandsStillAfterEachResize() throws IOException {
+        RequestTrace trace = burst();
+        assumed.resizeSeconds = 60;
+        AtomicInteger steps = new AtomicInteger();
+
+        ReplayResult result = ReplayResult.of(
+                trace,
+                load -> steps.getAndIncrement() < 600 ? new Split.Shares(3, 1) : new Split.Shares(1, 3),
+                assumed);
+
+        assertThat(result.trainingGpuHours()).isCloseTo((4 * 120 + 12 * 180) / 3_600.0, within(0.002));
+    }
+
+    @Test
+    void aDailyCycleHasATenthOfItsRequestsAtMidnight() throws IOException {
+        Map<Long, Long> byHour = read("2023-11-16 18:00:00,1,1\n2023-11-16 18:00:02,1,1").daily(2).requests().stream()
+                .collect(Collectors.groupingBy(request -> request.millis() / 3_600_000, Collectors.counting()));
+
+        assertThat(byHour).hasSize(48);
+        assertThat(byHour.get(24L)).isBetween(360L, 400L);
+        assertThat(byHour.get(36L)).isBetween(3_550L, 3_600L);
     }
 
     @ParameterizedTest
