@@ -33,7 +33,7 @@ final class ErrorHandler implements IExecutionExceptionHandler, IParameterExcept
      * @param loginFailure why the command has no identity
      */
     ErrorHandler(PrintStream err, Optional<String> slurmCommand, Supplier<Optional<String>> loginFailure) {
-this.slurmCommand = slurmCommand;
+        this.slurmCommand = slurmCommand;
         this.loginFailure = loginFailure;
         this.err = err;
     }
@@ -58,7 +58,7 @@ this.slurmCommand = slurmCommand;
         }
         if (failure instanceof CliException error) {
             boolean phrased = slurmCommand.isPresent() && !error.slurmPhrase().isEmpty();
-printError((phrased ? error.slurmPhrase() + ": " : "") + error.getMessage());
+            printError((phrased ? error.slurmPhrase() + ": " : "") + error.getMessage());
             return error.exitCode();
         }
         if (failure instanceof OutputClosedException) {

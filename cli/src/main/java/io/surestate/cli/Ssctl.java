@@ -89,7 +89,8 @@ public final class Ssctl {
                 .setErr(writer(context.err()));
     }
 
-    private ErrorHandler errorHandler(Optional<String> slurmCommand) { return new ErrorHandler(context.err(), slurmCommand, connection::loginFailure);
+    private ErrorHandler errorHandler(Optional<String> slurmCommand) {
+        return new ErrorHandler(context.err(), slurmCommand, connection::loginFailure);
     }
 
     private int execute(CommandLine.ParseResult parsed) {

@@ -18,6 +18,9 @@ public final class Services {
     /** The annotation of a template that {@code ssctl service rollout --restart} changes. */
     public static final String RESTARTED = "surestate.io/restarted";
 
+    /** As a value of {@link #RESTARTED}, it removes the annotation, which a template without it would keep. */
+    public static final String NOT_RESTARTED = "never";
+
     private Services() {}
 
     /** What identifies a service in the cluster: {@code TENANT/NAME}, or only the name while it has no tenant. */
@@ -75,7 +78,15 @@ public final class Services {
                         .build());
     }
 
-    private static JobSpec withoutRestart(JobSpec template) {
+    /** Returns the value of the annotation {@link #RESTARTED}. */
+    public static Optional<String> restarted(JobSpec template) {
+        return template.getAnnotationsList().stream()
+                .filter(note -> note.getKey().equals(RESTARTED))
+                .map(note -> note.getValue())
+                .findFirst();
+    }
+
+    public static JobSpec withoutRestart(JobSpec template) {
         return template.toBuilder()
                 .clearAnnotations()
                 .addAllAnnotations(template.getAnnotationsList().stream()

@@ -126,8 +126,8 @@ public final class StepLog {
     }
 
     private JobSteps records(StepState unfinished) {
-        Stream<JobStep> open =
-                running.values().stream().map(step -> step.clone().setState(unfinished).build());
+        Stream<JobStep> open = running.values().stream()
+                .map(step -> step.clone().setState(unfinished).build());
         return JobSteps.newBuilder()
                 .setTotal(total)
                 .addAllSteps(Stream.concat(open, Stream.concat(firstFailed.stream(), latest.stream()))

@@ -21,13 +21,20 @@ class StepLogTest {
     Path directory;
 
     private void append(String text) throws IOException {
-        Files.writeString(directory.resolve(StepProtocol.STEP_LOG_FILE), text, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        Files.writeString(
+                directory.resolve(StepProtocol.STEP_LOG_FILE),
+                text,
+                StandardOpenOption.CREATE,
+                StandardOpenOption.APPEND);
     }
 
     @Test
     void aStepEndsByItsExitCodeItsLimitOrARequest() throws IOException {
-        append(IntStream.range(0, 5).mapToObj(id -> "start " + id + " 100 2 4 1 60 n1 my program\n").collect(Collectors.joining()));
-        append("end 0 170 0\nend 1 110 3\nlimit 2 101 5\nend 2 106 143\ncancel 3 102\nend 3 103 137\nend 9 103 1\nnonsense\n");
+        append(IntStream.range(0, 5)
+                .mapToObj(id -> "start " + id + " 100 2 4 1 60 n1 my program\n")
+                .collect(Collectors.joining()));
+        append(
+                "end 0 170 0\nend 1 110 3\nlimit 2 101 5\nend 2 106 143\ncancel 3 102\nend 3 103 137\nend 9 103 1\nnonsense\n");
         StepLogFile log = new StepLogFile(directory);
 
         assertThat(log.records().getStepsList())
@@ -47,13 +54,18 @@ class StepLogTest {
         StepLogFile log = new StepLogFile(directory);
         for (int first = 0; first < 100_000; first += 5_000) {
             append(IntStream.range(first, first + 5_000)
-                    .mapToObj(id -> "start " + id + " 100 1 1 1 0" + longText + (id == 7 ? "" : "end " + id + " 101 " + (id == 500 ? 1 : 0) + "\n"))
+                    .mapToObj(id -> "start " + id + " 100 1 1 1 0" + longText
+                            + (id == 7 ? "" : "end " + id + " 101 " + (id == 500 ? 1 : 0) + "\n"))
                     .collect(Collectors.joining()));
             assertThat(log.records().getTotal()).isEqualTo(first + 5_000);
         }
 
         JobSteps records = log.records();
-        assertThat(records.getStepsList()).hasSize(StepLimits.RECORDS_MAX).extracting(JobStep::getId).startsWith(7, 500).endsWith(99_999);
+        assertThat(records.getStepsList())
+                .hasSize(StepLimits.RECORDS_MAX)
+                .extracting(JobStep::getId)
+                .startsWith(7, 500)
+                .endsWith(99_999);
         assertThat(records.getSerializedSize()).isLessThan(StepLimits.RECORDS_BYTES_MAX);
         assertThat(records.getSteps(0).getName()).endsWith("\u20ac+");
     }

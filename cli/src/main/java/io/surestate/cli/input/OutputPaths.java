@@ -1,6 +1,5 @@
 package io.surestate.cli.input;
 
-import java.util.List;
 import io.surestate.api.Names;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.TaskGroup;
@@ -8,6 +7,7 @@ import io.surestate.cli.Caller;
 import io.surestate.cli.FileStatus;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -17,15 +17,19 @@ public final class OutputPaths {
 
     public static void check(JobSpec spec, Submitter submitter) {
         List<Path> files = spec.getGroupsList().stream()
-                .flatMap(group -> Stream.of(group.getOutput(), group.getError()).flatMap(name -> path(group, name).stream()))
+                .flatMap(group ->
+                        Stream.of(group.getOutput(), group.getError()).flatMap(name -> path(group, name).stream()))
                 .distinct()
                 .toList();
         // Whoever works in such a directory has a node that shares it.
         files.stream()
                 .filter(file -> isTemporary(file) && !isTemporary(submitter.directory()))
-                .forEach(file -> submitter.warn("the output file " + Names.shown(file.toString())
-                        + " is deleted with the job where that has a /tmp of its own; ssctl job logs keeps the output"));
-        files.stream().filter(file -> isForbidden(file, submitter.caller()))
+                .forEach(
+                        file -> submitter.warn(
+                                "the output file " + Names.shown(file.toString())
+                                        + " is deleted with the job where that has a /tmp of its own; ssctl job logs keeps the output"));
+        files.stream()
+                .filter(file -> isForbidden(file, submitter.caller()))
                 .forEach(file -> submitter.warn("you cannot write the output file " + Names.shown(file.toString())
                         + " here; if that holds on the job's node, the job fails at its start"));
     }

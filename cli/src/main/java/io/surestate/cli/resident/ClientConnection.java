@@ -76,8 +76,9 @@ final class ClientConnection {
                 if (frame.type() == Frames.PING) {
                     streams.tell(Frames.PING);
                 } else if (frame.type() == Frames.TRAP) {
-threads.signal(StandardCharsets.US_ASCII.decode(frame.payload()).toString());
-} else if (frame.type() != Frames.SIGNAL) {
+                    threads.signal(
+                            StandardCharsets.US_ASCII.decode(frame.payload()).toString());
+                } else if (frame.type() != Frames.SIGNAL) {
                     streams.answer(frame);
                 } else if (!signalled) {
                     signalled = true;

@@ -1,11 +1,11 @@
 package io.surestate.cli.resident;
 
-import java.util.function.Consumer;
 import io.surestate.cli.Caller;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
+import java.util.function.Consumer;
 
 /** Does for one command what the end of a JVM does: runs its shutdown hooks, and ends its threads. Thread-safe. */
 final class CommandThreads {

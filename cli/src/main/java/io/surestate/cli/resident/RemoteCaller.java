@@ -1,6 +1,5 @@
 package io.surestate.cli.resident;
 
-import java.util.function.Consumer;
 import io.surestate.cli.Account;
 import io.surestate.cli.Caller;
 import io.surestate.cli.FileStatus;
@@ -18,6 +17,7 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /** Runs one command for a client, and gets all that belongs to the client from the client. Thread-safe. */
@@ -198,7 +198,8 @@ final class RemoteCaller implements Caller {
         }
     }
 
-    @Override public Thread newThread(Runnable work) {
+    @Override
+    public Thread newThread(Runnable work) {
         return threads.newThread(work);
     }
 

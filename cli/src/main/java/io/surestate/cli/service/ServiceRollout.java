@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
 /** Follows, undoes or starts a rollout ({@code ssctl service rollout}). */
 @Command(
         description =
-                "Show the rollout of a service and wait until all desired replicas of its version are ready; exit 1 if it fails.",
+                "Show the rollout of a service and wait until all desired replicas of its version have stayed ready; exit 1 if it fails.",
         footer = {
             "",
             "Examples:",
@@ -131,23 +131,32 @@ public final class ServiceRollout extends ClusterCommand {
         ServiceVersion target = Services.undoTarget(service)
                 .orElseThrow(() -> CliException.refused("ILLEGAL_STATE: service " + service.getName()
                         + " has no version to go back to (expected: an earlier one whose rollout completed)"));
+        boolean undoesRestart = Services.restarted(service.getTemplate()).isPresent()
+                && Services.restarted(target.getTemplate()).isEmpty()
+                && Services.restarts(service, target);
         return service.toBuilder()
-                .setTemplate(target.getTemplate())
+                .setTemplate(
+                        undoesRestart ? annotated(target.getTemplate(), Services.NOT_RESTARTED) : target.getTemplate())
                 .setPort(target.getPort())
                 .setReadiness(target.getReadiness())
                 .build();
     }
 
-    /** Keeps the annotations sorted, as they are in a file that is read. */
     private Service restarted(Service service) {
+        String now = context.time().instant().truncatedTo(ChronoUnit.MILLIS).toString();
+        return service.toBuilder()
+                .setTemplate(annotated(service.getTemplate(), now))
+                .build();
+    }
+
+    /** Keeps the annotations sorted, as they are in a file that is read. */
+    private static JobSpec annotated(JobSpec given, String restarted) {
         SortedMap<String, String> annotations = new TreeMap<>();
-        service.getTemplate().getAnnotationsList().forEach(note -> annotations.put(note.getKey(), note.getValue()));
-        annotations.put(
-                Services.RESTARTED,
-                context.time().instant().truncatedTo(ChronoUnit.MILLIS).toString());
-        JobSpec.Builder template = service.getTemplate().toBuilder().clearAnnotations();
+        given.getAnnotationsList().forEach(note -> annotations.put(note.getKey(), note.getValue()));
+        annotations.put(Services.RESTARTED, restarted);
+        JobSpec.Builder template = given.toBuilder().clearAnnotations();
         annotations.forEach(
                 (key, value) -> template.addAnnotationsBuilder().setKey(key).setValue(value));
-        return service.toBuilder().setTemplate(template).build();
+        return template.build();
     }
 }

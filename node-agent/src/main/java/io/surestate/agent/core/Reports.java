@@ -1,8 +1,8 @@
 package io.surestate.agent.core;
 
-import io.surestate.api.limits.StepLimits;
 import io.surestate.agent.driver.TaskStates;
 import io.surestate.api.limits.AgentLimits;
+import io.surestate.api.limits.StepLimits;
 import io.surestate.api.v1.DeviceHealth;
 import io.surestate.api.v1.DeviceReport;
 import io.surestate.api.v1.HealthReport;
@@ -100,11 +100,13 @@ final class Reports {
             List<TaskReport> current, NodeSnapshot snapshot, Optional<HealthReport> hooks, long nowMillis) {
         List<TaskReport> changed = new ArrayList<>();
         long stepBytes = 0;
-for (TaskReport report : current) { if (changed.size() < AgentLimits.REPORTS_PER_MESSAGE_MAX && stepBytes < StepLimits.MESSAGE_BYTES_MAX
+        for (TaskReport report : current) {
+            if (changed.size() < AgentLimits.REPORTS_PER_MESSAGE_MAX
+                    && stepBytes < StepLimits.MESSAGE_BYTES_MAX
                     && !report.equals(acknowledged.get(report.getAllocationId()))
                     && isDue(report, nowMillis)) {
                 changed.add(report);
-stepBytes += report.getSteps().getSerializedSize();
+                stepBytes += report.getSteps().getSerializedSize();
             }
         }
         StatusReport.Builder report = StatusReport.newBuilder().addAllTasks(changed);

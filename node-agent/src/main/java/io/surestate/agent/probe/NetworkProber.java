@@ -12,13 +12,15 @@ import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Probes over TCP and HTTP, with a thread for each request. A task controls the answers, so no redirect is followed, no proxy is used,
+ * Probes over TCP and HTTP, with a thread for each request. A task controls the answers, so no redirect leads off its port, no proxy is used,
  * and their size is bounded. Nothing of an answer but its status and a number leaves the node.
  */
 public record NetworkProber(Executor threads) implements Prober {
@@ -47,10 +49,37 @@ public record NetworkProber(Executor threads) implements Prober {
     public CompletableFuture<Double> scrape(TaskProbe probe) {
         return submit("GET " + probe.getMetricsPath(), result -> {
             HttpURLConnection connection = get(probe, probe.getMetricsPort(), probe.getMetricsPath(), result);
+            if (isRedirect(connection)) {
+                connection = get(probe, probe.getMetricsPort(), redirected(connection), result);
+            }
+            if (isRedirect(connection)) {
+                throw new IOException("more than one redirect");
+            }
             try (InputStream body = connection.getInputStream()) {
                 return Gauges.sum(read(body, result), probe.getMetricsList());
             }
         });
+    }
+
+    private static boolean isRedirect(HttpURLConnection connection) throws IOException {
+        return connection.getResponseCode() >= HttpURLConnection.HTTP_MULT_CHOICE;
+    }
+
+    /** Starlette, for one, sends {@code /metrics} on to {@code /metrics/}. */
+    private static String redirected(HttpURLConnection connection) throws IOException {
+        URI from = URI.create(connection.getURL().toString());
+        String refusal = "status " + connection.getResponseCode() + ", a redirect that does not stay on this port";
+        URI to;
+        try {
+            to = from.resolve(new URI(Optional.ofNullable(connection.getHeaderField("Location"))
+                    .orElseThrow(() -> new IOException(refusal))));
+        } catch (URISyntaxException malformed) {
+            throw new IOException(refusal, malformed);
+        }
+        if (!from.getScheme().equals(to.getScheme()) || !from.getRawAuthority().equals(to.getRawAuthority())) {
+            throw new IOException(refusal);
+        }
+        return to.getRawPath() + (to.getRawQuery() == null ? "" : "?" + to.getRawQuery());
     }
 
     private <T> CompletableFuture<T> submit(String what, Request<T> request) {

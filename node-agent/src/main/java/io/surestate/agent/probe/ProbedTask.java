@@ -13,6 +13,7 @@ final class ProbedTask {
     /** Empty until a probe has passed or enough have failed, so that a restarted agent takes no replica out of service. */
     private Optional<Boolean> ready = Optional.empty();
 
+    private boolean wasReady;
     private int failures;
     private String checkError = "";
     private PeriodicRequest.Result<Double> load = new PeriodicRequest.Result<>(Optional.empty(), "");
@@ -37,8 +38,11 @@ final class ProbedTask {
                 ready = Optional.of(failures == 0);
             }
         });
-        if (probe.getMetricsPort() != 0 && ready.orElse(false)) {
+        wasReady |= ready.orElse(false);
+        if (probe.getMetricsPort() != 0 && wasReady) {
+            // A replica that is too busy to answer at all keeps its last reading.
             scrape.poll(probe.getReadiness(), nowMillis, () -> prober.scrape(probe))
+                    .filter(result -> result.error().isEmpty() || failures == 0)
                     .ifPresent(result -> load = result);
         } else {
             scrape.cancel();

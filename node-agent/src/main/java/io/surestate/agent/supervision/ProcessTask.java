@@ -379,7 +379,8 @@ final class ProcessTask {
                             ? origin.grace().millisFor(desired)
                             : origin.grace().leftoverMillis());
         }
-        boolean empty = killer.signalRemaining(members, witnesses(), table, nowMillis);
+        boolean empty = killer.signalRemaining(
+                members, witnesses(), record.leader().filter(any -> desired.getDrains()), table, nowMillis);
         // After the first kill only: a program that cannot fork any more would end by itself, and seem to have failed.
         if (!empty && killer.kills(nowMillis) && group.isPresent()) {
             group.get().blockForks();

@@ -19,6 +19,8 @@ import java.util.Set;
  *
  * <p>The exit of a container's program ends the whole container. If it has no handler, it gets no stop signal, and is
  * killed once the processes with a handler have exited. Its init gets none either, since it would forward a second one.
+ *
+ * <p>In a task that drains, only the first process gets the stop signal, and the others get theirs once it has exited.
  */
 final class TreeKiller {
     private static final long WITNESS_MILLIS_MAX = 2_000;
@@ -62,9 +64,15 @@ final class TreeKiller {
     /**
      * Signals the remaining {@code members}.
      *
+     * @param draining the leader of a task that drains
      * @return whether the tree is confirmed empty: by two consecutive scans, since one can miss a new child
      */
-    boolean signalRemaining(List<ProcessId> members, Set<ProcessId> witnesses, ProcessTable table, long nowMillis) {
+    boolean signalRemaining(
+            List<ProcessId> members,
+            Set<ProcessId> witnesses,
+            Optional<ProcessId> draining,
+            ProcessTable table,
+            long nowMillis) {
         if (members.isEmpty()) {
             return ++emptyScans >= EMPTY_SCANS;
         }
@@ -75,14 +83,23 @@ final class TreeKiller {
         } else if (witnessesAloneMillis < 0) {
             witnessesAloneMillis = nowMillis;
         }
-        boolean handled =
-                members.stream().anyMatch(member -> signalled.contains(member) && !withoutHandler.contains(member));
+
         // Parents first: a shell whose child ends before the shell has the signal would skip its handler.
         List<ProcessId> ordered =
                 members.stream().sorted(ProcessId.OLDEST_FIRST).toList();
         Optional<ContainerProcesses> container = contained
                 ? ContainerProcesses.among(ordered.stream().map(ProcessId::pid).toList(), table)
                 : Optional.empty();
+        if (draining.isPresent() && signalled.isEmpty() && !kills(nowMillis)) {
+            long first = container
+                    .map(ContainerProcesses::program)
+                    .orElse(draining.get().pid());
+            FirstHandlers.among(ordered, first, STOP, table).stream()
+                    .filter(member -> !witnesses.contains(member) && table.isLive(member))
+                    .forEach(member -> signal(member, container, table));
+        }
+        boolean handled =
+                members.stream().anyMatch(member -> signalled.contains(member) && !withoutHandler.contains(member));
         for (ProcessId member : ordered) {
             boolean spared = witnesses.contains(member) && !outlasts(nowMillis);
             // The scan may be stale and the PID reused.

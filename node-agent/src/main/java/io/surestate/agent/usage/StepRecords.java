@@ -48,7 +48,10 @@ final class StepRecords {
             JobSteps sent = bytes > StepLimits.MESSAGE_BYTES_MAX
                     ? steps.toBuilder().clearSteps().build()
                     : steps;
-            all.add(steps.getTotal() == 0 ? sample : sample.toBuilder().setSteps(sent).build());
+            all.add(
+                    steps.getTotal() == 0
+                            ? sample
+                            : sample.toBuilder().setSteps(sent).build());
         }
         return List.copyOf(all);
     }

@@ -1,8 +1,8 @@
 package io.surestate.agent.usage;
 
-import io.surestate.api.StepLogFile;
 import io.surestate.agent.cgroup.ControlGroup;
 import io.surestate.agent.driver.KnownTask;
+import io.surestate.api.StepLogFile;
 import io.surestate.api.UsageRules;
 import io.surestate.api.limits.AgentLimits;
 import io.surestate.api.v1.DesiredTask;
@@ -57,7 +57,7 @@ public final class UsageMeter {
             PackageEnergy energy,
             Function<String, Optional<ControlGroup>> groups) {
         this.groups = groups;
-this.steps = new StepRecords(tasksDir);
+        this.steps = new StepRecords(tasksDir);
         this.proc = proc;
         this.tasksDir = tasksDir;
         this.token = token;
@@ -73,10 +73,12 @@ this.steps = new StepRecords(tasksDir);
         Set<String> known = tasks.stream().map(KnownTask::allocationId).collect(Collectors.toSet());
         ended.keySet().retainAll(known);
         totals.keySet().retainAll(known);
-steps.retain(known);
-running.forEach(task -> steps.follow(task.desired()));
+        steps.retain(known);
+        running.forEach(task -> steps.follow(task.desired()));
         return tasks.stream()
-                .map(task -> task.ended() ? ended.computeIfAbsent(task.allocationId(), id -> withSteps(withTotals(task))) : task)
+                .map(task -> task.ended()
+                        ? ended.computeIfAbsent(task.allocationId(), id -> withSteps(withTotals(task)))
+                        : task)
                 .toList();
     }
 
@@ -84,7 +86,9 @@ running.forEach(task -> steps.follow(task.desired()));
         return steps.follow(task.desired())
                 .map(StepLogFile::finalRecords)
                 .filter(records -> records.getTotal() > 0)
-                .map(records -> new KnownTask(task.desired(), task.report().toBuilder().setSteps(records).build()))
+                .map(records -> new KnownTask(
+                        task.desired(),
+                        task.report().toBuilder().setSteps(records).build()))
                 .orElse(task);
     }
 

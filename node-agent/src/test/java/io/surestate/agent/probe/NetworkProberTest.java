@@ -106,6 +106,60 @@ class NetworkProberTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
+            q{priority=""} | 5
+            q{priority!=""} | 7
+            q{ model = "a,b" , priority="1", } | 3
+            q{model="c"} | 0
+            idle | 0
+            """)
+    void aSelectorChoosesSeriesAndADeclaredGaugeWithoutAnyIsZero(String selector, double load) {
+        answer(200, """
+                # TYPE idle gauge
+                q{model="a,b",priority=""} 5
+                q{model="a,b",priority="1"} 3
+                q{priority="2",} 4
+                """);
+
+        assertThat(prober.scrape(probe("").toBuilder()
+                                .clearMetrics()
+                                .addMetrics(selector)
+                                .build())
+                        .join())
+                .isEqualTo(load);
+    }
+
+    private void redirectMetrics(String location) {
+        answer(200, "llm:waiting 1\nrunning 2");
+        server.createContext("/metrics", exchange -> {
+            exchange.getResponseHeaders().add("Location", location);
+            exchange.sendResponseHeaders(307, -1);
+            exchange.close();
+        });
+    }
+
+    @Test
+    void aRedirectOfTheMetricsIsFollowedOnTheSamePort() {
+        redirectMetrics("http://127.0.0.1:" + server.getAddress().getPort() + "/stats/");
+
+        assertThat(prober.scrape(probe("")).join()).isEqualTo(3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "http://127.0.0.1:1/, status 307",
+        "//127.0.0.1:1/, status 307",
+        "file:///x, status 307",
+        "a b, status 307",
+        "/metrics, more than one"
+    })
+    void noOtherRedirectIsFollowed(String location, String error) {
+        redirectMetrics(location);
+
+        assertThatThrownBy(prober.scrape(probe(""))::join).cause().hasMessageContaining(error);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
             other 1 | no metric running
             running NaN | metric running is no number
             running +Inf | metric running is no number

@@ -24,6 +24,7 @@ class ReadinessStageTest {
     private static final long PERIOD = 1_000;
 
     private Supplier<CompletableFuture<Void>> check = () -> CompletableFuture.completedFuture(null);
+    private CompletableFuture<Double> scrape = CompletableFuture.completedFuture(3.0);
     private final ReadinessStage stage = new ReadinessStage(new Prober() {
         @Override
         public CompletableFuture<Void> check(TaskProbe probe) {
@@ -32,7 +33,7 @@ class ReadinessStageTest {
 
         @Override
         public CompletableFuture<Double> scrape(TaskProbe probe) {
-            return CompletableFuture.completedFuture(3.0);
+            return scrape;
         }
     });
     private final TaskRunner runner =
@@ -64,7 +65,19 @@ class ReadinessStageTest {
                 .containsExactly(ProbeResult.newBuilder()
                         .setAllocationId("a-1")
                         .setMessage("status 503")
+                        .setLoad(3)
                         .build());
+    }
+
+    @Test
+    void aTaskThatAnswersNothingKeepsItsLastReadingAndAHealthyOneLosesIt() {
+        afterProbes(1);
+        check = () -> CompletableFuture.failedFuture(new IOException("no answer"));
+        scrape = CompletableFuture.failedFuture(new IOException("no answer"));
+        assertThat(afterProbes(3)).singleElement().matches(result -> !result.getReady() && result.getLoad() == 3);
+
+        check = () -> CompletableFuture.completedFuture(null);
+        assertThat(afterProbes(1)).singleElement().matches(result -> result.getReady() && !result.hasLoad());
     }
 
     @Test

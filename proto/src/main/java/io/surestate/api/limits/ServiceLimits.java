@@ -43,7 +43,14 @@ public interface ServiceLimits {
 
     long STARTUP_TIMEOUT_MILLIS_DEFAULT = 30 * 60_000;
 
-    long UNREADY_TIMEOUT_MILLIS_DEFAULT = 60_000;
+    long UNREADY_TIMEOUT_MILLIS_DEFAULT = 10 * 60_000;
+
+    long STABLE_AFTER_MILLIS_DEFAULT = 10_000;
+
+    long STABLE_AFTER_MILLIS_MAX = 3_600_000;
+
+    /** The version before a rollout remains the fallback until a new replica has stayed ready this long. */
+    long FALLBACK_MILLIS = 10 * 60_000;
 
     long DOWN_DELAY_MILLIS_DEFAULT = 5 * 60_000;
 

@@ -11,6 +11,7 @@ import io.surestate.api.v1.ReadinessProbe;
 import io.surestate.api.v1.Replica;
 import io.surestate.api.v1.ReplicaState;
 import io.surestate.api.v1.Task;
+import io.surestate.api.v1.TaskState;
 import io.surestate.statemachine.job.JobTimers;
 import io.surestate.statemachine.job.Tasks;
 import io.surestate.statemachine.state.ClusterState;
@@ -87,6 +88,7 @@ record ObservedReplica(Replica replica, Optional<JobEntry> job, Optional<Failure
                         .setSinceMillis(nowMillis)
                         .setAttempt(job.getStatus().getAttempt())
                         .clearMessage()
+                        .clearAvailable()
                         .build();
         boolean runs = ReadyReplicas.runs(state, entry);
         Optional<ProbeResult> result = runs ? signals.probe(task.getNode(), task.getAllocationId()) : Optional.empty();
@@ -98,7 +100,16 @@ record ObservedReplica(Replica replica, Optional<JobEntry> job, Optional<Failure
                 .mapToDouble(ProbeResult::getLoad)
                 .filter(value -> Double.isFinite(value) && value >= 0)
                 .findFirst();
-        return new ObservedReplica(now, Optional.of(entry), timeout(state, now, entry, nowMillis), load);
+        return new ObservedReplica(
+                now, Optional.of(entry), exited(entry).or(() -> timeout(state, now, entry, nowMillis)), load);
+    }
+
+    /** The job of a gang goes on when one task exits with 0, but the replica cannot be ready again. */
+    private static Optional<Failure> exited(JobEntry entry) {
+        return entry.tasks().stream()
+                .filter(task -> task.getState() == TaskState.TASK_STATE_SUCCEEDED)
+                .findFirst()
+                .map(task -> new Failure("the program of its task " + Tasks.label(task) + " has exited", Blame.FAILED));
     }
 
     /**
@@ -157,6 +168,36 @@ record ObservedReplica(Replica replica, Optional<JobEntry> job, Optional<Failure
                 (starting ? "not ready within " : "unready for ") + Ranges.describe(limit) + ": "
                         + replica.getMessage(),
                 nodes.stream().allMatch(NodeEntry::ready) ? blame : Blame.NONE));
+    }
+
+    /**
+     * Returns it marked as available once it has stayed ready for {@code stableMillis}, or as failed if its probe keeps
+     * passing and failing beyond its startup timeout.
+     */
+    ObservedReplica tried(long stableMillis, long nowMillis) {
+        if (replica.getAvailable() || failure.isPresent()) {
+            return this;
+        }
+        if (hasStayedReady(stableMillis, nowMillis)) {
+            return new ObservedReplica(replica.toBuilder().setAvailable(true).build(), job, failure, load);
+        }
+        Optional<Failure> unsteady = job.map(JobEntry::job)
+                .filter(running -> is(ReplicaState.REPLICA_STATE_UNREADY)
+                        && running.getStatus().getRunStartedMillis() != 0
+                        && nowMillis - running.getStatus().getRunStartedMillis()
+                                >= running.getReplicaOf().getReadiness().getStartupTimeoutMillis() + stableMillis)
+                .map(any -> new Failure(
+                        "not ready for " + Ranges.describe(stableMillis) + " in a row: " + replica.getMessage(),
+                        Blame.NEVER_READY));
+        return new ObservedReplica(replica, job, unsteady, load);
+    }
+
+    boolean hasStayedReady(long millis, long nowMillis) {
+        return isReady() && nowMillis - replica.getSinceMillis() >= millis;
+    }
+
+    boolean isAvailable() {
+        return isReady() && replica.getAvailable();
     }
 
     boolean is(ReplicaState state) {

@@ -4,17 +4,15 @@ import io.surestate.api.limits.ServiceLimits;
 import io.surestate.api.v1.ReplicaState;
 import io.surestate.api.v1.Service;
 import io.surestate.log.v1.ReplicaStop;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
  * Chooses which replicas of one service stop, and how many start. A ready replica that must be replaced stops once its replacement is
- * ready. Only if that cannot start otherwise does it stop first, as far as the service allows. Single use.
+ * ready, and has stayed so if it is of a new version. Only if that cannot start otherwise does it stop first, as far as the service allows. Single use.
  */
 final class ReplicaChoice {
     /** A replica that takes longer to stop is not waited for. */
@@ -22,6 +20,7 @@ final class ReplicaChoice {
 
     /** Sorts the least useful replicas first, and the newest first among equals. */
     private static final Comparator<ObservedReplica> STOP_ORDER = Comparator.comparing(ObservedReplica::isReady)
+            .thenComparing(ObservedReplica::isAvailable)
             .thenComparing(one -> !one.is(ReplicaState.REPLICA_STATE_PENDING))
             .thenComparing(one -> one.replica().getJobUid(), Comparator.reverseOrder());
 
@@ -29,8 +28,8 @@ final class ReplicaChoice {
     private final Goal goal;
     private final long nowMillis;
     private final List<ObservedReplica> current = new ArrayList<>();
-    /** Holds the ready replicas that are to be replaced, those on vacated nodes first. */
-    private final Deque<Leaving> leaving = new ArrayDeque<>();
+    /** Holds the ready replicas that are to be replaced, in the order in which they stop. */
+    private final List<Leaving> leaving = new ArrayList<>();
 
     private final List<ReplicaStop> stops = new ArrayList<>();
     private boolean releasing;
@@ -40,9 +39,9 @@ final class ReplicaChoice {
      *
      * @param desired the number of replicas that its spec or its load asks for
      * @param replicas that number, or more while a preemption or a budget waits
-     * @param keepsOthers whether ready replicas of other versions stay, as after a failed rollout
+     * @param rollout whether the version is new, so that only its available replicas count, or replaces one that has failed
      */
-    record Goal(long version, int desired, int replicas, boolean keepsOthers) {}
+    record Goal(long version, int desired, int replicas, RolloutProgress.Stage rollout) {}
 
     private record Leaving(ObservedReplica replica, String reason, boolean vacates) {}
 
@@ -55,11 +54,14 @@ final class ReplicaChoice {
     void choose(List<ObservedReplica> replicas, VacatedNodes vacated) {
         replicas.forEach(one -> classify(one, vacated.reason(one)));
         current.sort(STOP_ORDER);
+        long stable = service.getStatus().getStable().getNumber();
+        leaving.sort(Comparator.comparing((Leaving next) -> !next.vacates())
+                .thenComparing(next -> next.replica().replica().getVersion() == stable));
         while (current.size() > goal.replicas()) {
             stop(current.remove(0), "the service was scaled down");
         }
         while (!leaving.isEmpty() && ready() > goal.replicas()) {
-            stop(leaving.removeFirst());
+            stop(leaving.remove(0));
         }
         long unplaced = releasing ? 0 : unplaced().count();
         boolean noSurge = service.getRollout().getMaxSurge() == 0;
@@ -78,19 +80,19 @@ final class ReplicaChoice {
                     && nowMillis - one.replica().getSinceMillis() < service.getStopDelayMillis() + STOP_MILLIS_MAX;
             return;
         }
-        boolean outdated = one.replica().getVersion() != goal.version() && !(goal.keepsOthers() && one.isReady());
-        String reason =
-                vacate.orElse(goal.keepsOthers() ? "its rollout has failed" : "replaced by version " + goal.version());
+        boolean outdated = one.replica().getVersion() != goal.version();
+        String reason = vacate.orElse(
+                goal.rollout() == RolloutProgress.Stage.FAILED
+                        ? "its rollout has failed"
+                        : "replaced by version " + goal.version());
         if (one.failure().isPresent()) {
             stop(one, one.failure().get().message());
         } else if (!outdated && vacate.isEmpty()) {
             current.add(one);
         } else if (!one.isReady()) {
             stop(one, reason);
-        } else if (vacate.isPresent()) {
-            leaving.addFirst(new Leaving(one, reason, true));
         } else {
-            leaving.addLast(new Leaving(one, reason, false));
+            leaving.add(new Leaving(one, reason, vacate.isPresent()));
         }
     }
 
@@ -120,7 +122,10 @@ final class ReplicaChoice {
 
     private long ready() {
         return leaving.size()
-                + current.stream().filter(ObservedReplica::isReady).count();
+                + current.stream()
+                        .filter(one ->
+                                goal.rollout() == RolloutProgress.Stage.TRIAL ? one.isAvailable() : one.isReady())
+                        .count();
     }
 
     List<ReplicaStop> stops() {
@@ -144,7 +149,8 @@ final class ReplicaChoice {
 
     /** Describes what waits for a queued replica to be placed and ready, if anything does. */
     Optional<String> blocked() {
-        Optional<String> cause = Optional.ofNullable(leaving.peekFirst())
+        Optional<String> cause = leaving.stream()
+                .findFirst()
                 .map(next -> (next.vacates() ? next.reason() + ", which" : "the rollout")
                         + " waits for a replacement, since "
                         + (floor(next) == service.getMinReady() ? "minReady" : "maxUnavailable")

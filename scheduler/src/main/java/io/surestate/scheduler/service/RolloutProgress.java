@@ -14,21 +14,79 @@ import java.util.Comparator;
 import java.util.List;
 
 /** Keeps the backoff and the state of the rollout in the status of one service. Single use. */
-record RolloutProgress(Service service, ServiceStatus.Builder status, long nowMillis) {
+final class RolloutProgress {
     private static final int BACKOFF_DOUBLINGS_MAX = 20;
+
+    private final Service service;
+    private final ServiceStatus.Builder status;
+    private final long nowMillis;
+    private boolean reverts;
+
+    /** What is known of the version that the spec describes. */
+    enum Stage {
+        /** It has not worked yet. */
+        TRIAL,
+        STABLE,
+        FAILED
+    }
+
+    RolloutProgress(Service service, ServiceStatus.Builder status, long nowMillis) {
+        this.service = service;
+        this.status = status;
+        this.nowMillis = nowMillis;
+        // A version that was rolled out without replicas is tried when the first ones start.
+        if (stage() == Stage.TRIAL && status.getDesired() > 0) {
+            status.setRollout(RolloutState.ROLLOUT_STATE_PROGRESSING);
+        }
+    }
+
+    Stage stage() {
+        if (hasFailed()) {
+            return Stage.FAILED;
+        }
+        return service.getStatus().getStable().getNumber() == status.getVersion() ? Stage.STABLE : Stage.TRIAL;
+    }
 
     /** Returns the version from which new replicas are made. */
     ServiceVersion target() {
+        if (reverts) {
+            return service.getStatus().getPrevious();
+        }
         return hasFailed() ? service.getStatus().getStable() : Services.version(service);
     }
 
-    boolean hasFailed() {
+    /** Returns whether the stable version has failed in this step, so that the one before takes its place. */
+    boolean reverts() {
+        return reverts;
+    }
+
+    /** Returns whether the stable version needs its fallback no longer. */
+    boolean confirms(List<ObservedReplica> replicas) {
+        ServiceStatus stored = service.getStatus();
+        return stored.hasFallback()
+                && !reverts
+                && replicas.stream()
+                        .anyMatch(one ->
+                                one.replica().getVersion() == stored.getStable().getNumber()
+                                        && one.hasStayedReady(ServiceLimits.FALLBACK_MILLIS, nowMillis));
+    }
+
+    /** Marks the replicas of a version on trial that have stayed ready, and those that fail to. */
+    ObservedReplica tried(ObservedReplica one) {
+        long stableMillis = service.getRollout().hasStableAfterMillis()
+                ? service.getRollout().getStableAfterMillis()
+                : ServiceLimits.STABLE_AFTER_MILLIS_DEFAULT;
+        return stage() == Stage.TRIAL && one.replica().getVersion() == status.getVersion()
+                ? one.tried(stableMillis, nowMillis)
+                : one;
+    }
+
+    private boolean hasFailed() {
         return status.getRollout() == RolloutState.ROLLOUT_STATE_FAILED;
     }
 
     private boolean canFallBack() {
-        ServiceStatus stored = service.getStatus();
-        return !hasFailed() && stored.hasStable() && stored.getStable().getNumber() != stored.getVersion();
+        return stage() == Stage.TRIAL && service.getStatus().hasStable();
     }
 
     /** Counts the failures of the target version, as one if several come together, and stops a rollout that does not work. */
@@ -67,6 +125,13 @@ record RolloutProgress(Service service, ServiceStatus.Builder status, long nowMi
             fallBack(replica, failure.message());
             return;
         }
+        if (stage() != Stage.TRIAL
+                && service.getStatus().hasFallback()
+                && failures >= ServiceLimits.ROLLOUT_FAILURES_MAX) {
+            reverts = true;
+            fallBack(replica, failure.message());
+            return;
+        }
         long backoff = ServiceLimits.BACKOFF_MILLIS_MIN << Math.min(failures - 1, BACKOFF_DOUBLINGS_MAX);
         status.setFailures(failures)
                 .setBackoffUntilMillis(nowMillis + Math.min(backoff, ServiceLimits.BACKOFF_MILLIS_MAX));
@@ -85,12 +150,26 @@ record RolloutProgress(Service service, ServiceStatus.Builder status, long nowMi
         status.setRollout(RolloutState.ROLLOUT_STATE_FAILED).clearFailures().clearBackoffUntilMillis();
     }
 
-    /** Completes the rollout if it is done, given the replicas that stay after this step. */
-    void completeIfDone(List<ObservedReplica> staying) {
+    /** Completes the rollout if it is done, given the replicas that stay after this step and the number still to start. */
+    void completeIfDone(List<ObservedReplica> staying, int starts) {
         if (status.getRollout() == RolloutState.ROLLOUT_STATE_PROGRESSING
                 && staying.stream().allMatch(one -> one.replica().getVersion() == status.getVersion())
-                && (status.getDesired() == 0 || staying.stream().anyMatch(ObservedReplica::isReady))) {
+                && (status.getDesired() == 0 || works(staying, starts))) {
             status.setRollout(RolloutState.ROLLOUT_STATE_COMPLETE);
         }
+    }
+
+    /** Replicas that the cluster refuses or cannot place say nothing about the version. */
+    private boolean works(List<ObservedReplica> staying, int starts) {
+        if (stage() == Stage.STABLE) {
+            return staying.stream().anyMatch(ObservedReplica::isReady);
+        }
+        return (starts == 0
+                        || (status.getFailures() == 0
+                                && !status.getLastFailure().isEmpty()))
+                && staying.stream().anyMatch(ObservedReplica::isAvailable)
+                && staying.stream()
+                        .allMatch(one -> one.replica().getAvailable()
+                                || one.isQueued(ServiceLimits.PLACEMENT_WAIT_MILLIS, nowMillis));
     }
 }

@@ -44,11 +44,7 @@ public final class ServicePlanner {
                     .map(replica -> ObservedReplica.of(state, replica, signals, nowMillis))
                     .toList();
             ServiceStatus.Builder status = observed(service, replicas, memory.scaler, nowMillis);
-            ServiceStep step = step(
-                    new RolloutProgress(service, status, nowMillis),
-                    replicas,
-                    vacated,
-                    blockedStops.getOrDefault(key, 0));
+            ServiceStep step = step(service, status, replicas, vacated, blockedStops.getOrDefault(key, 0), nowMillis);
             if (isDue(step, nowMillis >= memory.nextMessageMillis)) {
                 memory.nextMessageMillis = nowMillis + MESSAGE_MILLIS;
                 steps.add(step);
@@ -65,33 +61,41 @@ public final class ServicePlanner {
                 .clearReplicas()
                 .clearWaitsFor()
                 .clearMessage();
-        replicas.stream().filter(one -> one.job().isPresent()).forEach(one -> status.addReplicas(one.replica()));
+
         if (service.hasScaling()) {
             status.setDesired(
-                    scaler.desired(service.getScaling(), status.getDesired(), LoadScaler.load(replicas), nowMillis));
+                    scaler.desired(service.getScaling(), status.getDesired(), LoadScaler.Load.of(replicas), nowMillis));
         }
         return status;
     }
 
     private static ServiceStep step(
-            RolloutProgress rollout, List<ObservedReplica> replicas, VacatedNodes vacated, int blockedStops) {
-        Service service = rollout.service();
-        ServiceStatus.Builder status = rollout.status();
+            Service service,
+            ServiceStatus.Builder status,
+            List<ObservedReplica> observed,
+            VacatedNodes vacated,
+            int blockedStops,
+            long nowMillis) {
+        RolloutProgress rollout = new RolloutProgress(service, status, nowMillis);
+        List<ObservedReplica> replicas = observed.stream().map(rollout::tried).toList();
+        replicas.stream().filter(one -> one.job().isPresent()).forEach(one -> status.addReplicas(one.replica()));
         rollout.countFailures(replicas);
         ServiceVersion version = rollout.target();
         int wanted = Math.max(status.getDesired(), service.getMinReady() + blockedStops);
         ReplicaChoice choice = new ReplicaChoice(
                 service,
-                new ReplicaChoice.Goal(version.getNumber(), status.getDesired(), wanted, rollout.hasFailed()),
-                rollout.nowMillis());
+                new ReplicaChoice.Goal(version.getNumber(), status.getDesired(), wanted, rollout.stage()),
+                nowMillis);
         choice.choose(replicas, vacated);
-        rollout.completeIfDone(choice.staying());
-        boolean backsOff = choice.starts() > 0 && rollout.nowMillis() < status.getBackoffUntilMillis();
+        rollout.completeIfDone(choice.staying(), choice.starts());
+        boolean backsOff = choice.starts() > 0 && nowMillis < status.getBackoffUntilMillis();
         ServiceWaits.explain(service, choice, backsOff, status);
         ReconcileService command = ReconcileService.newBuilder()
                 .setService(Services.key(service))
                 .setSeenRevision(service.getStatus().getRevision())
                 .setStatus(status)
+                .setRevert(rollout.reverts())
+                .setConfirm(rollout.confirms(replicas))
                 .addAllStops(choice.stops())
                 .setSubmissions(backsOff ? 0 : Math.min(choice.starts(), submissionsMax(version)))
                 .build();
@@ -111,13 +115,14 @@ public final class ServicePlanner {
         ServiceStatus before = withoutVersions(step.service().getStatus()).build();
         ServiceStatus after = step.command().getStatus();
         return step.command().getStopsCount() + step.command().getSubmissions() > 0
+                || step.command().getConfirm()
                 || !(evenForMessages
                         ? before.equals(after)
                         : withoutMessages(before).equals(withoutMessages(after)));
     }
 
     private static ServiceStatus.Builder withoutVersions(ServiceStatus status) {
-        return status.toBuilder().clearStable().clearPrevious();
+        return status.toBuilder().clearStable().clearPrevious().clearFallback();
     }
 
     private static ServiceStatus withoutMessages(ServiceStatus status) {

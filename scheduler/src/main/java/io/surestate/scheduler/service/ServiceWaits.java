@@ -2,6 +2,7 @@ package io.surestate.scheduler.service;
 
 import io.surestate.api.v1.Replica;
 import io.surestate.api.v1.ReplicaState;
+import io.surestate.api.v1.RolloutState;
 import io.surestate.api.v1.Service;
 import io.surestate.api.v1.ServiceStatus;
 import io.surestate.api.v1.ServiceWait;
@@ -31,6 +32,18 @@ final class ServiceWaits {
                 .or(() -> first(replicas, one -> !one.isReady())
                         .map(replica ->
                                 new Wait(ServiceWait.SERVICE_WAIT_READINESS, describe(replica, "is not ready"))))
+                .or(() -> first(
+                                replicas,
+                                one -> status.getRollout() == RolloutState.ROLLOUT_STATE_PROGRESSING
+                                        && status.getVersion()
+                                                != service.getStatus()
+                                                        .getStable()
+                                                        .getNumber()
+                                        && one.replica().getVersion() == status.getVersion()
+                                        && !one.isAvailable())
+                        .map(replica -> new Wait(
+                                ServiceWait.SERVICE_WAIT_READINESS,
+                                "replica " + replica.getName() + " has not stayed ready for rollout.stableAfter yet")))
                 .or(() -> first(
                                 replicas,
                                 one -> service.hasScaling() && one.load().isEmpty())

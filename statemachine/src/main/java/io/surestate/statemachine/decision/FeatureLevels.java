@@ -164,6 +164,9 @@ public final class FeatureLevels {
     /** A task that has ended keeps the records of its steps. */
     public static final int STEP_RECORDS = 10;
 
+    /** A service keeps a fallback beside a new stable version, promotes none without replicas, and keeps its restart when applied again. */
+    public static final int SERVICE_FALLBACK = 10;
+
     /** A job records who cancelled, signalled, changed or requeued it, and a restart keeps the owner of a service. */
     public static final int ACTING_PRINCIPALS = 10;
 

@@ -96,9 +96,9 @@ public final class TaskReports {
                 after.setUsage(report.getUsage());
             }
             if (report.hasSteps() && txn.hasLevel(FeatureLevels.STEP_RECORDS)) {
-after.setSteps(report.getSteps());
-}
-if (txn.hasLevel(FeatureLevels.NODE_HEALTH)) {
+                after.setSteps(report.getSteps());
+            }
+            if (txn.hasLevel(FeatureLevels.NODE_HEALTH)) {
                 PrologFailures.reported(txn, jobOf(txn, allocation).orElseThrow(), after, report);
             }
             if (txn.hasLevel(FeatureLevels.END_CODES)) {

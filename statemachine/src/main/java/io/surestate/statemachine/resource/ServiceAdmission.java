@@ -4,6 +4,7 @@ import static io.surestate.statemachine.resource.ResourceKind.require;
 
 import com.google.protobuf.UnknownFieldSet;
 import io.surestate.api.GroupSize;
+import io.surestate.api.MetricSelector;
 import io.surestate.api.Names;
 import io.surestate.api.Ranges;
 import io.surestate.api.limits.ServiceLimits;
@@ -23,8 +24,6 @@ import java.util.regex.Pattern;
 final class ServiceAdmission {
     /** What a URL may have after its authority, without a fragment. */
     private static final Pattern PATH = Pattern.compile("/(?:[A-Za-z0-9._~!$&'()*+,;=:@/?-]|%[0-9A-Fa-f]{2})*+");
-
-    private static final Pattern METRIC = Pattern.compile("[A-Za-z_:][A-Za-z0-9_:]{0,252}");
 
     private ServiceAdmission() {}
 
@@ -129,8 +128,11 @@ final class ServiceAdmission {
         require(Ranges.problem("scaling.metrics entries", given.getMetricsCount(), 1, ServiceLimits.METRICS_MAX));
         Set<String> seen = new TreeSet<>();
         for (String metric : given.getMetricsList()) {
-            if (!METRIC.matcher(metric).matches() || !seen.add(metric)) {
-                throw invalid("scaling.metrics", metric, "the name of a Prometheus gauge without labels, given once");
+            if (MetricSelector.parse(metric).isEmpty() || !seen.add(metric)) {
+                throw invalid(
+                        "scaling.metrics",
+                        metric,
+                        "the name of a Prometheus gauge, given once, perhaps with labels such as {a=\"b\",c!=\"d\"}");
             }
         }
         if (!Double.isFinite(given.getTarget()) || given.getTarget() <= 0) {
@@ -156,7 +158,10 @@ final class ServiceAdmission {
             throw invalid(
                     "rollout.maxSurge", "0", "at least 1 while maxUnavailable is 0, or no replica could be replaced");
         }
-        return RolloutPolicy.newBuilder()
+        require(Ranges.durationProblem(
+                "rollout.stableAfter", given.getStableAfterMillis(), 0, ServiceLimits.STABLE_AFTER_MILLIS_MAX));
+        return given.toBuilder()
+                .setUnknownFields(UnknownFieldSet.getDefaultInstance())
                 .setMaxSurge(surge)
                 .setMaxUnavailable(unavailable)
                 .build();

@@ -4,11 +4,13 @@ import io.surestate.api.Services;
 import io.surestate.api.limits.ServiceLimits;
 import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Replica;
 import io.surestate.api.v1.RolloutState;
 import io.surestate.api.v1.ScalingPolicy;
 import io.surestate.api.v1.Service;
 import io.surestate.api.v1.ServiceStatus;
+import io.surestate.api.v1.ServiceVersion;
 import io.surestate.log.v1.Outcome;
 import io.surestate.statemachine.decision.Caller;
 import io.surestate.statemachine.decision.FeatureLevels;
@@ -17,6 +19,7 @@ import io.surestate.statemachine.job.CancelJobHandler;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The services of tenants. A put numbers the version, and a deletion cancels the replicas. The service controller does everything else. */
 public final class ServiceKind extends ResourceKind<Service> {
@@ -45,8 +48,11 @@ public final class ServiceKind extends ResourceKind<Service> {
     }
 
     @Override
-    protected Service merge(StateTransaction txn, Caller caller, Optional<Service> before, Service admitted) {
+    protected Service merge(StateTransaction txn, Caller caller, Optional<Service> before, Service given) {
         Service old = before.orElseGet(Service::getDefaultInstance);
+        Service admitted = txn.hasLevel(FeatureLevels.SERVICE_FALLBACK)
+                ? given.toBuilder().setTemplate(withRestartOf(old, given)).build()
+                : given;
         Service.Builder merged = admitted.toBuilder()
                 .setPrincipal(old.getPrincipal())
                 .setLogin(old.getLogin())
@@ -78,6 +84,24 @@ public final class ServiceKind extends ResourceKind<Service> {
                         ? Math.max(scaling.getMin(), Math.min(scaling.getMax(), status.getDesired()))
                         : admitted.getReplicas());
         return merged.build();
+    }
+
+    /** A file does not have the annotation of a restart, so applying it again would otherwise replace every replica. */
+    private static JobSpec withRestartOf(Service old, Service given) {
+        Optional<String> restarted = Services.restarted(given.getTemplate());
+        if (restarted.isPresent()) {
+            return restarted.get().equals(Services.NOT_RESTARTED)
+                    ? Services.withoutRestart(given.getTemplate())
+                    : given.getTemplate();
+        }
+        ServiceVersion stable = old.getStatus().getStable();
+        return (old.getStatus().getRollout() == RolloutState.ROLLOUT_STATE_FAILED
+                        ? Stream.of(stable, Services.version(old))
+                        : Stream.of(Services.version(old), stable))
+                .filter(version -> Services.restarts(given, version))
+                .map(ServiceVersion::getTemplate)
+                .findFirst()
+                .orElse(given.getTemplate());
     }
 
     @Override

@@ -1,12 +1,10 @@
 package io.surestate.statemachine.service;
 
-import io.surestate.api.Services;
 import io.surestate.api.limits.ServiceLimits;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Replica;
 import io.surestate.api.v1.ReplicaState;
-import io.surestate.api.v1.RolloutState;
 import io.surestate.api.v1.Service;
 import io.surestate.api.v1.ServiceStatus;
 import io.surestate.log.v1.Outcome;
@@ -45,7 +43,7 @@ public final class ReconcileServiceHandler {
                     "one at revision " + command.getSeenRevision());
         }
         ServiceStatus.Builder status = command.getStatus().toBuilder().setRevision(txn.index());
-        keepVersions(before, status);
+        ServiceVersions.keep(before, command, txn.hasLevel(FeatureLevels.SERVICE_FALLBACK), status);
         Optional<Outcome> refusal = minReadyRefusal(
                 txn.state(), before.toBuilder().setStatus(status).build(), command);
         if (refusal.isPresent()) {
@@ -64,18 +62,6 @@ public final class ReconcileServiceHandler {
         txn.add(ResourceKinds.SERVICE.change(
                 before.toBuilder().setStatus(status).build()));
         return Outcomes.accepted();
-    }
-
-    private static void keepVersions(Service before, ServiceStatus.Builder status) {
-        ServiceStatus old = before.getStatus();
-        boolean promoted = status.getRollout() == RolloutState.ROLLOUT_STATE_COMPLETE
-                && old.getStable().getNumber() != old.getVersion();
-        if (promoted || old.hasStable()) {
-            status.setStable(promoted ? Services.version(before) : old.getStable());
-        }
-        if (promoted ? old.hasStable() : old.hasPrevious()) {
-            status.setPrevious(promoted ? old.getStable() : old.getPrevious());
-        }
     }
 
     /** A replica may have failed since the controller decided. */

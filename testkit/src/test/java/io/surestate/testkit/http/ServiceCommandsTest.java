@@ -61,7 +61,7 @@ class ServiceCommandsTest {
     }
 
     private static String file(String name, String command) {
-        return "service: {name: %s, stopDelay: 0s, readiness: {period: 200ms}, template: {command: '%s', ports: [http]}}"
+        return "service: {name: %s, stopDelay: 0s, rollout: {stableAfter: 500ms}, readiness: {period: 200ms}, template: {command: '%s', ports: [http]}}"
                 .formatted(name, command);
     }
 
@@ -131,6 +131,11 @@ class ServiceCommandsTest {
             assertThat(ssctl.succeed("service rollout vision/chat --restart")).contains("version 2 COMPLETE: 2 of 2");
             assertThat(apply(ssctl.succeed("get service vision/chat -o yaml")))
                     .isEqualTo("service/vision/chat unchanged\n");
+            assertThat(apply(file("chat", SERVE).replace("name: chat", "name: chat, tenant: vision, replicas: 2")))
+                    .isEqualTo("service/vision/chat unchanged\n");
+            assertThat(ssctl.succeed("service rollout vision/chat --undo --no-wait"))
+                    .contains("version 3");
+            assertThat(ssctl.succeed("get service vision/chat -o yaml")).doesNotContain("restarted");
             assertThat(ssctl.succeed("service logs vision/chat --replica chat-1"))
                     .isEqualTo("[chat-1] serving\n");
             ssctl.succeed("delete service vision/chat");
@@ -172,7 +177,7 @@ class ServiceCommandsTest {
     @Test
     void endpointsAreServedForTraefikAndPrometheus() {
         api.post("/v1/resources:apply?tenant=speech", """
-        {'resources': [{'service': {'name': 'tts', 'stopDelay': '0s',
+        {'resources': [{'service': {'name': 'tts', 'stopDelay': '0s', 'rollout': {'stableAfter': '0s'},
           'scaling': {'max': 2, 'metrics': ['queue'], 'target': 0.5, 'port': 'stats', 'path': '/stats'},
           'template': {'command': '%s', 'ports': ['http', 'stats']}}}]}""".formatted(SERVE)).json(200);
         ssctl.succeed("service rollout speech/tts");

@@ -155,6 +155,22 @@ class ServingTest {
         assertThat(steady.failures()).as("failed requests after %s", event).isEmpty();
     }
 
+    static InProcessSsctl admin(ClusterLayout layout) {
+        String servers = layout.endpoints().stream().map(Endpoint::toString).collect(Collectors.joining(","));
+        TlsFiles admin = layout.pki().issue("CN=admin,O=admin", TestPki.valid());
+        return new InProcessSsctl(
+                layout.directory(),
+                Map.of(
+                        "SSCTL_SERVER",
+                        servers,
+                        "SSCTL_CA",
+                        layout.pki().ca().toString(),
+                        "SSCTL_CERT",
+                        String.valueOf(admin.cert()),
+                        "SSCTL_KEY",
+                        String.valueOf(admin.key())));
+    }
+
     /** The service as its user sees it. */
     private final class Chat {
         private final Api api;
@@ -162,19 +178,7 @@ class ServingTest {
 
         Chat(ClusterLayout layout, Api api) {
             this.api = api;
-            String servers = layout.endpoints().stream().map(Endpoint::toString).collect(Collectors.joining(","));
-            TlsFiles admin = layout.pki().issue("CN=admin,O=admin", TestPki.valid());
-            this.ssctl = new InProcessSsctl(
-                    directory,
-                    Map.of(
-                            "SSCTL_SERVER",
-                            servers,
-                            "SSCTL_CA",
-                            layout.pki().ca().toString(),
-                            "SSCTL_CERT",
-                            String.valueOf(admin.cert()),
-                            "SSCTL_KEY",
-                            String.valueOf(admin.key())));
+            this.ssctl = admin(layout);
         }
 
         void apply(String model) throws IOException {

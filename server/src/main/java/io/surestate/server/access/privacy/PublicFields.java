@@ -70,6 +70,7 @@ final class PublicFields {
         ServiceStatus.Builder status = shown.getStatusBuilder()
                 .clearStable()
                 .clearPrevious()
+                .clearFallback()
                 .clearLastFailure()
                 .clearMessage();
         status.getReplicasBuilderList().forEach(replica -> replica.clearMessage());

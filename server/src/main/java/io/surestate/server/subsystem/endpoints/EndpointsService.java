@@ -7,6 +7,7 @@ import io.surestate.api.v1.EndpointsGrpc;
 import io.surestate.api.v1.ListEndpointsRequest;
 import io.surestate.api.v1.ListEndpointsResponse;
 import io.surestate.api.v1.Replica;
+import io.surestate.api.v1.ReplicaOf;
 import io.surestate.api.v1.Service;
 import io.surestate.api.v1.ServiceEndpoints;
 import io.surestate.server.api.Authorizer;
@@ -16,6 +17,7 @@ import io.surestate.server.api.Replies;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;
 import io.surestate.statemachine.state.ReadyReplicas;
+import java.util.List;
 
 /** The Endpoints gRPC service. Any server answers. */
 final class EndpointsService extends EndpointsGrpc.EndpointsImplBase {
@@ -55,7 +57,16 @@ final class EndpointsService extends EndpointsGrpc.EndpointsImplBase {
                 .setTenant(service.getTenant())
                 .setMetricsPath(service.hasScaling() ? service.getScaling().getPath() : "/metrics");
         String metricsPort = service.getScaling().getPort();
-        for (Replica replica : ReadyReplicas.of(state, service)) {
+        List<Replica> ready = ReadyReplicas.of(state, service);
+        addHealthCheck(
+                endpoints,
+                ready.stream()
+                        .map(replica -> state.job(replica.getJobUid())
+                                .orElseThrow()
+                                .job()
+                                .getReplicaOf())
+                        .toList());
+        for (Replica replica : ready) {
             endpoints
                     .addEndpointsBuilder()
                     .setReplica(replica.getName())
@@ -66,6 +77,25 @@ final class EndpointsService extends EndpointsGrpc.EndpointsImplBase {
                             metricsPort.isEmpty() ? replica.getEndpoint() : address(state, replica, metricsPort));
         }
         return endpoints.build();
+    }
+
+    /** A router checks all endpoints alike, though during a rollout their versions may have different probes. */
+    private static void addHealthCheck(ServiceEndpoints.Builder endpoints, List<ReplicaOf> replicas) {
+        List<String> paths = replicas.stream()
+                .map(replica -> List.of("", replica.getPort())
+                                .contains(replica.getReadiness().getPort())
+                        ? replica.getReadiness().getPath()
+                        : "")
+                .distinct()
+                .toList();
+        if (paths.size() == 1 && !paths.get(0).isEmpty()) {
+            endpoints
+                    .setHealthPath(paths.get(0))
+                    .setHealthTimeoutMillis(replicas.stream()
+                            .mapToLong(replica -> replica.getReadiness().getTimeoutMillis())
+                            .max()
+                            .orElseThrow());
+        }
     }
 
     /** Of a named port of the probed task; empty if the replica has no such port. */

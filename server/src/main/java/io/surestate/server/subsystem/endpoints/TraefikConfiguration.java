@@ -52,6 +52,13 @@ final class TraefikConfiguration {
                 .putObject(name)
                 .putObject("loadBalancer")
                 .put("passHostHeader", true);
+        if (!service.getHealthPath().isEmpty()) {
+            balancer.putObject("healthCheck")
+                    .put("path", service.getHealthPath())
+                    .put("interval", "1s")
+                    .put("timeout", service.getHealthTimeoutMillis() + "ms")
+                    .put("followRedirects", false);
+        }
         for (ReplicaEndpoint endpoint : service.getEndpointsList()) {
             balancer.withArrayProperty("servers").addObject().put("url", "http://" + endpoint.getAddress());
         }

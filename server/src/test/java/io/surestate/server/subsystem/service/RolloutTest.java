@@ -56,7 +56,8 @@ class RolloutTest {
         at.start(spec("v1", 3));
         at.cluster.submit("waiting", job -> oneGpu(job.setPriority(5).getGroupsBuilder(0)));
         at.cluster.stopsTasks(false);
-        at.apply(spec("v2", 3).setRollout(RolloutPolicy.newBuilder().setMaxSurge(surge)));
+        at.apply(spec("v2", 3)
+                .mergeRollout(RolloutPolicy.newBuilder().setMaxSurge(surge).build()));
         for (int round = 0; round < 4; round++) {
             at.pass(10);
             at.cluster.stopsTasks(true);

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.surestate.api.v1.Service;
 import io.surestate.api.v1.ServiceWait;
 import java.util.OptionalDouble;
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -59,6 +61,40 @@ class ScalingTest {
         assertThat(at.status().getWaitsFor()).isEqualTo(ServiceWait.SERVICE_WAIT_METRICS);
         assertThat(desiredAfter(20, 0)).isEqualTo(3);
         assertThat(desiredAfter(15, 0)).isOne();
+    }
+
+    @Test
+    void aMissingReadingCountsAsZeroForGrowthAndForbidsShrinking() {
+        assertThat(desiredAfter(10, 20)).isEqualTo(2);
+        at.unread.add("chat-1");
+
+        assertThat(desiredAfter(1, 60)).isEqualTo(3);
+        assertThat(desiredAfter(100, 0)).isGreaterThanOrEqualTo(3);
+    }
+
+    @Test
+    void aReplicaThatIsTooBusyForItsProbeStillCounts() {
+        at.failing.add("chat-1");
+        at.pass(2);
+        assertThat(at.ready()).isEmpty();
+
+        assertThat(desiredAfter(1, 30)).isEqualTo(3);
+    }
+
+    @Test
+    void itAsksForFourMoreReplicasThanAreReadyOrForTwiceAsMany() {
+        ServiceCluster large = new ServiceCluster(7);
+        Service.Builder service = spec("v1", 0).clearReplicas();
+        service.getScalingBuilder().setMax(100).addMetrics("queue").setTarget(1);
+        large.start(service);
+        large.load = OptionalDouble.of(1_000);
+        Set<Integer> asked = new TreeSet<>();
+        for (int second = 0; second < 20; second++) {
+            large.pass(1);
+            asked.add(large.status().getDesired());
+        }
+
+        assertThat(asked).containsExactly(5, 10, 14);
     }
 
     @Test

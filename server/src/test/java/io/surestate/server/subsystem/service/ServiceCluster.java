@@ -47,10 +47,13 @@ final class ServiceCluster {
     static final String KEY = "default/chat";
 
     final BatchCluster cluster;
-    /** The load that the ready replicas share; empty = they have no reading. */
+    /** The load that the replicas share once they have been ready; empty = they have no reading. */
     OptionalDouble load = OptionalDouble.empty();
     /** The names of replicas whose probe fails. */
     final Set<String> failing = new HashSet<>();
+
+    /** The names of replicas that have no reading. */
+    final Set<String> unread = new HashSet<>();
 
     int fewestReady = Integer.MAX_VALUE;
     int mostLive;
@@ -111,12 +114,15 @@ final class ServiceCluster {
                                 .setAllocationId(allocation.getId())
                                 .setReady(ready)
                                 .setMessage(ready ? "" : "GET /health: status 503");
-                        load.ifPresent(all -> result.setLoad(
-                                ready().stream()
-                                                .anyMatch(replica ->
-                                                        replica.getJobUid().equals(job.getUid()))
-                                        ? all / ready().size()
-                                        : 0));
+                        List<String> serving = status().getReplicasList().stream()
+                                .filter(replica -> replica.getState() == ReplicaState.REPLICA_STATE_READY
+                                        || replica.getState() == ReplicaState.REPLICA_STATE_UNREADY)
+                                .map(Replica::getName)
+                                .toList();
+                        if (!unread.contains(job.getName())) {
+                            load.ifPresent(
+                                    all -> result.setLoad(serving.contains(job.getName()) ? all / serving.size() : 0));
+                        }
                     });
         }
     }
@@ -124,7 +130,8 @@ final class ServiceCluster {
     static Service.Builder spec(String command, int replicas) {
         Service.Builder service =
                 Service.newBuilder().setName("chat").setTenant("default").setReplicas(replicas);
-        service.getReadinessBuilder().setStartupTimeoutMillis(30_000);
+        service.getReadinessBuilder().setStartupTimeoutMillis(30_000).setUnreadyTimeoutMillis(60_000);
+        service.getRolloutBuilder().setStableAfterMillis(0);
         oneGpu(service.getTemplateBuilder()
                 .addPorts("http")
                 .addGroupsBuilder()

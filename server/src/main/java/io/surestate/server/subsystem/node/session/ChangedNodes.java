@@ -18,6 +18,8 @@ public final class ChangedNodes implements ApplyListeners {
     private final Map<String, Long> revisions = new ConcurrentHashMap<>();
     /** Isolated jobs whose allocations changed, which concerns all their nodes. */
     private final Map<String, Long> segments = new ConcurrentHashMap<>();
+    /** Jobs of which a first task has ended, for which the other tasks of a replica wait. */
+    private final Map<String, Long> firstTasks = new ConcurrentHashMap<>();
 
     @Override
     public void applied(List<AppliedEntry> entries) {
@@ -33,6 +35,10 @@ public final class ChangedNodes implements ApplyListeners {
             add(put.allocation(), revision);
         } else if (change instanceof Change.AllocationRemoved removed) {
             add(removed.allocation(), revision);
+            if (removed.allocation().getFirstPort() != 0
+                    && removed.allocation().getTask().getIndex() == 0) {
+                firstTasks.put(removed.allocation().getTask().getJobUid(), revision);
+            }
         } else if (change instanceof Change.NodePut put
                 && (put.node().getStatus().getHealth().getRepairId() != 0
                         || put.node().getStatus().hasAttestation())) {
@@ -62,6 +68,7 @@ public final class ChangedNodes implements ApplyListeners {
     public void restored(StateView view) {
         revisions.clear();
         segments.clear();
+        firstTasks.clear();
     }
 
     /** Takes the nodes whose changes the view at this revision holds; later changes stay. */
@@ -72,6 +79,11 @@ public final class ChangedNodes implements ApplyListeners {
     /** The same for the uids of isolated jobs. */
     List<String> takeSegmentsUpTo(long revision) {
         return take(segments, revision);
+    }
+
+    /** The same for the uids of jobs with named ports of which a first task has ended. */
+    List<String> takeFirstTasksUpTo(long revision) {
+        return take(firstTasks, revision);
     }
 
     private static List<String> take(Map<String, Long> revisions, long revision) {

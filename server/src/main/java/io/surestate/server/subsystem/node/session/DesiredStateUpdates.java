@@ -72,6 +72,12 @@ final class DesiredStateUpdates {
     void poll() {
         StateView view = views.newest();
         pending.addAll(changed.takeUpTo(view.revision()));
+        changed.takeFirstTasksUpTo(view.revision()).stream()
+                .flatMap(uid -> view.state().job(uid).stream())
+                .filter(entry -> entry.job().hasReplicaOf())
+                .flatMap(entry -> entry.tasks().stream())
+                .filter(task -> !task.getNode().isEmpty())
+                .forEach(task -> pending.add(task.getNode()));
         GangRanks rankCache = new GangRanks(view.state());
         changed.takeSegmentsUpTo(view.revision())
                 .forEach(job -> pending.addAll(rankCache.segments().members(job).keySet()));

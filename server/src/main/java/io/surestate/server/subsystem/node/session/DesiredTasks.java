@@ -254,7 +254,9 @@ final class DesiredTasks {
         JobSpec spec = job.getSpec();
         JobGates.element(job).ifPresent(desired::setElement);
         desired.setTimeLimitMillis(spec.getTimeLimitMillis());
-if (spec.hasTimeLimitSignal()) { desired.setTimeLimitSignal(spec.getTimeLimitSignal()); }
+        if (spec.hasTimeLimitSignal()) {
+            desired.setTimeLimitSignal(spec.getTimeLimitSignal());
+        }
         slurmName(spec).ifPresent(desired::setDisplayName);
     }
 

@@ -1,6 +1,5 @@
 package io.surestate.server.subsystem.node.session;
 
-import io.surestate.api.limits.StepLimits;
 import io.surestate.api.Capabilities;
 import io.surestate.api.ImageReference;
 import io.surestate.api.Names;
@@ -13,6 +12,7 @@ import io.surestate.api.limits.JobLimits;
 import io.surestate.api.limits.NodeLimits;
 import io.surestate.api.limits.SegmentLimits;
 import io.surestate.api.limits.StallLimits;
+import io.surestate.api.limits.StepLimits;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceReport;
 import io.surestate.api.v1.DeviceTelemetry;
@@ -134,7 +134,7 @@ final class NodeAdmission {
         for (LiveUsage usage : heartbeat.getUsageList()) {
             length("usage.allocationId", usage.getAllocationId());
             check("usage.total", usage.getTotal());
-range("usage.steps", usage.getSteps().getSerializedSize(), StepLimits.RECORDS_BYTES_MAX);
+            range("usage.steps", usage.getSteps().getSerializedSize(), StepLimits.RECORDS_BYTES_MAX);
         }
         NodeImages images = heartbeat.getImages();
         range("images.cached", images.getCachedCount(), AgentLimits.IMAGES_PER_MESSAGE_MAX);
@@ -175,7 +175,7 @@ range("usage.steps", usage.getSteps().getSerializedSize(), StepLimits.RECORDS_BY
 
     private static void check(TaskReport report) {
         check("report.usage", report.getUsage());
-range("report.steps", report.getSteps().getSerializedSize(), StepLimits.RECORDS_BYTES_MAX);
+        range("report.steps", report.getSteps().getSerializedSize(), StepLimits.RECORDS_BYTES_MAX);
         length("report.allocationId", report.getAllocationId());
         length("report.reason", report.getReason());
         range("report.checkpointStep", report.getCheckpointStep(), Long.MAX_VALUE);

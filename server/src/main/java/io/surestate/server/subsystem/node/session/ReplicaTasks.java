@@ -19,21 +19,32 @@ final class ReplicaTasks {
     private ReplicaTasks() {}
 
     static DesiredTask complete(ClusterState state, Job job, Task task, DesiredTask desired) {
-        if (!job.hasReplicaOf() || task.getStartedMillis() == 0) {
+        if (!job.hasReplicaOf()) {
             return desired;
         }
-        if (desired.getStop()) {
-            return isOrderly(job.getStatus())
-                    ? desired.toBuilder()
-                            .setStopDelayMillis(job.getReplicaOf().getStopDelayMillis())
-                            .build()
-                    : desired;
+        DesiredTask.Builder replica = desired.toBuilder().setDrains(true);
+        if (task.getStartedMillis() == 0) {
+            return replica.build();
         }
-        return task.getIndex() == 0 && task.getGroup().equals(Services.probedGroup(job))
-                ? desired.toBuilder()
-                        .setProbe(probe(state, job, desired.getAllocation()))
-                        .build()
-                : desired;
+        boolean isProbed = task.getIndex() == 0 && task.getGroup().equals(Services.probedGroup(job));
+        if (desired.getStop() && isOrderly(job.getStatus())) {
+            long delay = job.getReplicaOf().getStopDelayMillis();
+            replica.setStopDelayMillis(isProbed ? delay : delayOfOthers(state, job, delay + desired.getGraceMillis()));
+        } else if (!desired.getStop() && isProbed) {
+            replica.setProbe(probe(state, job, desired.getAllocation()));
+        }
+        return replica.build();
+    }
+
+    /** The task that takes the requests needs the others until it has finished them. */
+    private static long delayOfOthers(ClusterState state, Job job, long atMostMillis) {
+        return state.job(job.getUid())
+                .flatMap(entry -> entry.task(Services.probedGroup(job), 0))
+                .filter(probed -> probed.getStartedMillis() != 0
+                        && state.allocation(probed.getNode(), probed.getAllocationId())
+                                .isPresent())
+                .map(running -> atMostMillis)
+                .orElse(0L);
     }
 
     /** After a failure, the replica answers no requests anyway. */
