@@ -2,7 +2,6 @@ package io.surestate.agent.environment;
 
 import io.surestate.agent.host.DurableFiles;
 import io.surestate.api.v1.DesiredTask;
-import io.surestate.api.v1.EnvVar;
 import io.surestate.api.v1.Gang;
 import io.surestate.api.v1.GangNode;
 import java.io.IOException;
@@ -71,14 +70,12 @@ public record HostFiles(Path directory, Path launcher) {
         }
     }
 
-    /** The variables that name HCCL's rank table; none if the gang has none, or the job names a table of its own. */
+    /** The variables that name HCCL's rank table; none if the gang has none. */
     public Map<String, String> rankTableVariables(DesiredTask task) {
         Map<String, String> env = new LinkedHashMap<>();
-        if (task.getGroup().getEnvList().stream().map(EnvVar::getName).noneMatch(RankTable.VARIABLES::contains)
-                && RankTable.of(task.getGang()).isPresent()) {
-            RankTable.VARIABLES.forEach(
-                    name -> env.put(name, directory.resolve(RankTable.FILE).toString()));
-        }
+        RankTable.of(task.getGang()).stream()
+                .flatMap(table -> RankTableVariables.names(task, table.ranks()).stream())
+                .forEach(name -> env.put(name, directory.resolve(RankTable.FILE).toString()));
         return env;
     }
 

@@ -23,12 +23,6 @@ import java.util.stream.Stream;
 record RankTable(List<GangNode> servers) {
     static final String FILE = "hccl.json";
 
-    /**
-     * The second is the name in MindIE before 2.1. MINDSPORE_HCCL_CONFIG_PATH is left out: MindSpore reads the first too, and would
-     * prefer the agent's table to one that a script puts there.
-     */
-    static final List<String> VARIABLES = List.of("RANK_TABLE_FILE", "RANKTABLEFILE");
-
     private static final Pattern IPV4 = Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}");
     private static final int SERVER_ID_CHARS_MAX = 64;
 
@@ -51,6 +45,10 @@ record RankTable(List<GangNode> servers) {
                 .filter(at -> !superPod(servers.get(at)).equals(superPod(servers.get(at - 1))))
                 .count();
         return changes == pods - 1 && (addressed || pods == 1);
+    }
+
+    long ranks() {
+        return npus().count();
     }
 
     private Stream<HcclDevice> npus() {

@@ -47,7 +47,7 @@ class RankTableTest {
         Map<String, String> variables =
                 files.rankTableVariables(DesiredTask.newBuilder().setGang(gang).build());
         String file = work.resolve(".surestate/hccl.json").toString();
-        assertThat(variables).isEqualTo(Map.of("RANK_TABLE_FILE", file, "RANKTABLEFILE", file));
+        assertThat(variables).isEqualTo(Map.of("SURESTATE_RANK_TABLE", file, "RANKTABLEFILE", file));
         return JSON.readTree(Files.readString(Path.of(file)));
     }
 
@@ -95,6 +95,35 @@ class RankTableTest {
         DesiredTask.Builder task = DesiredTask.newBuilder().setGang(gang("7 7", true));
         task.getGroupBuilder().addEnvBuilder().setName("RANK_TABLE_FILE").setValue("/mine.json");
         assertThat(HostFiles.in(work, Path.of("launcher")).rankTableVariables(task.build()))
-                .isEmpty();
+                .containsOnlyKeys("SURESTATE_RANK_TABLE");
+    }
+
+    /** The gang has four NPUs. */
+    @ParameterizedTest
+    @CsvSource({
+        "4, 4, python train.py, A=b, true",
+        "2, 2, vllm serve, A=b, false",
+        "4, 2, prefill, PET_NPROC_PER_NODE=2, false",
+        "5, 4, worker, A=b, false",
+        "2, 2, torchrun, PET_NPROC_PER_NODE=2, true",
+        "2, 2, torchrun, PET_NPROC_PER_NODE=1, false",
+        "2, 2, mindie, SSCTL_RANK_TABLE=1, true",
+        "2, 2, sh -c cat<$RANK_TABLE_FILE, A=b, true",
+        "2, 2, surestate-batch tasks=4 -- script, A=b, true",
+        "2, 2, surestate-batch tasks=2 -- ray, A=b, false"
+    })
+    void hcclGetsTheTableOnlyInOneWorldOrOnRequest(int tasks, int ofGroup, String command, String env, boolean set) {
+        DesiredTask.Builder task =
+                DesiredTask.newBuilder().setGang(gang("7 7", true).toBuilder().setTasks(tasks));
+        String[] variable = env.split("=", 2);
+        task.getGroupBuilder()
+                .setCount(ofGroup)
+                .addAllCommand(List.of(command.split(" ", -1)))
+                .addEnvBuilder()
+                .setName(variable[0])
+                .setValue(variable[1]);
+        Map<String, String> variables = HostFiles.in(work, Path.of("launcher")).rankTableVariables(task.build());
+        assertThat(variables).containsKeys("SURESTATE_RANK_TABLE", "RANKTABLEFILE");
+        assertThat(variables.containsKey("RANK_TABLE_FILE")).isEqualTo(set);
     }
 }

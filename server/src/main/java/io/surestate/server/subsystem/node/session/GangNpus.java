@@ -21,11 +21,14 @@ import java.util.stream.Collectors;
 
 /** Finds the Ascend NPUs of a gang, from which its agents write HCCL's rank table. Pure. */
 final class GangNpus {
+    /** Agents write the versions 1.0 and 1.2. Source: pkg/ranktable/factory.go of Huawei's ascend-operator. */
+    private static final String NEEDS_TABLE_VERSION_2 = "Ascend 950";
+
     private GangNpus() {}
 
     /**
      * By node, in rank order. Empty where a table would be wrong: for a single task, for a gang whose members change, for tasks that
-     * share an NPU or whose ranks alternate between nodes, and if an agent has not described its NPUs.
+     * share an NPU or whose ranks alternate between nodes, for the Ascend 950, and if an agent has not described its NPUs.
      */
     static Map<String, List<HcclDevice>> of(ClusterState state, JobEntry job) {
         List<TaskGroup> groups = job.job().getSpec().getGroupsList();
@@ -55,7 +58,7 @@ final class GangNpus {
             previous = task.getNode();
             List<HcclDevice> ofNode = byNode.computeIfAbsent(previous, node -> new ArrayList<>());
             for (Device npu : npus) {
-                if (!npu.hasHccl() || ofNode.contains(npu.getHccl())) {
+                if (!npu.hasHccl() || npu.getModel().startsWith(NEEDS_TABLE_VERSION_2) || ofNode.contains(npu.getHccl())) {
                     return Map.of();
                 }
                 ofNode.add(npu.getHccl());

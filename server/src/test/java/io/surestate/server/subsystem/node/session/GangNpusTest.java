@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 
 class GangNpusTest {
     private final BatchCluster cluster = new BatchCluster(FeatureLevels.NEWEST);
+    private String model = "Ascend 910B3";
 
     private void node(String name, boolean described) {
         cluster.node(
@@ -28,6 +29,7 @@ class GangNpusTest {
                 spec -> IntStream.range(0, 4).forEach(ordinal -> {
                     Device.Builder npu = spec.addDevicesBuilder()
                             .setOrdinal(ordinal)
+                            .setModel(model)
                             .setKind(DeviceKind.DEVICE_KIND_NPU)
                             .setHealth(DeviceHealth.DEVICE_HEALTH_HEALTHY);
                     if (described) {
@@ -78,6 +80,13 @@ class GangNpusTest {
         node("a", true);
         node("b", false);
         assertThat(npus(4, group -> {})).isEmpty();
+    }
+
+    @Test
+    void theAscend950HasNone() {
+        model = "Ascend 950DT";
+        node("a", true);
+        assertThat(npus(2, group -> {})).isEmpty();
     }
 
     @Test
