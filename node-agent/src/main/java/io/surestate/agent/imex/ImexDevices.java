@@ -54,7 +54,7 @@ public record ImexDevices(Path root) {
 
     /** All channels but the task's, by number, since the files of later jobs do not exist yet. */
     public List<DeviceNode> deniedTo(DesiredTask task, NodeSpec node) {
-        if (node.getImexChannels() == 0 && !task.getAllocation().hasImexChannel()) {
+        if (!confines(task, node)) {
             return List.of();
         }
         return major().stream()
@@ -62,6 +62,21 @@ public record ImexDevices(Path root) {
                         .filter(channel -> channel != number(task))
                         .mapToObj(channel -> new DeviceNode(false, major, channel)))
                 .toList();
+    }
+
+    /** The directory of all channels, if the task must not see the others' files. */
+    public List<Path> hiddenFrom(DesiredTask task, NodeSpec node) {
+        return confines(task, node) ? List.of(root.resolve(DIRECTORY)) : List.of();
+    }
+
+    /** The file that the task finds in the directory that is {@linkplain #hiddenFrom hidden}. */
+    public List<Path> shownTo(DesiredTask task, NodeSpec node) {
+        Path own = file(number(task));
+        return confines(task, node) && Files.exists(own) ? List.of(own) : List.of();
+    }
+
+    private static boolean confines(DesiredTask task, NodeSpec node) {
+        return node.getImexChannels() > 0 || task.getAllocation().hasImexChannel();
     }
 
     /** Creates a channel's file unless it is there, with the number that the loaded driver has. May block. */

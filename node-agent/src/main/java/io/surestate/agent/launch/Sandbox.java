@@ -5,9 +5,11 @@ import io.surestate.agent.environment.HostFiles;
 import io.surestate.agent.host.Account;
 import io.surestate.agent.host.DurableFiles;
 import io.surestate.agent.host.TaskDeniedException;
+import io.surestate.agent.imex.ImexDevices;
 import io.surestate.agent.secret.SecretStore;
 import io.surestate.api.Names;
 import io.surestate.api.v1.DesiredTask;
+import io.surestate.api.v1.NodeSpec;
 import io.surestate.daemon.Program;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -150,6 +152,10 @@ final class Sandbox {
             // A private directory hides it already.
             SecretStore.base().filter(base -> isBelow(base, own)).ifPresent(hidden::remove);
             add(fields, "hide", hidden);
+            ImexDevices imex = settings.isolation().imex();
+            NodeSpec node = settings.isolation().node().get();
+            add(fields, "hide", imex.hiddenFrom(task, node));
+            add(fields, "expose", imex.shownTo(task, node));
         }
         return fields;
     }

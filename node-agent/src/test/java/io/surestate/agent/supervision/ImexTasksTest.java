@@ -12,12 +12,14 @@ import io.surestate.agent.driver.KnownTask;
 import io.surestate.agent.driver.Tasks;
 import io.surestate.agent.environment.RdmaAccess;
 import io.surestate.agent.environment.RdmaPolicy;
+import io.surestate.agent.host.AccountMapping;
 import io.surestate.agent.host.Accounts;
 import io.surestate.agent.host.Tools;
 import io.surestate.agent.imex.ImexDevices;
 import io.surestate.agent.imex.ImexStage;
 import io.surestate.agent.launch.Containers;
 import io.surestate.agent.launch.Isolation;
+import io.surestate.agent.launch.SandboxPolicy;
 import io.surestate.agent.oci.AllowedDirectories;
 import io.surestate.agent.oci.ContainerOptions;
 import io.surestate.agent.proc.ProcessScans;
@@ -29,7 +31,9 @@ import io.surestate.api.v1.NodeSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
@@ -47,6 +51,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("agent")
 class ImexTasksTest {
     private static final String MAJOR = "60";
+    private static final SandboxPolicy SANDBOX = new SandboxPolicy(
+            new AccountMapping(Map.of("alice", "nobody"), Map.of(), ""), true, List.of(), List.of(), Optional.empty());
 
     private final String nodeId = UUID.randomUUID().toString();
 
@@ -101,7 +107,7 @@ class ImexTasksTest {
             TaskStage stage = new ImexStage(imex);
             try (ProcessDriver driver = new ProcessDriver(
                     RealProcesses.settings(
-                            root, nodeId, "one", Accounts.own(), isolation, containers, Optional.empty()),
+                            root, nodeId, "one", Accounts.own(), SANDBOX, isolation, containers, Optional.empty()),
                     new ProcessScans(new ProcessTable(Path.of("/proc")), System::nanoTime),
                     new ProcessDriver.Workers(Runnable::run, Runnable::run, Runnable::run),
                     UnaryOperator.identity(),
@@ -134,8 +140,19 @@ class ImexTasksTest {
         assertThat(run(task(channel, "", script()), Optional.empty())).isEqualTo(Integer.toString(channel));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 5})
+    void aTaskOfAnAuthenticatedJobSeesNoOtherFile(int channel) throws IOException {
+        Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwxr-xr-x"));
+        DesiredTask task = task(channel, "", script() + "; ls " + file(0).getParent()).toBuilder()
+                .setPrincipal("alice")
+                .setTenant("default")
+                .build();
+        assertThat(run(task, Optional.empty())).isEqualTo(channel + " channel" + channel);
+    }
+
     @Test
-    void soDoesAContainer() throws IOException {
+    void aContainerOpensOnlyItsChannel() throws IOException {
         Optional<Path> runtime = Containers.find(List.of("runc"));
         assumeTrue(runtime.isPresent() && ContainerOptions.findInit().isPresent(), "no runc or init program here");
         AllowedDirectories all = new AllowedDirectories(List.of(Path.of("/")));
