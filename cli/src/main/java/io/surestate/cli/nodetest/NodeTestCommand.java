@@ -43,7 +43,7 @@ import picocli.CommandLine.Spec;
             "",
             "It checks devices, the driver's library, RDMA ports, locked and shared memory, and NUMA nodes. The job is an ordinary one of yours, and takes the devices that are free. Each difference is printed with its remedy, and the exit code is then 1. -o name prints the nodes that failed.",
             "",
-            "With --pairs it runs your command, usually a collective, on pairs of whole nodes instead. It then pairs each suspect with a node that passed, and names those that fail or are far slower twice. The exit code is 1 unless all nodes pass.",
+            "With --pairs it runs your command, usually a collective, on pairs of whole nodes instead. It then pairs each suspect with a node that passed, and names those that fail or are far slower twice. If the command prints the bus bandwidth as nccl-tests does, that is compared too. The exit code is 1 unless all nodes pass.",
             "",
             "Examples:",
             "  ssctl node test gpu-1",

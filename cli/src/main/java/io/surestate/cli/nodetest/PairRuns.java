@@ -20,6 +20,8 @@ import io.surestate.cli.output.Ages;
 import io.surestate.client.SurestateException;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalDouble;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /** Runs the rounds of a {@link PairSearch} as jobs. Not thread-safe. */
@@ -27,6 +29,9 @@ final class PairRuns {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
     /** A job that has not ended this long after its deadline has a task that cannot be killed, or a node that is lost. */
     private static final long STOP_MILLIS = 60_000;
+
+    /** It has rank 0. */
+    private static final String FIRST_GROUP = "first";
 
     private final CliContext context;
     private final Session session;
@@ -56,7 +61,7 @@ final class PairRuns {
                         .forEach(run -> context.err()
                                 .println(run.pair().first() + " and "
                                         + run.pair().second() + ": "
-                                        + run.result().label()));
+                                        + run.result().label() + run.bandwidthNote()));
             }
         }
     }
@@ -74,7 +79,7 @@ final class PairRuns {
                 .setDeadlineMillis(deadlineMillis);
         for (String node : List.of(pair.first(), pair.second())) {
             spec.addGroupsBuilder()
-                    .setName(node.equals(pair.first()) ? "first" : "second")
+                    .setName(node.equals(pair.first()) ? FIRST_GROUP : "second")
                     .setCount(1)
                     .addNodeSelector("name=" + node)
                     .setExclusive(true)
@@ -100,6 +105,7 @@ final class PairRuns {
                     "",
                     Result.NOT_TESTED,
                     0,
+                    OptionalDouble.empty(),
                     "the job was refused: " + refused.detail().getMessage());
         }
     }
@@ -122,7 +128,18 @@ final class PairRuns {
         long millis = status.getStartedMillis() == 0
                 ? 0
                 : Math.max(0, status.getFinishedMillis() - status.getStartedMillis());
-        return new Run(pair, job.getName(), result(reply.getJob()), millis, status.getReason());
+        Result result = result(reply.getJob());
+        OptionalDouble bandwidth = result == Result.PASSED ? bandwidth(job) : OptionalDouble.empty();
+        return new Run(pair, job.getName(), result, millis, bandwidth, status.getReason());
+    }
+
+    private OptionalDouble bandwidth(Job job) {
+        try {
+            return BusBandwidth.in(TaskOutput.tail(session, job, FIRST_GROUP));
+        } catch (SurestateException | TimeoutException unreadable) {
+            context.err().println("The output of " + job.getName() + " cannot be read, so only its time is compared.");
+            return OptionalDouble.empty();
+        }
     }
 
     /** A hang ends at the time limit and fails. A wait in the queue, a preemption or a cancel says nothing about the nodes. */

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalDouble;
 import java.util.stream.IntStream;
 
 /**
@@ -20,6 +21,9 @@ final class PairSearch {
     private static final int SLOW_FACTOR = 2;
     /** Start-up alone can differ by less than this. */
     private static final long SLOW_MILLIS_MIN = 5_000;
+
+    /** The share of the median bandwidth below which a run is slow. */
+    private static final double BANDWIDTH_SHARE_MIN = 0.8;
 
     /** The result of a run, or of a node. */
     enum Result {
@@ -47,13 +51,22 @@ final class PairSearch {
         }
     }
 
-    /** One job; its name is empty if none was submitted. */
-    record Run(Pair pair, String job, Result result, long millis, String reason) {}
+    /** One job; its name is empty if none was submitted. The bandwidth is what it printed, in GB/s. */
+    record Run(Pair pair, String job, Result result, long millis, OptionalDouble bandwidth, String reason) {
+        Run asSlow(String why) {
+            return new Run(pair, job, Result.SLOW, millis, bandwidth, why);
+        }
+
+        String bandwidthNote() {
+            return bandwidth.isPresent() ? ", " + speed(bandwidth.getAsDouble()) : "";
+        }
+    }
 
     private final List<String> nodes;
     private final Map<String, List<Run>> runs = new LinkedHashMap<>();
     private final Map<String, Result> decided = new LinkedHashMap<>();
     private final List<Long> times = new ArrayList<>();
+    private final List<Double> bandwidths = new ArrayList<>();
     private int rounds;
 
     PairSearch(List<String> nodes) {
@@ -104,6 +117,8 @@ final class PairSearch {
         rounds++;
         round.stream().filter(run -> run.result() == Result.PASSED).forEach(run -> times.add(run.millis()));
         Collections.sort(times);
+        round.forEach(run -> run.bandwidth().ifPresent(bandwidths::add));
+        Collections.sort(bandwidths);
         for (String node : nodes) {
             // An early run may only now turn out to be slow, and then it clears nobody.
             runs.computeIfPresent(
@@ -137,15 +152,22 @@ final class PairSearch {
         if (run.result() != Result.PASSED) {
             return run;
         }
+        // Half the bandwidth never doubles the time of a job, which includes its start.
+        if (run.bandwidth().isPresent()) {
+            double own = run.bandwidth().getAsDouble();
+            double usual = bandwidths.get(bandwidths.size() / 2);
+            if (own < BANDWIDTH_SHARE_MIN * usual) {
+                return run.asSlow("its bus bandwidth was " + speed(own) + ", and the median is " + speed(usual));
+            }
+        }
         long median = times.get((times.size() - 1) / 2);
         return run.millis() > Math.max(SLOW_FACTOR * median, median + SLOW_MILLIS_MIN)
-                ? new Run(
-                        run.pair(),
-                        run.job(),
-                        Result.SLOW,
-                        run.millis(),
-                        "it took " + Ages.length(run.millis()) + ", and the median is " + Ages.length(median))
+                ? run.asSlow("it took " + Ages.length(run.millis()) + ", and the median is " + Ages.length(median))
                 : run;
+    }
+
+    private static String speed(double gigabytesPerSecond) {
+        return String.format(Locale.ROOT, "%.4g GB/s", gigabytesPerSecond);
     }
 
     private boolean hasPassed(String node) {

@@ -1,14 +1,9 @@
 package io.surestate.cli.nodetest;
 
-import com.google.protobuf.ByteString;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.GetJobResponse;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
-import io.surestate.api.v1.JobsGrpc;
-import io.surestate.api.v1.OutputSource;
-import io.surestate.api.v1.ReadOutputRequest;
-import io.surestate.api.v1.ReadOutputResponse;
 import io.surestate.cli.CliContext;
 import io.surestate.cli.connect.Session;
 import io.surestate.cli.input.GeneratedName;
@@ -16,7 +11,6 @@ import io.surestate.cli.job.follow.JobPhases;
 import io.surestate.cli.job.follow.JobReader;
 import io.surestate.cli.job.follow.PendingReason;
 import io.surestate.cli.output.Ages;
-import io.surestate.client.AnswerStream;
 import io.surestate.client.SurestateException;
 import java.time.Duration;
 import java.util.List;
@@ -27,7 +21,6 @@ import java.util.function.Supplier;
 /** Submits the probes of all nodes, waits for them and reads their output. Not thread-safe. */
 final class ProbeRuns {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
-    private static final int OUTPUT_BYTES_MAX = 256 << 10;
 
     private final CliContext context;
     private final Session session;
@@ -102,7 +95,7 @@ final class ProbeRuns {
 
     private NodeResult compare(TestedNode node, Job job) {
         try {
-            ProbeOutput output = ProbeOutput.parse(output(job));
+            ProbeOutput output = ProbeOutput.parse(TaskOutput.head(session, job, ProbeJob.GROUP));
             return output.isComplete()
                     ? NodeResult.of(node, job, output)
                     : NodeResult.notRun(
@@ -116,21 +109,5 @@ final class ProbeRuns {
                     : "its agent does not answer";
             return NodeResult.notRun(node, job.getName(), "The job's output cannot be read: " + why + ".");
         }
-    }
-
-    private String output(Job job) throws TimeoutException {
-        ReadOutputRequest request = ReadOutputRequest.newBuilder()
-                .setTenant(session.tenant())
-                .setJob(job.getUid())
-                .setGroup(ProbeJob.GROUP)
-                .setSource(OutputSource.OUTPUT_SOURCE_STDOUT)
-                .build();
-        ByteString text = ByteString.EMPTY;
-        try (AnswerStream<ReadOutputResponse> parts = session.stream(JobsGrpc.getReadOutputMethod(), request)) {
-            while (text.size() < OUTPUT_BYTES_MAX && parts.hasNext(session.timeout())) {
-                text = text.concat(parts.next().getData());
-            }
-        }
-        return text.toStringUtf8();
     }
 }

@@ -8,6 +8,9 @@ import io.surestate.cli.nodetest.PairSearch.Run;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.OptionalDouble;
+import java.util.Random;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import net.jqwik.api.Example;
@@ -21,6 +24,10 @@ class PairSearchTest {
 
     /** Node i has the fault at position i; each run has the worse fault of its two nodes. */
     private static List<Result> search(List<Result> faults) {
+        return search(faults, pair -> run(pair, faults));
+    }
+
+    private static List<Result> search(List<Result> faults, Function<Pair, Run> runner) {
         List<String> nodes =
                 IntStream.range(0, faults.size()).mapToObj(Integer::toString).toList();
         PairSearch search = new PairSearch(nodes);
@@ -30,7 +37,7 @@ class PairSearchTest {
             assertThat(pairs.stream().flatMap(pair -> Stream.of(pair.first(), pair.second())))
                     .doesNotHaveDuplicates();
             var unused =
-                    search.add(pairs.stream().map(pair -> run(pair, faults)).toList());
+                    search.add(pairs.stream().map(runner).toList());
         }
         nodes.stream()
                 .filter(node -> search.result(node).isBad())
@@ -47,7 +54,7 @@ class PairSearchTest {
                 .filter(both::contains)
                 .findFirst()
                 .orElse(Result.PASSED);
-        return new Run(pair, "job", result, both.contains(Result.SLOW) ? 3 * NORMAL : NORMAL, "");
+        return new Run(pair, "job", result, both.contains(Result.SLOW) ? 3 * NORMAL : NORMAL, OptionalDouble.empty(), "");
     }
 
     @Property(tries = 500)
@@ -77,6 +84,29 @@ class PairSearchTest {
                 .mapToObj(i -> i == slow % nodes ? Result.SLOW : Result.PASSED)
                 .toList();
         assertThat(search(faults)).isEqualTo(faults);
+    }
+
+    @Property(tries = 200)
+    void aNodeWithHalfItsBandwidthIsFoundAmongOthersThatVary(
+            @ForAll @IntRange(min = 4, max = 21) int nodes, @ForAll @IntRange(max = 20) int slow, @ForAll long seed) {
+        List<Result> faults = IntStream.range(0, nodes)
+                .mapToObj(i -> i == slow % nodes ? Result.SLOW : Result.PASSED)
+                .toList();
+        Random noise = new Random(seed);
+        List<Result> found = search(faults, pair -> {
+            boolean halved = List.of(pair.first(), pair.second()).contains(Integer.toString(slow % nodes));
+            double bandwidth = (halved ? 180 : 360) * noise.nextDouble(0.9, 1.05);
+            return new Run(pair, "job", Result.PASSED, NORMAL, OptionalDouble.of(bandwidth), "");
+        });
+        assertThat(found).isEqualTo(faults);
+    }
+
+    @Example
+    void theBandwidthIsTheLastFigureOfNcclTests() {
+        assertThat(BusBandwidth.in("# Avg bus bandwidth    : 1 \n# Avg bus bandwidth    : 362.514 \n#\n"))
+                .hasValue(362.514);
+        assertThat(BusBandwidth.in("[1,0]<stdout>:# Avg bus bandwidth    : 2.5e-05 OK\n")).hasValue(2.5e-5);
+        assertThat(BusBandwidth.in("# Avg bus bandwidth    : 0 \n# Avg bus bandwidth    : -nan\n")).isEmpty();
     }
 
     @Example

@@ -46,6 +46,13 @@ class NodePairsTest {
                     .contains("drainPercent allows 1")
                     .containsPattern("(?m)^n1\\nn2$");
 
+            // Rank 0 reports for both nodes, after more output than is read.
+            String halved = "-- sh -c 'seq 100000; grep -q ^n3 $SURESTATE_HOSTFILE && b=180 || b=360;"
+                    + " [ $RANK != 0 ] || echo \"# Avg bus bandwidth    : $b \"'";
+            assertThat(shell.run(test + halved).output())
+                    .containsPattern("n3 +slow .* 180.0 GB/s, and the median is 360.0 GB/s")
+                    .contains("3 of 4 nodes passed");
+
             UserShell.Result hung =
                     shell.run(test + "--cordon --time-limit 3s -- sh -c '[ $SURESTATE_NODE != n2 ] || sleep 1000'");
             assertThat(hung.output()).containsPattern("n2 +failed, cordoned").contains("3 of 4 nodes passed");
