@@ -53,6 +53,17 @@ class SuperPodTest {
                     .contains("\"version\":\"1.2\"", "\"super_pod_id\":\"1\"")
                     .contains("\"super_device_id\":\"101\",\"rank_id\":\"0\"")
                     .contains("\"super_device_id\":\"103\",\"rank_id\":\"1\"");
+
+            // With n1 cordoned, two nodes are free, but in different SuperPoDs.
+            List<String> strict = site.run(directory, """
+                    ssctl cluster queue --strict-slurm true >/dev/null
+                    ssctl node cordon n1 >/dev/null
+                    sbatch -N2 --gres=npu:1 -o whole.out --wrap 'echo $SLURM_JOB_NODELIST' >/dev/null
+                    srun -Q -N2 --segment=1 --gres=npu:1 printenv SURESTATE_NODE | sort
+                    ssctl node uncordon n1 >/dev/null
+                    until [ -s whole.out ]; do sleep 0.1; done; cat whole.out
+                    """);
+            assertThat(strict).containsExactly("n2", "n3", "n[1,3]");
         }
     }
 }

@@ -192,8 +192,12 @@ public final class SbatchJob {
                 .isPresent()) {
             AllDevices.request(group, cluster, submitter);
         }
-        if (options.has(Segments.OPTION)) {
-            new Segments(options, hardwareFor(share, nodes), cluster.featureLevel(), submitter).applyTo(group);
+        if (options.get("exclusive").filter("topo"::equalsIgnoreCase).isPresent()) {
+            submitter.warn("--exclusive=topo gives the job whole nodes, but other jobs may use the rest of its block");
+        }
+        if (group.getCount() > 1) {
+            new Segments(options, hardwareFor(share, nodes), cluster.featureLevel(), submitter)
+                    .applyTo(group, cluster.isStrictSlurm());
         }
         files(group);
         CallerLimits limits = CallerLimits.read(submitter.caller(), submitter.environment());

@@ -2,6 +2,7 @@ package io.surestate.cli.slurm.batch;
 
 import io.surestate.api.LabelSelector;
 import io.surestate.api.Supernodes;
+import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceRequest;
 import io.surestate.api.v1.Domain;
 import io.surestate.api.v1.NodeSpec;
@@ -13,9 +14,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
- * Translates {@code --segment}, which keeps each group of so many nodes in one block, to topology slices.
+ * Translates {@code --segment}, which keeps each group of so many nodes in one block, to topology slices. Without it, a job that
+ * fits one block waits for one, as under Slurm's topology/block.
  *
  * @param nodes those that the job may get, by name
  */
@@ -23,8 +27,11 @@ record Segments(SlurmOptions options, Map<String, NodeSpec> nodes, int featureLe
     static final String OPTION = "segment";
     private static final String VARIABLE = "SLURM_JOB_SEGMENT_SIZE";
 
-    /** What stands for Slurm's block, by preference. The last is the level of an imported {@code topology.conf}. */
-    private static final List<String> LEVELS = List.of(Supernodes.NVLINK, Supernodes.SUPERNODE, "block");
+    /** The level of an imported {@code topology.conf}. */
+    private static final String BLOCK = "block";
+
+    /** What stands for Slurm's block, by preference. */
+    private static final List<String> LEVELS = List.of(Supernodes.NVLINK, Supernodes.SUPERNODE, BLOCK);
 
     /** Empty = not requested. Slurm takes 0 for that, and sites export an empty variable. */
     private static Optional<Integer> size(SlurmOptions options) {
@@ -36,10 +43,11 @@ record Segments(SlurmOptions options, Map<String, NodeSpec> nodes, int featureLe
         size(options).ifPresent(size -> environment.put(VARIABLE, size.toString()));
     }
 
-    /** Slices a group that has one task on each node. */
-    void applyTo(TaskGroup.Builder group) {
+    /** Constrains a group that has one task on each of several nodes. */
+    void applyTo(TaskGroup.Builder group, boolean strictSlurm) {
         Optional<Integer> requested = size(options);
-        if (requested.isEmpty() || group.getCount() == 1) {
+        if (requested.isEmpty()) {
+            keepInOneBlock(group, strictSlurm);
             return;
         }
         // As in Slurm, a job that is smaller than a segment lies in one block.
@@ -56,14 +64,41 @@ record Segments(SlurmOptions options, Map<String, NodeSpec> nodes, int featureLe
         }
     }
 
-    /** The first level that can hold the job; else the first that a suitable node has, for which the server says what is missing. */
-    private Optional<String> level(TaskGroup.Builder group, int size) {
+    /** An operator has declared the blocks. Discovered domains count only in strict mode, and for jobs that can use their links. */
+    private void keepInOneBlock(TaskGroup.Builder group, boolean strictSlurm) {
+        boolean accelerated = group.getResources().getDevicesCount() > 0 || group.getAllDevices();
+        List<NodeSpec> suitable = suitable(group);
+        (strictSlurm && accelerated ? LEVELS : List.of(BLOCK))
+                .stream()
+                        .filter(level -> segments(suitable, level, group.getCount()) > 0 && coversAllKinds(suitable, level))
+                        .findFirst()
+                        .ifPresent(level -> group.getTopologyBuilder().setWithin(level));
+    }
+
+    /** A job that may also run on a kind of node without such domains must not be kept from it. One node that has lost its domain is no kind. */
+    private static boolean coversAllKinds(List<NodeSpec> nodes, String level) {
+        Map<Set<String>, Boolean> covered = new HashMap<>();
+        for (NodeSpec node : nodes) {
+            covered.merge(
+                    node.getDevicesList().stream().map(Device::getModel).collect(Collectors.toSet()),
+                    node.getDomainsList().stream().anyMatch(domain -> domain.getLevel().equals(level)),
+                    Boolean::logicalOr);
+        }
+        return !covered.containsValue(false);
+    }
+
+    private List<NodeSpec> suitable(TaskGroup.Builder group) {
         LabelSelector selector = LabelSelector.of(group.getNodeSelectorList());
-        List<NodeSpec> suitable = nodes.entrySet().stream()
+        return nodes.entrySet().stream()
                 .filter(node -> selector.matches(node.getKey(), node.getValue()))
                 .map(Map.Entry::getValue)
                 .filter(node -> group.getResources().getDevicesList().stream().allMatch(wanted -> has(node, wanted)))
                 .toList();
+    }
+
+    /** The first level that can hold the job; else the first that a suitable node has, for which the server says what is missing. */
+    private Optional<String> level(TaskGroup.Builder group, int size) {
+        List<NodeSpec> suitable = suitable(group);
         return LEVELS.stream()
                 .filter(level -> segments(suitable, level, size) * size >= group.getCount())
                 .findFirst()

@@ -27,11 +27,17 @@ class SegmentsTest {
     private final Submitter submitter =
             new Submitter(environment, Path.of("/proj"), ZonedDateTime.parse("2027-01-01T00:00Z"), warnings::add);
     private int level = FeatureLevels.SLICES_OF_NODES;
+    private boolean strict;
 
     private final SbatchJobTest cluster = new SbatchJobTest() {
         @Override
         public int featureLevel() {
             return level;
+        }
+
+        @Override
+        public boolean isStrictSlurm() {
+            return strict;
         }
     };
 
@@ -92,6 +98,40 @@ class SegmentsTest {
         assertThat(sbatch("-N2 --segment=2 --gres=gpu:h100:1").getTopology().getSliceTasks())
                 .isZero();
         assertThat(warnings).singleElement().asString().contains("in no NVLink domain or supernode");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "block, false, -N3, block",
+        "block, false, -N4, ''",
+        "block, false, -N1, ''",
+        "block, false, -N3 --segment=1, ''",
+        "block, false, '-N2 --nodelist=n3,n4', ''",
+        "nvlink, false, -N2 --gres=gpu:1, ''",
+        "nvlink, true, -N2 --gres=gpu:1, nvlink",
+        "supernode, true, -N2 --gres=gpu:1, supernode",
+        "nvlink, true, -N2, ''"
+    })
+    void aJobThatFitsOneBlockWaitsForOne(String topologyLevel, boolean strictMode, String options, String within) {
+        nodes("GB200", topologyLevel, "n1", "n2", "n3");
+        nodes("GB200", "rack", "n4");
+        strict = strictMode;
+        assertThat(sbatch(options).getTopology().getWithin()).isEqualTo(within);
+    }
+
+    @Test
+    void aJobIsNotKeptFromAKindOfNodeWithoutDomains() {
+        nodes("GB200", "nvlink", "n1", "n2");
+        nodes("H100", "rack", "n3", "n4");
+        strict = true;
+        assertThat(sbatch("-N2 --gres=gpu:1").getTopology().getWithin()).isEmpty();
+        assertThat(sbatch("-N2 --gres=gpu:gb200:1").getTopology().getWithin()).isEqualTo("nvlink");
+    }
+
+    @Test
+    void anExclusiveBlockIsNotIgnoredSilently() {
+        assertThat(sbatch("-N2 --exclusive=topo").getExclusive()).isTrue();
+        assertThat(warnings).singleElement().asString().contains("--exclusive=topo", "other jobs");
     }
 
     @Test
