@@ -59,8 +59,8 @@ import org.slf4j.LoggerFactory;
 /** Wires the agent of a real node. {@link #stages} is the list of what its tasks need. */
 final class AgentAssembly {
     private static final Logger LOG = LoggerFactory.getLogger(AgentAssembly.class);
-    /** NVLinks, the checkpoint directory, MPS, images, power caps, and the use and progress of tasks: each may block a thread. */
-    private static final int OTHER_POLLS = 7;
+    /** NVLinks, RDMA ports, the checkpoint directory, MPS, images, power caps, and the use and progress of tasks: each may block a thread. */
+    private static final int OTHER_POLLS = 8;
 
     private static final long CLEANUP_MILLIS = 10_000;
 

@@ -267,14 +267,17 @@ public record AgentConfig(
      *     {@code PATH}, so it must cover what they run, such as Python for {@code rocm-smi}. Default: the system's bin
      *     and sbin directories, {@code /opt/rocm/bin} and {@code /usr/local/Ascend/driver/tools}.
      * @param ignoreConditions Conditions that the agent does not raise, so that tasks get the devices all the same; any of
-     *     {@code nvidia-driver}, {@code nvidia-uvm}, {@code nvlink-fabric}, {@code imex}, {@code cdi} and
-     *     {@code ascend-driver}. Default: none.
+     *     {@code nvidia-driver}, {@code nvidia-uvm}, {@code nvlink-fabric}, {@code imex}, {@code cdi},
+     *     {@code ascend-driver} and {@code rdma}, which includes {@code rdma-rate}. Default: none.
+     * @param rdmaPorts The RDMA ports that GPU tasks need, such as {@code mlx5_0:1}. If one is missing, is down, flaps or
+     *     is slower than the others, the node gets the condition {@code rdma}. Default: those that have been active.
      */
     public record Discovery(
             @Nullable List<String> plugins,
             @Nullable Duration programLimit,
             @Nullable String programPath,
-            @Nullable List<String> ignoreConditions) {
+            @Nullable List<String> ignoreConditions,
+            @Nullable List<String> rdmaPorts) {
         private static final Duration LIMIT_DEFAULT = Duration.ofSeconds(30);
         private static final Duration LIMIT_MIN = Duration.ofMillis(100);
         private static final Duration LIMIT_MAX = Duration.ofMinutes(1);
@@ -305,6 +308,13 @@ public record AgentConfig(
             programPath = orEmpty(programPath);
             if (programPath.isEmpty()) {
                 programPath = PATH_DEFAULT;
+            }
+            rdmaPorts = rdmaPorts == null ? List.of() : List.copyOf(rdmaPorts);
+            for (String port : rdmaPorts) {
+                if (!port.matches("[\\w.-]{1,63}:[1-9][0-9]{0,2}")) {
+                    throw new IllegalArgumentException(
+                            Names.message("discovery.rdmaPorts", port, "ADAPTER:PORT, such as mlx5_0:1"));
+                }
             }
             ignoreConditions = ignoreConditions == null ? List.of() : List.copyOf(ignoreConditions);
             for (String name : ignoreConditions) {
@@ -350,7 +360,7 @@ public record AgentConfig(
         if (sysfsRoot.isEmpty()) {
             sysfsRoot = "/sys";
         }
-        discovery = discovery == null ? new Discovery(null, null, null, null) : discovery;
+        discovery = discovery == null ? new Discovery(null, null, null, null, null) : discovery;
         retention = retention == null ? new Retention(null, null, null, null) : retention;
         hooks = hooks == null ? HooksConfig.NONE : hooks;
         if (!fakeNodes.isEmpty() && !hooks.equals(HooksConfig.NONE)) {

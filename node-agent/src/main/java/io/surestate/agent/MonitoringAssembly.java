@@ -16,9 +16,11 @@ import io.surestate.agent.hooks.AttachJournal;
 import io.surestate.agent.launch.Containers;
 import io.surestate.agent.launch.DriverSettings;
 import io.surestate.agent.metrics.MetricsEndpoint;
+import io.surestate.agent.rdma.RdmaWatch;
 import io.surestate.agent.telemetry.CertificateCheck;
 import io.surestate.agent.telemetry.DiskSpaceCheck;
 import io.surestate.agent.telemetry.MachineTelemetry;
+import io.surestate.api.DeviceCondition;
 import io.surestate.api.HostPort;
 import io.surestate.api.Names;
 import io.surestate.api.limits.AgentLimits;
@@ -42,6 +44,7 @@ final class MonitoringAssembly {
     private final AgentContext agent;
     private final DeviceWatch devices;
     private final NvlinkWatch nvlinks;
+    private final RdmaWatch rdma;
 
     /** Discovers the hardware, and keeps polling it. */
     MonitoringAssembly(
@@ -59,6 +62,8 @@ final class MonitoringAssembly {
                 agent.data("devices"),
                 ReadinessAssembly.of(agent.config(), AgentContext.programBounds(agent.config()), containers));
         this.nvlinks = new NvlinkWatch(agent.program("nvidia-smi"), System::nanoTime);
+        this.rdma = new RdmaWatch(
+                agent.sysfs(), agent.data("rdma-ports"), set(set(agent.config().discovery()).rdmaPorts()), System::nanoTime);
         DevicePolling.start(devices, sources, agent.threads());
     }
 
@@ -90,10 +95,21 @@ final class MonitoringAssembly {
         agent.threads()
                 .repeat("kernel-log", () -> devices.setFaults(xids.faults(spec())), AgentLimits.DEVICE_LOOK_MILLIS);
         poll("nvlink", () -> nvlinks.refresh(spec()), NVLINK_POLL_MILLIS);
+        agent.threads().repeatPoll("rdma", this::pollRdma, AgentLimits.DEVICE_LOOK_MILLIS);
         CheckpointMounts mounts = CheckpointMounts.of(agent.dataDir().path());
         poll("checkpoints", () -> mounts.problem(settings.checkpointDir()), AgentLimits.DEVICE_LOOK_MILLIS);
         settings.mps().ifPresent(mps -> poll("mps", mps::problem, AgentLimits.DEVICE_LOOK_MILLIS));
         agent.tls().ifPresent(store -> watch("certificate", () -> certificateProblem(store)));
+    }
+
+    /** The metrics need the readings also if the conditions are ignored. */
+    private void pollRdma() {
+        RdmaWatch.Problems problems = rdma.refresh();
+        String condition = DeviceCondition.RDMA.conditionName();
+        if (!set(set(agent.config().discovery()).ignoreConditions()).contains(condition)) {
+            devices.setCondition(condition, problems.fault());
+            devices.setCondition(RdmaWatch.RATE_CONDITION, problems.rate());
+        }
     }
 
     /** Keeps a condition at the result of a quick check; an empty text clears it. */
@@ -133,7 +149,7 @@ final class MonitoringAssembly {
         return HostPort.parse(set(agent.config().metrics())).flatMap(address -> {
             try {
                 return Optional.of(
-                        new MetricsEndpoint(address, this::spec, devices::telemetry, AgentThreads.metrics()));
+                        new MetricsEndpoint(address, this::spec, devices::telemetry, rdma::ports, AgentThreads.metrics()));
             } catch (IOException cannotListen) {
                 devices.setCondition(
                         "metrics", "cannot listen on " + agent.config().metrics() + ": " + cannotListen.getMessage());

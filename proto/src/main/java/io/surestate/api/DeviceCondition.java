@@ -7,6 +7,7 @@ import io.surestate.api.v1.NodeStatusOrBuilder;
 import io.surestate.api.v1.TaskGroupOrBuilder;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -19,7 +20,8 @@ public enum DeviceCondition {
     NVLINK_FABRIC("nvlink-fabric", DeviceKind.DEVICE_KIND_GPU, false),
     IMEX("imex", DeviceKind.DEVICE_KIND_GPU, false),
     CDI("cdi", DeviceKind.DEVICE_KIND_GPU, true),
-    ASCEND_DRIVER("ascend-driver", DeviceKind.DEVICE_KIND_NPU, true);
+    ASCEND_DRIVER("ascend-driver", DeviceKind.DEVICE_KIND_NPU, true),
+    RDMA("rdma", DeviceKind.DEVICE_KIND_GPU, false);
 
     private final String conditionName;
     private final DeviceKind kind;
@@ -72,8 +74,16 @@ public enum DeviceCondition {
 
     /** The first of a node's conditions that keeps the group's tasks off it. */
     public static Optional<NodeCondition> blocking(NodeStatusOrBuilder status, TaskGroupOrBuilder group) {
+        return blocking(status, group, any -> true);
+    }
+
+    /** The same, of the conditions that count. */
+    public static Optional<NodeCondition> blocking(
+            NodeStatusOrBuilder status, TaskGroupOrBuilder group, Predicate<DeviceCondition> counts) {
         for (NodeCondition condition : status.getConditionsList()) {
-            if (named(condition.getName()).filter(known -> known.blocks(group)).isPresent()) {
+            if (named(condition.getName())
+                    .filter(known -> counts.test(known) && known.blocks(group))
+                    .isPresent()) {
                 return Optional.of(condition);
             }
         }

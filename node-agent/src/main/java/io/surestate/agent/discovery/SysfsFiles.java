@@ -31,13 +31,14 @@ public final class SysfsFiles {
         }
     }
 
-    static long number(Path file, long unknown) {
+    /** The attribute as a number. */
+    public static long number(Path file, long unknown) {
         String text = text(file);
         return text.matches("-?[0-9]{1,18}") ? Long.parseLong(text) : unknown;
     }
 
     /** In the order of their names. */
-    static List<Path> list(Path directory) {
+    public static List<Path> list(Path directory) {
         if (!Files.isDirectory(directory)) {
             return List.of();
         }

@@ -81,15 +81,20 @@ public final class SysfsNics {
         return files;
     }
 
-    /** Of its fastest port, from a line such as {@code 400 Gb/sec (4X NDR)}. */
+    /** Of its fastest port. */
     private static long rate(Path adapter) {
         return SysfsFiles.list(adapter.resolve("ports")).stream()
-                        .map(port -> SysfsFiles.text(port.resolve("rate")))
-                        .filter(rate -> rate.matches("[0-9]{1,5}(\\.[0-9])? Gb/sec.*"))
-                        .mapToLong(rate -> (long) (Double.parseDouble(rate.substring(0, rate.indexOf(' '))) * 1_000))
-                        .max()
-                        .orElse(0)
-                * BITS_PER_MEGABIT;
+                .mapToLong(SysfsNics::portRate)
+                .max()
+                .orElse(0);
+    }
+
+    /** The bits per second of an RDMA port, from a line such as {@code 400 Gb/sec (4X NDR)}; 0 = unknown. */
+    public static long portRate(Path port) {
+        String rate = SysfsFiles.text(port.resolve("rate"));
+        return rate.matches("[0-9]{1,5}(\\.[0-9])? Gb/sec.*")
+                ? (long) (Double.parseDouble(rate.substring(0, rate.indexOf(' '))) * 1_000) * BITS_PER_MEGABIT
+                : 0;
     }
 
     private static String name(Path device) {

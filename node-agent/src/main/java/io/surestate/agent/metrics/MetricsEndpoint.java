@@ -5,6 +5,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import io.surestate.agent.rdma.RdmaPort;
 import io.surestate.api.HostPort;
 import io.surestate.api.v1.Device;
 import io.surestate.api.v1.DeviceTelemetry;
@@ -25,6 +26,7 @@ public final class MetricsEndpoint implements AutoCloseable {
     private final HttpServer server;
     private final Supplier<NodeSpec> node;
     private final Supplier<List<DeviceTelemetry>> readings;
+    private final Supplier<List<RdmaPort>> ports;
     private final ExecutorService threads;
 
     /**
@@ -36,10 +38,12 @@ public final class MetricsEndpoint implements AutoCloseable {
             HostPort address,
             Supplier<NodeSpec> node,
             Supplier<List<DeviceTelemetry>> readings,
+            Supplier<List<RdmaPort>> ports,
             ExecutorService threads)
             throws IOException {
         this.node = node;
         this.readings = readings;
+        this.ports = ports;
         this.threads = threads;
         // The JDK's server has no other way to set its limits.
         System.setProperty("sun.net.httpserver.maxReqTime", SECONDS_MAX);
@@ -68,8 +72,10 @@ public final class MetricsEndpoint implements AutoCloseable {
     private MetricSnapshots snapshots() {
         List<Device> devices = node.get().getDevicesList();
         List<DeviceTelemetry> newest = readings.get();
-        return new MetricSnapshots(Stream.of(DeviceGauge.values())
-                .<MetricSnapshot>map(gauge -> gauge.snapshot(devices, newest))
+        List<RdmaPort> rdma = ports.get();
+        return new MetricSnapshots(Stream.<MetricSnapshot>concat(
+                        Stream.of(DeviceGauge.values()).map(gauge -> gauge.snapshot(devices, newest)),
+                        Stream.of(RdmaMetrics.values()).map(metric -> metric.snapshot(rdma)))
                 .toList());
     }
 

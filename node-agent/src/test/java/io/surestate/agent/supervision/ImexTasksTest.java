@@ -51,13 +51,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("agent")
 class ImexTasksTest {
     private static final String MAJOR = "60";
-    private static final SandboxPolicy SANDBOX = new SandboxPolicy(
-            new AccountMapping(Map.of("alice", "nobody"), Map.of(), ""), true, List.of(), List.of(), Optional.empty());
 
     private final String nodeId = UUID.randomUUID().toString();
 
     @TempDir
     Path root;
+
+    @TempDir
+    Path data;
 
     private ImexDevices imex;
     private NodeSpec node;
@@ -95,6 +96,12 @@ class ImexTasksTest {
                 + file(0).resolveSibling("*");
     }
 
+    /** The test's /dev is shared, or the job's private /tmp would hide it. */
+    private SandboxPolicy sandbox() {
+        AccountMapping accounts = new AccountMapping(Map.of("alice", "nobody"), Map.of(), "");
+        return new SandboxPolicy(accounts, true, List.of(), List.of(root.resolve("dev")), Optional.empty());
+    }
+
     private String run(DesiredTask task, Optional<Containers> containers) throws IOException {
         try (ControlGroups groups = KernelGroups.orSkip(nodeId)) {
             Isolation isolation = new Isolation(
@@ -107,7 +114,7 @@ class ImexTasksTest {
             TaskStage stage = new ImexStage(imex);
             try (ProcessDriver driver = new ProcessDriver(
                     RealProcesses.settings(
-                            root, nodeId, "one", Accounts.own(), SANDBOX, isolation, containers, Optional.empty()),
+                            data, nodeId, "one", Accounts.own(), sandbox(), isolation, containers, Optional.empty()),
                     new ProcessScans(new ProcessTable(Path.of("/proc")), System::nanoTime),
                     new ProcessDriver.Workers(Runnable::run, Runnable::run, Runnable::run),
                     UnaryOperator.identity(),
@@ -117,13 +124,13 @@ class ImexTasksTest {
                 for (int other : List.of(1, 4, 6, 2_047)) {
                     imex.create(other);
                 }
-                Files.createFile(root.resolve("tasks/a-1/work/go"));
+                Files.createFile(data.resolve("tasks/a-1/work/go"));
                 RealProcesses.await("its end", () -> {
                     driver.poll(RealProcesses.nowMillis());
                     return driver.tasks().stream().allMatch(KnownTask::ended);
                 });
                 assertThat(driver.tasks().get(0).report().getReason()).isEmpty();
-                String output = Files.readString(root.resolve("tasks/a-1/out/stdout.000000000"));
+                String output = Files.readString(data.resolve("tasks/a-1/out/stdout.000000000"));
                 driver.forget("a-1");
                 return output.strip();
             }
@@ -143,7 +150,7 @@ class ImexTasksTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 5})
     void aTaskOfAnAuthenticatedJobSeesNoOtherFile(int channel) throws IOException {
-        Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Files.setPosixFilePermissions(data, PosixFilePermissions.fromString("rwxr-xr-x"));
         DesiredTask task = task(channel, "", script() + "; ls " + file(0).getParent()).toBuilder()
                 .setPrincipal("alice")
                 .setTenant("default")
@@ -156,7 +163,7 @@ class ImexTasksTest {
         Optional<Path> runtime = Containers.find(List.of("runc"));
         assumeTrue(runtime.isPresent() && ContainerOptions.findInit().isPresent(), "no runc or init program here");
         AllowedDirectories all = new AllowedDirectories(List.of(Path.of("/")));
-        Containers containers = TestContainers.in(root, runtime.get(), all, all);
+        Containers containers = TestContainers.in(data, runtime.get(), all, all);
         assertThat(run(task(5, "/", script()), Optional.of(containers))).isEqualTo("5");
     }
 

@@ -1,5 +1,8 @@
 package io.surestate.statemachine.decision;
 
+import io.surestate.api.DeviceCondition;
+import java.util.function.Predicate;
+
 /** Levels of apply behaviour. What a level does is frozen; a change of behaviour is a new handler from a new level. */
 public final class FeatureLevels {
     /** Of clusters that never raised it. */
@@ -170,6 +173,9 @@ public final class FeatureLevels {
     /** A job records who cancelled, signalled, changed or requeued it, and a restart keeps the owner of a service. */
     public static final int ACTING_PRINCIPALS = 10;
 
+    /** The node condition {@code rdma} keeps GPU tasks away. */
+    public static final int RDMA_CONDITION = 10;
+
     /** Jobs have classes, nodes list their partitions, and fair share can extend to users and to imported usage. */
     public static final int JOB_CLASSES = 10;
 
@@ -189,4 +195,9 @@ public final class FeatureLevels {
     public static final int NEWEST = 10;
 
     private FeatureLevels() {}
+
+    /** The conditions that the ledger heeds at this level. */
+    public static Predicate<DeviceCondition> deviceConditions(int level) {
+        return condition -> level >= (condition == DeviceCondition.RDMA ? RDMA_CONDITION : DEVICE_CONDITIONS);
+    }
 }

@@ -29,12 +29,12 @@ public final class JobAllocations {
     /** Whether the task of a nomination or a spare could use its devices on the node. */
     public static boolean hasReadyDevices(StateTransaction txn, NodeEntry node, Allocation allocation) {
         NodeStatus status = node.node().getStatus();
+        int level = txn.state().meta().getFeatureLevel();
         return status.getConditionsCount() == 0
-                || !txn.hasLevel(FeatureLevels.DEVICE_CONDITIONS)
                 || txn.state()
                         .job(allocation.getTask().getJobUid())
                         .flatMap(job -> job.group(allocation.getTask().getGroup()))
-                        .flatMap(group -> DeviceCondition.blocking(status, group))
+                        .flatMap(group -> DeviceCondition.blocking(status, group, FeatureLevels.deviceConditions(level)))
                         .isEmpty();
     }
 

@@ -1,5 +1,6 @@
 package io.surestate.statemachine.ledger;
 
+import io.surestate.api.DeviceCondition;
 import io.surestate.api.v1.AdvanceReservation;
 import io.surestate.api.v1.CapacityChange;
 import io.surestate.api.v1.NodeCapacity;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /** Records in history what a command changed about usable capacity, which the live state forgets. Pure. */
 public final class CapacityChanges {
@@ -88,13 +90,14 @@ public final class CapacityChanges {
 
     /** None for a node that is unknown, only planned, or has no devices. */
     public static NodeCapacity capacityOf(ClusterState state, String node) {
+        Predicate<DeviceCondition> heeded = FeatureLevels.deviceConditions(state.meta().getFeatureLevel());
         return state.node(node)
                 .filter(entry -> entry.registered() || entry.node().getStatus().hasPoolMember())
                 .filter(entry -> entry.capacity().devices().totalMilli() > 0)
                 .map(entry -> NodeCapacity.newBuilder()
                         .setDevicesMilli(entry.capacity().devices().totalMilli())
                         .setUsableMilli(
-                                entry.schedulable() && entry.deviceConditions().isEmpty()
+                                entry.schedulable() && entry.deviceConditions().stream().noneMatch(heeded)
                                         ? entry.usableDevices().totalMilli()
                                         : 0)
                         .setOff(isOff(entry.node().getStatus()))

@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 
@@ -44,7 +45,7 @@ final class ClaimCheck {
     private final boolean checksPools;
     private final boolean checksExpansionMemory;
     private final boolean checksCapabilities;
-    private final boolean checksDeviceConditions;
+    private final Predicate<DeviceCondition> heededConditions;
     private final long timeMillis;
 
     ClaimCheck(Conflicts conflicts, StateTransaction txn) {
@@ -55,7 +56,7 @@ final class ClaimCheck {
         this.checksPools = txn.hasLevel(FeatureLevels.NODE_POOLS);
         this.checksExpansionMemory = txn.hasLevel(FeatureLevels.EXPANSION_MEMORY);
         this.checksCapabilities = txn.hasLevel(FeatureLevels.DEVICE_CAPABILITIES);
-        this.checksDeviceConditions = txn.hasLevel(FeatureLevels.DEVICE_CONDITIONS);
+        this.heededConditions = FeatureLevels.deviceConditions(txn.state().meta().getFeatureLevel());
         this.timeMillis = txn.timeMillis();
     }
 
@@ -101,7 +102,7 @@ final class ClaimCheck {
 
     private boolean devicesReady(Placement placement, TaskGroup group, NodeEntry node) {
         Optional<NodeCondition> blocking =
-                checksDeviceConditions ? DeviceCondition.blocking(node.node().getStatus(), group) : Optional.empty();
+                DeviceCondition.blocking(node.node().getStatus(), group, heededConditions);
         blocking.ifPresent(condition -> conflicts.add(
                 ConflictKind.CONFLICT_KIND_NODE,
                 placement.getNode(),

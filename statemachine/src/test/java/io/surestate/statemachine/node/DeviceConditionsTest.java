@@ -52,6 +52,9 @@ class DeviceConditionsTest {
         "9, cdi, '', 0",
         "9, ascend-driver, /image, 0",
         "9, nvlink, '', 0",
+        "10, rdma, '', 1",
+        "9, rdma, '', 0",
+        "10, rdma-rate, '', 0",
         "8, imex, '', 0"
     })
     void aPlanConflictsWithAConditionThatBlocksItsTask(int level, String name, String image, int conflicts) {

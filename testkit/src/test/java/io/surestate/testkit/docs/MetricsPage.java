@@ -16,7 +16,7 @@ final class MetricsPage {
     private MetricsPage() {}
 
     static String generate() throws IOException {
-        Page page = new Page("Metrics reference", "Metric.java, NodeGauge.java and DeviceGauge.java");
+        Page page = new Page("Metrics reference", "Metric.java, NodeGauge.java, DeviceGauge.java and RdmaMetrics.java");
         page.block("See [Monitoring](../operate/monitoring.md) for scraping and alerts.");
         page.block("## /metrics");
         page.block("Every server exports these, and the usual `jvm_*` and `process_*` metrics.");
@@ -35,6 +35,8 @@ final class MetricsPage {
         page.block(
                 "An agent with the key `metrics` exports these gauges, each with the labels `device` (its number), `kind`, `model` and `uuid`. What the vendor's tool does not measure is absent.");
         gauges(page, "node-agent/src/main/java/io/surestate/agent/metrics/DeviceGauge.java", "surestate_device_");
+        page.block("It exports these for each RDMA port, with the labels `adapter` and `port`.");
+        gauges(page, "node-agent/src/main/java/io/surestate/agent/metrics/RdmaMetrics.java", "surestate_rdma_port_");
         return page.text();
     }
 

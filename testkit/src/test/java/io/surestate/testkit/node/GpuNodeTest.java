@@ -77,6 +77,38 @@ class GpuNodeTest {
     }
 
     @Test
+    void aGpuJobWaitsForAnRdmaPortThatWasActiveBeforeTheBoot() throws Exception {
+        ClusterLayout layout = ClusterLayout.of(directory, 1);
+        UserShell shell = new UserShell(layout);
+        fabric("Completed");
+        Path sysfs = directory.resolve("sys");
+        Path state = Files.createDirectories(sysfs.resolve("class/infiniband/mlx5_0/ports/1")).resolve("state");
+        Files.writeString(state, "4: ACTIVE\n");
+        try (ProcessCluster cluster = ProcessCluster.start(layout);
+                Api api = Api.of(layout)) {
+            cluster.addAgentConfig("n1", "sysfsRoot: " + sysfs);
+            cluster.startAgentWithTools("n1", tools());
+            await().atMost(LIMIT).until(() -> Files.exists(cluster.agentDirectory("n1").resolve("rdma-ports")));
+            cluster.killAgent("n1");
+            Files.writeString(state, "1: DOWN\n");
+            cluster.restartAgent("n1");
+            await().atMost(LIMIT)
+                    .ignoreExceptions()
+                    .until(() -> api.node("n1").getNode().getStatus().getConditionsList().stream()
+                            .anyMatch(condition -> condition.getName().equals("rdma")));
+
+            assertThat(shell.run("ssctl job run --name train --gpus 1 --cpu 100m --memory 16Mi -- true")
+                            .exitCode())
+                    .isZero();
+            await().atMost(LIMIT)
+                    .untilAsserted(() -> assertThat(api.job("train").getPendingReason())
+                            .contains("rdma on n1: port mlx5_0:1 is down"));
+            Files.writeString(state, "4: ACTIVE\n");
+            assertThat(shell.run("ssctl job wait train").exitCode()).isZero();
+        }
+    }
+
+    @Test
     void aPlainNodePassesUnlessItTakesNoJob() throws Exception {
         assumeTrue(!Files.exists(Path.of("/sys/class/infiniband")), "the result depends on this machine's adapters");
         ClusterLayout layout = ClusterLayout.of(directory, 1);

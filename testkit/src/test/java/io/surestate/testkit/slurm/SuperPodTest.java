@@ -56,11 +56,11 @@ class SuperPodTest {
 
             // With n1 cordoned, two nodes are free, but in different SuperPoDs.
             List<String> strict = site.run(directory, """
-                    ssctl cluster queue --strict-slurm true >/dev/null
-                    ssctl node cordon n1 >/dev/null
+                    admin ssctl cluster queue --strict-slurm true >/dev/null
+                    admin ssctl node cordon n1 >/dev/null
                     sbatch -N2 --gres=npu:1 -o whole.out --wrap 'echo $SLURM_JOB_NODELIST' >/dev/null
                     srun -Q -N2 --segment=1 --gres=npu:1 printenv SURESTATE_NODE | sort
-                    ssctl node uncordon n1 >/dev/null
+                    admin ssctl node uncordon n1 >/dev/null
                     until [ -s whole.out ]; do sleep 0.1; done; cat whole.out
                     """);
             assertThat(strict).containsExactly("n2", "n3", "n[1,3]");
