@@ -63,7 +63,10 @@ final class MonitoringAssembly {
                 ReadinessAssembly.of(agent.config(), AgentContext.programBounds(agent.config()), containers));
         this.nvlinks = new NvlinkWatch(agent.program("nvidia-smi"), System::nanoTime);
         this.rdma = new RdmaWatch(
-                agent.sysfs(), agent.data("rdma-ports"), set(set(agent.config().discovery()).rdmaPorts()), System::nanoTime);
+                agent.sysfs(),
+                agent.data("rdma-ports"),
+                set(set(agent.config().discovery()).rdmaPorts()),
+                System::nanoTime);
         DevicePolling.start(devices, sources, agent.threads());
     }
 
@@ -148,8 +151,8 @@ final class MonitoringAssembly {
     Optional<MetricsEndpoint> serveMetrics() {
         return HostPort.parse(set(agent.config().metrics())).flatMap(address -> {
             try {
-                return Optional.of(
-                        new MetricsEndpoint(address, this::spec, devices::telemetry, rdma::ports, AgentThreads.metrics()));
+                return Optional.of(new MetricsEndpoint(
+                        address, this::spec, devices::telemetry, rdma::ports, AgentThreads.metrics()));
             } catch (IOException cannotListen) {
                 devices.setCondition(
                         "metrics", "cannot listen on " + agent.config().metrics() + ": " + cannotListen.getMessage());

@@ -71,7 +71,8 @@ class AgentConfigTest {
                         Duration.ofMinutes(5),
                         "10x8",
                         "/s",
-                        new AgentConfig.Discovery(List.of("/p/qpus"), Duration.ofSeconds(3), "/bin", List.of(), List.of()),
+                        new AgentConfig.Discovery(
+                                List.of("/p/qpus"), Duration.ofSeconds(3), "/bin", List.of(), List.of()),
                         "10.0.0.7",
                         "100-200",
                         null,

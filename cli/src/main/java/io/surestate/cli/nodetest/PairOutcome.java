@@ -63,7 +63,8 @@ record PairOutcome(String node, Result result, String reason, List<Run> runs, bo
                 json.writeStringField("result", run.result().name());
                 json.writeNumberField("millis", run.millis());
                 if (run.bandwidth().isPresent()) {
-                    json.writeNumberField("busGigabytesPerSecond", run.bandwidth().getAsDouble());
+                    json.writeNumberField(
+                            "busGigabytesPerSecond", run.bandwidth().getAsDouble());
                 }
                 json.writeStringField("reason", run.reason());
                 json.writeEndObject();

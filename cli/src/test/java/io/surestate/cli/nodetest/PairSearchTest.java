@@ -36,8 +36,7 @@ class PairSearchTest {
             assertThat(++rounds).isLessThan(4 + 2 * nodes.size());
             assertThat(pairs.stream().flatMap(pair -> Stream.of(pair.first(), pair.second())))
                     .doesNotHaveDuplicates();
-            var unused =
-                    search.add(pairs.stream().map(runner).toList());
+            var unused = search.add(pairs.stream().map(runner).toList());
         }
         nodes.stream()
                 .filter(node -> search.result(node).isBad())
@@ -54,7 +53,8 @@ class PairSearchTest {
                 .filter(both::contains)
                 .findFirst()
                 .orElse(Result.PASSED);
-        return new Run(pair, "job", result, both.contains(Result.SLOW) ? 3 * NORMAL : NORMAL, OptionalDouble.empty(), "");
+        return new Run(
+                pair, "job", result, both.contains(Result.SLOW) ? 3 * NORMAL : NORMAL, OptionalDouble.empty(), "");
     }
 
     @Property(tries = 500)
@@ -105,8 +105,10 @@ class PairSearchTest {
     void theBandwidthIsTheLastFigureOfNcclTests() {
         assertThat(BusBandwidth.in("# Avg bus bandwidth    : 1 \n# Avg bus bandwidth    : 362.514 \n#\n"))
                 .hasValue(362.514);
-        assertThat(BusBandwidth.in("[1,0]<stdout>:# Avg bus bandwidth    : 2.5e-05 OK\n")).hasValue(2.5e-5);
-        assertThat(BusBandwidth.in("# Avg bus bandwidth    : 0 \n# Avg bus bandwidth    : -nan\n")).isEmpty();
+        assertThat(BusBandwidth.in("[1,0]<stdout>:# Avg bus bandwidth    : 2.5e-05 OK\n"))
+                .hasValue(2.5e-5);
+        assertThat(BusBandwidth.in("# Avg bus bandwidth    : 0 \n# Avg bus bandwidth    : -nan\n"))
+                .isEmpty();
     }
 
     @Example

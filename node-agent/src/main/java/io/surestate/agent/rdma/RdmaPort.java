@@ -47,7 +47,8 @@ public record RdmaPort(
     /** All ports of a node, in the order of their names. May block, as drivers ask the firmware. */
     static List<RdmaPort> readAll(Path sysfs) {
         return SysfsFiles.list(sysfs.resolve("class/infiniband")).stream()
-                .flatMap(adapter -> SysfsFiles.list(adapter.resolve("ports")).stream().map(port -> read(adapter, port)))
+                .flatMap(adapter ->
+                        SysfsFiles.list(adapter.resolve("ports")).stream().map(port -> read(adapter, port)))
                 .toList();
     }
 

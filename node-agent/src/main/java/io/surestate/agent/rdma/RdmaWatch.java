@@ -84,7 +84,10 @@ public final class RdmaWatch {
     /** Returns the watched ports. One that has been missing since the agent started may have been renamed, and is not watched. */
     private Set<String> follow(Map<String, RdmaPort> present) {
         Collection<String> candidates = declared.isEmpty()
-                ? ports.stream().filter(port -> !port.virtual()).map(RdmaPort::name).toList()
+                ? ports.stream()
+                        .filter(port -> !port.virtual())
+                        .map(RdmaPort::name)
+                        .toList()
                 : declared;
         candidates.forEach(name -> histories.computeIfAbsent(name, first -> new PortHistory()));
         long now = nanos.getAsLong();
@@ -110,7 +113,8 @@ public final class RdmaWatch {
 
     private List<String> matching(Set<String> names, Predicate<PortHistory> test) {
         return names.stream()
-                .filter(name -> Optional.ofNullable(histories.get(name)).filter(test).isPresent())
+                .filter(name ->
+                        Optional.ofNullable(histories.get(name)).filter(test).isPresent())
                 .toList();
     }
 
@@ -129,7 +133,8 @@ public final class RdmaWatch {
         return flapping.isEmpty()
                 ? ""
                 : "port " + flapping.get(0) + " lost its link " + PortHistory.FLAPS + " times within "
-                        + PortHistory.FLAP_WINDOW.toMinutes() + " minutes; reseat or replace its cable" + others(flapping);
+                        + PortHistory.FLAP_WINDOW.toMinutes() + " minutes; reseat or replace its cable"
+                        + others(flapping);
     }
 
     private static String slow(List<RdmaPort> active) {
@@ -139,7 +144,8 @@ public final class RdmaWatch {
         return slow.stream()
                 .findFirst()
                 .map(port -> "port " + port.name() + " runs at " + gigabits(port.bitsPerSecond()) + " and its peers at "
-                        + gigabits(peersRate(port, active)) + "; reseat or replace its cable" + OR_DECLARE + others(slow))
+                        + gigabits(peersRate(port, active)) + "; reseat or replace its cable" + OR_DECLARE
+                        + others(slow))
                 .orElse("");
     }
 

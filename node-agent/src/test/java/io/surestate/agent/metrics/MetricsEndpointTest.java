@@ -30,7 +30,11 @@ class MetricsEndpointTest {
                 List.of(DeviceTelemetry.newBuilder().setUseMilli(870).build());
         RdmaPort port = new RdmaPort("mlx5_0", "1", "DOWN", 10, "", false, Map.of("symbol_error", 7L));
         try (MetricsEndpoint endpoint = new MetricsEndpoint(
-                        new HostPort("127.0.0.1", 0), () -> node, () -> readings, () -> List.of(port), Executors.newSingleThreadExecutor());
+                        new HostPort("127.0.0.1", 0),
+                        () -> node,
+                        () -> readings,
+                        () -> List.of(port),
+                        Executors.newSingleThreadExecutor());
                 InputStream page = URI.create("http://127.0.0.1:" + endpoint.port() + "/metrics")
                         .toURL()
                         .openStream()) {

@@ -34,7 +34,8 @@ public final class JobAllocations {
                 || txn.state()
                         .job(allocation.getTask().getJobUid())
                         .flatMap(job -> job.group(allocation.getTask().getGroup()))
-                        .flatMap(group -> DeviceCondition.blocking(status, group, FeatureLevels.deviceConditions(level)))
+                        .flatMap(
+                                group -> DeviceCondition.blocking(status, group, FeatureLevels.deviceConditions(level)))
                         .isEmpty();
     }
 

@@ -90,14 +90,17 @@ public final class CapacityChanges {
 
     /** None for a node that is unknown, only planned, or has no devices. */
     public static NodeCapacity capacityOf(ClusterState state, String node) {
-        Predicate<DeviceCondition> heeded = FeatureLevels.deviceConditions(state.meta().getFeatureLevel());
+        Predicate<DeviceCondition> heeded =
+                FeatureLevels.deviceConditions(state.meta().getFeatureLevel());
         return state.node(node)
                 .filter(entry -> entry.registered() || entry.node().getStatus().hasPoolMember())
                 .filter(entry -> entry.capacity().devices().totalMilli() > 0)
                 .map(entry -> NodeCapacity.newBuilder()
                         .setDevicesMilli(entry.capacity().devices().totalMilli())
                         .setUsableMilli(
-                                entry.schedulable() && entry.deviceConditions().stream().noneMatch(heeded)
+                                entry.schedulable()
+                                                && entry.deviceConditions().stream()
+                                                        .noneMatch(heeded)
                                         ? entry.usableDevices().totalMilli()
                                         : 0)
                         .setOff(isOff(entry.node().getStatus()))

@@ -56,7 +56,8 @@ final class ClaimCheck {
         this.checksPools = txn.hasLevel(FeatureLevels.NODE_POOLS);
         this.checksExpansionMemory = txn.hasLevel(FeatureLevels.EXPANSION_MEMORY);
         this.checksCapabilities = txn.hasLevel(FeatureLevels.DEVICE_CAPABILITIES);
-        this.heededConditions = FeatureLevels.deviceConditions(txn.state().meta().getFeatureLevel());
+        this.heededConditions =
+                FeatureLevels.deviceConditions(txn.state().meta().getFeatureLevel());
         this.timeMillis = txn.timeMillis();
     }
 
@@ -101,8 +102,7 @@ final class ClaimCheck {
     }
 
     private boolean devicesReady(Placement placement, TaskGroup group, NodeEntry node) {
-        Optional<NodeCondition> blocking =
-                DeviceCondition.blocking(node.node().getStatus(), group, heededConditions);
+        Optional<NodeCondition> blocking = DeviceCondition.blocking(node.node().getStatus(), group, heededConditions);
         blocking.ifPresent(condition -> conflicts.add(
                 ConflictKind.CONFLICT_KIND_NODE,
                 placement.getNode(),

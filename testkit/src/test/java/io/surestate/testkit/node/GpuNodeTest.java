@@ -82,13 +82,15 @@ class GpuNodeTest {
         UserShell shell = new UserShell(layout);
         fabric("Completed");
         Path sysfs = directory.resolve("sys");
-        Path state = Files.createDirectories(sysfs.resolve("class/infiniband/mlx5_0/ports/1")).resolve("state");
+        Path state = Files.createDirectories(sysfs.resolve("class/infiniband/mlx5_0/ports/1"))
+                .resolve("state");
         Files.writeString(state, "4: ACTIVE\n");
         try (ProcessCluster cluster = ProcessCluster.start(layout);
                 Api api = Api.of(layout)) {
             cluster.addAgentConfig("n1", "sysfsRoot: " + sysfs);
             cluster.startAgentWithTools("n1", tools());
-            await().atMost(LIMIT).until(() -> Files.exists(cluster.agentDirectory("n1").resolve("rdma-ports")));
+            await().atMost(LIMIT)
+                    .until(() -> Files.exists(cluster.agentDirectory("n1").resolve("rdma-ports")));
             cluster.killAgent("n1");
             Files.writeString(state, "1: DOWN\n");
             cluster.restartAgent("n1");

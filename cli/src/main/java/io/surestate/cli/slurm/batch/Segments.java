@@ -70,7 +70,8 @@ record Segments(SlurmOptions options, Map<String, NodeSpec> nodes, int featureLe
         List<NodeSpec> suitable = suitable(group);
         (strictSlurm && accelerated ? LEVELS : List.of(BLOCK))
                 .stream()
-                        .filter(level -> segments(suitable, level, group.getCount()) > 0 && coversAllKinds(suitable, level))
+                        .filter(level ->
+                                segments(suitable, level, group.getCount()) > 0 && coversAllKinds(suitable, level))
                         .findFirst()
                         .ifPresent(level -> group.getTopologyBuilder().setWithin(level));
     }
@@ -81,7 +82,8 @@ record Segments(SlurmOptions options, Map<String, NodeSpec> nodes, int featureLe
         for (NodeSpec node : nodes) {
             covered.merge(
                     node.getDevicesList().stream().map(Device::getModel).collect(Collectors.toSet()),
-                    node.getDomainsList().stream().anyMatch(domain -> domain.getLevel().equals(level)),
+                    node.getDomainsList().stream()
+                            .anyMatch(domain -> domain.getLevel().equals(level)),
                     Boolean::logicalOr);
         }
         return !covered.containsValue(false);

@@ -58,7 +58,9 @@ final class GangNpus {
             previous = task.getNode();
             List<HcclDevice> ofNode = byNode.computeIfAbsent(previous, node -> new ArrayList<>());
             for (Device npu : npus) {
-                if (!npu.hasHccl() || npu.getModel().startsWith(NEEDS_TABLE_VERSION_2) || ofNode.contains(npu.getHccl())) {
+                if (!npu.hasHccl()
+                        || npu.getModel().startsWith(NEEDS_TABLE_VERSION_2)
+                        || ofNode.contains(npu.getHccl())) {
                     return Map.of();
                 }
                 ofNode.add(npu.getHccl());
