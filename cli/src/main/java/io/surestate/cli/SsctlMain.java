@@ -17,8 +17,8 @@ public final class SsctlMain {
         LogManager.getLogManager().reset();
         int code = new Invocation(
                         new BufferedInputStream(BlockingStreams.input(FileDescriptor.in)),
-                        BlockingStreams.output(FileDescriptor.out),
-                        BlockingStreams.output(FileDescriptor.err),
+                        CopiedOutput.of(BlockingStreams.output(FileDescriptor.out), System.getenv()),
+                        CopiedOutput.of(BlockingStreams.output(FileDescriptor.err), System.getenv()),
                         System.getenv(),
                         interactive(),
                         SsctlMain::errorIsTerminal,

@@ -17,6 +17,7 @@ public final class StallPolicies {
         }
         boolean trains = job.getType() != JobType.JOB_TYPE_SERVICE
                 && (job.hasCheckpoint()
+                        || job.hasSavesState()
                         || job.getGroupsList().stream()
                                 .anyMatch(group -> group.getAllDevices()
                                         || group.getResources().getDevicesCount() > 0));

@@ -24,6 +24,20 @@ public final class StepProtocol {
     public static final String SLOTS_FILE = "slots";
     public static final String PRINTED_FILE = "printed";
 
+    /** In a task with a stall policy, this variable has a path. Two files add the following to it. */
+    public static final String WATCH_VARIABLE = "SURESTATE_STALL_WATCH";
+
+    /** Steps append a copy of what their tasks print to this file. */
+    public static final String STEP_OUTPUT_SUFFIX = "-steps";
+
+    /** Surestate's commands append a line to this file when they start, and a copy of what they are about to print. */
+    public static final String COMMAND_OUTPUT_SUFFIX = "-commands";
+
+    /** Before a writer adds to a copy that has more than {@link #COPY_BYTES_MAX}, it appends this to the file's name. */
+    public static final String OLDER_COPY_SUFFIX = ".1";
+
+    public static final int COPY_BYTES_MAX = 4 << 20;
+
     /** The directory of a step has this name, followed by the step's id, and holds the files below. */
     public static final String STEP_DIRECTORY_PREFIX = "step-";
 

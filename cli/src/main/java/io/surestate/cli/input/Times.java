@@ -78,6 +78,11 @@ public final class Times {
                 JobLimits.STOP_GRACE_MILLIS_MAX);
     }
 
+    /** Parses how often a program saves its state. */
+    public static long saveIntervalMillis(String option, String text) {
+        return within(option, text, text, JobLimits.SAVE_INTERVAL_MILLIS_MIN, JobLimits.SAVE_INTERVAL_MILLIS_MAX);
+    }
+
     public static long stallMillis(String option, String text) {
         return within(option, text, text, StallLimits.TIMEOUT_MILLIS_MIN, StallLimits.TIMEOUT_MILLIS_MAX);
     }

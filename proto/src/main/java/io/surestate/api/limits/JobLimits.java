@@ -123,4 +123,12 @@ public interface JobLimits {
     long STOP_GRACE_MILLIS_MIN = 1_000;
 
     long STOP_GRACE_MILLIS_MAX = 3_600_000;
+
+    /** Of {@code savesState.interval}. */
+    long SAVE_INTERVAL_MILLIS_MIN = 1_000;
+
+    long SAVE_INTERVAL_MILLIS_MAX = 7 * 86_400_000L;
+
+    /** Waits for lost nodes that one run records. */
+    int NODE_WAITS_MAX = 32;
 }

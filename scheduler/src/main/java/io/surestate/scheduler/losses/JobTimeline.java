@@ -1,15 +1,19 @@
 package io.surestate.scheduler.losses;
 
+import io.surestate.api.v1.EndedRun;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEvent;
 import io.surestate.api.v1.JobEventKind;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.JobType;
 import io.surestate.api.v1.LossCause;
+import io.surestate.api.v1.NodeWait;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -23,17 +27,21 @@ public record JobTimeline(NavigableMap<Long, LossCause> causes, List<long[]> wai
      * Derives the timeline from a job's events.
      *
      * @param eligibleMillis when its dependencies and earliest start allowed it to run
-     * @param stalledMillis the duration of a stall that lasts until now, or 0
      */
-    public static JobTimeline of(
-            Job job, List<JobEvent> events, long eligibleMillis, long stalledMillis, long nowMillis) {
+    public static JobTimeline of(Job job, List<JobEvent> events, long eligibleMillis, Present present) {
         Runs runs = new Runs(job.getSpec());
         events.forEach(runs::add);
-        if (stalledMillis > 0 && runs.startedMillis != Runs.NONE) {
-            runs.from(nowMillis - stalledMillis, LossCause.LOSS_CAUSE_STALL);
-        }
-        return new JobTimeline(runs.causes, waits(job, events, eligibleMillis, nowMillis));
+        runs.addCurrent(job.getStatus(), present);
+        return new JobTimeline(runs.causes, waits(job, events, eligibleMillis, present.nowMillis()));
     }
+
+    /**
+     * What is true of a job now, and in no record.
+     *
+     * @param stalledMillis the duration of a stall that lasts until now, or 0
+     * @param silentSinceMillis since when a node of its tasks does not answer, or 0
+     */
+    public record Present(long nowMillis, long stalledMillis, long silentSinceMillis) {}
 
     private static List<long[]> waits(Job job, List<JobEvent> events, long eligibleMillis, long nowMillis) {
         List<long[]> waits = new ArrayList<>();
@@ -95,8 +103,6 @@ public record JobTimeline(NavigableMap<Long, LossCause> causes, List<long[]> wai
                 case JOB_EVENT_KIND_TASK_FAILED, JOB_EVENT_KIND_NODE_LOST -> failed = true;
                 case JOB_EVENT_KIND_RESTARTING -> end(event, true);
                 case JOB_EVENT_KIND_SUCCEEDED -> end(event, false);
-                // Without declared checkpoints, a job that was cancelled or timed out may have done all that it was
-                // for.
                 case JOB_EVENT_KIND_FAILED, JOB_EVENT_KIND_CANCELLED ->
                     end(event, spec.hasCheckpoint() || failed || stalledMillis != NONE);
                 default -> {}
@@ -107,31 +113,79 @@ public record JobTimeline(NavigableMap<Long, LossCause> causes, List<long[]> wai
         private void start(long time) {
             if (startedMillis == NONE) {
                 startedMillis = time;
-                from(time, LossCause.LOSS_CAUSE_WORK);
             }
         }
 
         /** Replaces what follows this time within the present run. */
-        void from(long time, LossCause cause) {
+        private void from(long time, LossCause cause) {
             long within = Math.max(time, startedMillis);
             causes.tailMap(within, true).clear();
             causes.put(within, cause);
         }
 
+        /** Replaces the causes during these waits, within the present run. */
+        private void overlay(List<NodeWait> waits) {
+            for (NodeWait wait : waits) {
+                long since = Math.max(startedMillis, wait.getSinceMillis());
+                long until = wait.getUntilMillis();
+                if (until == 0) {
+                    from(since, LossCause.LOSS_CAUSE_LOST_NODE);
+                } else if (until > since) {
+                    causes.put(
+                            until,
+                            Objects.requireNonNull(causes.floorEntry(until)).getValue());
+                    causes.subMap(since, until).clear();
+                    causes.put(since, LossCause.LOSS_CAUSE_LOST_NODE);
+                }
+            }
+        }
+
+        /** @param losesWork for a run that has no record, as below feature level 10 */
         private void end(JobEvent event, boolean losesWork) {
-            if (startedMillis != NONE) {
+            if (event.hasRun()) {
+                addEnded(event.getRun());
+            } else if (startedMillis != NONE) {
                 long saved = Math.max(savedMillis, event.getCheckpointMillis());
-                if (losesWork && spec.getType() != JobType.JOB_TYPE_SERVICE) {
-                    from(saved, LossCause.LOSS_CAUSE_LOST_WORK);
-                }
-                if (stalledMillis != NONE) {
-                    from(stalledMillis, LossCause.LOSS_CAUSE_STALL);
-                }
-                from(event.getTimeMillis(), LossCause.LOSS_CAUSE_START_UP);
+                long lostFrom = stalledMillis == NONE ? saved : Math.min(saved, stalledMillis);
+                addEnded(EndedRun.newBuilder()
+                        .setStartedMillis(startedMillis)
+                        .setKeptMillis(losesWork ? lostFrom : event.getTimeMillis())
+                        .setEndedMillis(event.getTimeMillis())
+                        .build());
             }
             startedMillis = NONE;
             stalledMillis = NONE;
             failed = false;
+        }
+
+        private void addEnded(EndedRun run) {
+            startedMillis = run.getStartedMillis();
+            from(startedMillis, LossCause.LOSS_CAUSE_WORK);
+            if (spec.getType() != JobType.JOB_TYPE_SERVICE) {
+                from(run.getKeptMillis(), LossCause.LOSS_CAUSE_LOST_WORK);
+            }
+            if (stalledMillis != NONE) {
+                from(Math.max(run.getKeptMillis(), stalledMillis), LossCause.LOSS_CAUSE_STALL);
+            }
+            overlay(run.getNodeWaitsList());
+            from(run.getEndedMillis(), LossCause.LOSS_CAUSE_START_UP);
+        }
+
+        /** The run that goes on is work so far, unless it is stalled or waits for a node. */
+        void addCurrent(JobStatus status, Present present) {
+            if (status.getRunStartedMillis() != 0) {
+                startedMillis = status.getRunStartedMillis();
+            } else if (startedMillis == NONE) {
+                return;
+            }
+            from(startedMillis, LossCause.LOSS_CAUSE_WORK);
+            if (present.stalledMillis() > 0) {
+                from(present.nowMillis() - present.stalledMillis(), LossCause.LOSS_CAUSE_STALL);
+            }
+            overlay(status.getNodeWaitsList());
+            if (present.silentSinceMillis() != 0) {
+                from(present.silentSinceMillis(), LossCause.LOSS_CAUSE_LOST_NODE);
+            }
         }
     }
 }

@@ -25,7 +25,7 @@ public final class LossTally {
     }
 
     public LossTally() {
-        EnumSet.range(LossCause.LOSS_CAUSE_WORK, LossCause.LOSS_CAUSE_NO_DEMAND)
+        EnumSet.range(LossCause.LOSS_CAUSE_WORK, LossCause.LOSS_CAUSE_LOST_NODE)
                 .forEach(cause -> byCause.put(cause, new Sums()));
     }
 

@@ -22,10 +22,14 @@ final class Backoff {
                 retry, recent > 0 ? recent : status.getFailures() + status.getIgnoredFailures(), txn.index(), uid);
     }
 
-    /** Counts a failure of a job with checkpoints. One that has made progress is in no crash loop, so its backoff begins anew. */
+    /** Counts a failure of a job with checkpoints or saved state. One that has made progress is in no crash loop, so its backoff begins anew. */
     static void count(StateTransaction txn, Job job, JobStatus.Builder status) {
         if (txn.hasLevel(FeatureLevels.RESTART_IN_PLACE) && job.getSpec().hasCheckpoint()) {
             status.setFailuresSinceCheckpoint(status.getFailuresSinceCheckpoint() + 1);
+        } else if (job.getSpec().hasSavesState()) {
+            long interval = job.getSpec().getSavesState().getIntervalMillis();
+            boolean saved = interval > 0 && status.getRunFailedMillis() - status.getRunStartedMillis() >= interval;
+            status.setFailuresSinceCheckpoint(saved ? 1 : status.getFailuresSinceCheckpoint() + 1);
         }
     }
 

@@ -97,6 +97,7 @@ final class FinishedRequeue {
                 .setDeferred(job.getSpec().getNotBeforeMillis() > txn.timestampMillis())
                 .clearStartedMillis()
                 .clearFinishedMillis()
+                .clearProductiveMillis()
                 .clearStall()
                 .clearReason()
                 .clearEndCause()

@@ -33,6 +33,10 @@ public final class Gang {
         boolean lost = task.getState() == TaskState.TASK_STATE_LOST;
         if (entry.state() == JobState.RUNNING) {
             endedWhileRunning(txn, entry, task, denied);
+            if (lost && entry(txn, task.getJobUid()).state() == JobState.RUNNING) {
+                // An elastic gang goes on without the node.
+                NodeWaits.end(txn, entry(txn, task.getJobUid()).job(), task.getNode());
+            }
         } else if (lost && entry.state() == JobState.RESTARTING_IN_PLACE) {
             InPlaceRestart.alsoLost(txn, task);
         } else if (lost && entry.state() == JobState.RESTARTING) {

@@ -1,13 +1,17 @@
 package io.surestate.statemachine.job;
 
+import io.surestate.api.EffectiveTime;
 import io.surestate.api.Terminations;
 import io.surestate.api.v1.ClusterMeta;
 import io.surestate.api.v1.EndCode;
+import io.surestate.api.v1.EndedRun;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEventKind;
 import io.surestate.api.v1.JobPhase;
+import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskState;
+import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.Change;
 import io.surestate.statemachine.state.JobEntry;
@@ -28,7 +32,7 @@ public final class GangEnd {
         }
         JobEdit edit = new JobEdit(txn, entry.job());
         edit.transition(end).setPlannedStop(false).setNotBeforeMillis(0).setFinishedMillis(txn.timestampMillis());
-        endRun(edit, phase == JobPhase.JOB_PHASE_SUCCEEDED, txn.timestampMillis());
+        endRun(txn, edit, phase == JobPhase.JOB_PHASE_SUCCEEDED);
         if (phase == JobPhase.JOB_PHASE_SUCCEEDED) {
             edit.status().setReason("");
             edit.terminate(EndCode.END_CODE_COMPLETED);
@@ -66,7 +70,7 @@ public final class GangEnd {
                 .setAttempt(attempt)
                 .setPlannedStop(false)
                 .setNotBeforeMillis(notBeforeMillis);
-        endRun(edit, false, txn.timestampMillis());
+        endRun(txn, edit, false);
         edit.event(
                 JobEventKind.JOB_EVENT_KIND_RESTARTING,
                 job.getStatus().hasCheckpoint()
@@ -84,13 +88,33 @@ public final class GangEnd {
     }
 
     /** Adds the finished run, if any, to the job's effective time. */
-    private static void endRun(JobEdit edit, boolean succeeded, long nowMillis) {
+    private static void endRun(StateTransaction txn, JobEdit edit, boolean succeeded) {
+        long nowMillis = txn.timestampMillis();
         long since = edit.status().getRunStartedMillis();
         long kept = succeeded ? nowMillis : edit.status().getCheckpoint().getCommittedMillis();
-        if (since > 0 && kept > since) {
+        if (since > 0 && txn.hasLevel(FeatureLevels.RUN_RECORDS)) {
+            recordRun(edit, Math.max(since, nowMillis));
+        } else if (since > 0 && kept > since) {
             edit.status().setProductiveMillis(edit.status().getProductiveMillis() + kept - since);
         }
         edit.status().setRunStartedMillis(0).clearExpiresMillis().clearCompleting();
+    }
+
+    private static void recordRun(JobEdit edit, long endMillis) {
+        JobStatus.Builder status = edit.status();
+        long since = status.getRunStartedMillis();
+        long kept = KeptWork.untilMillis(edit.job().getSpec(), status, endMillis);
+        EndedRun run = EndedRun.newBuilder()
+                .setStartedMillis(since)
+                .setKeptMillis(Math.max(since, Math.min(kept, endMillis)))
+                .setEndedMillis(endMillis)
+                .addAllNodeWaits(status.getNodeWaitsList())
+                .build();
+        status.setProductiveMillis(status.getProductiveMillis()
+                        + EffectiveTime.withoutWaits(since, run.getKeptMillis(), run.getNodeWaitsList()))
+                .clearNodeWaits()
+                .clearRunFailedMillis();
+        edit.ended(run);
     }
 
     private static JobEventKind eventOf(JobPhase phase) {

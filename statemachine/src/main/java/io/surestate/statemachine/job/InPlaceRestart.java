@@ -26,7 +26,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Keeps the allocations of a failed gang with checkpoints, as nominations for its next attempt. They are bound once every old task
+ * Keeps the allocations of a failed gang with checkpoints or saved state, as nominations for its next attempt. They are bound once every old task
  * is released, the backoff is over, and spares or the scheduler have replaced what is lost or suspect.
  */
 public final class InPlaceRestart {
@@ -103,7 +103,7 @@ public final class InPlaceRestart {
 
     /** An external scheduler places each attempt itself. */
     static boolean isEnabled(JobSpec spec) {
-        return spec.hasCheckpoint()
+        return (spec.hasCheckpoint() || spec.hasSavesState())
                 && (spec.getScheduler().isEmpty() || spec.getScheduler().equals(Names.SCHEDULER_DEFAULT));
     }
 

@@ -4,6 +4,7 @@ import io.surestate.api.Dependency;
 import io.surestate.api.Terminations;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.v1.EndCode;
+import io.surestate.api.v1.EndedRun;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobEvent;
 import io.surestate.api.v1.JobEventKind;
@@ -14,6 +15,7 @@ import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.state.Change;
 import java.util.List;
+import java.util.Optional;
 
 /** Pending changes to a job and its events, within a state transaction. */
 public final class JobEdit {
@@ -22,6 +24,7 @@ public final class JobEdit {
 
     private final StateTransaction txn;
     private final Job.Builder job;
+    private Optional<EndedRun> endedRun = Optional.empty();
 
     public JobEdit(StateTransaction txn, Job job) {
         this.txn = txn;
@@ -80,7 +83,25 @@ public final class JobEdit {
                 JobEvent.newBuilder().setStalledMillis(stalledMillis));
     }
 
+    /** Gives the record of a run to the event that follows its attempt. */
+    void ended(EndedRun run) {
+        endedRun = Optional.of(run);
+    }
+
+    /** Notes the first failure of the run that goes on, which may lie some time back. */
+    private void failRun(long agoMillis) {
+        long started = status().getRunStartedMillis();
+        if (txn.hasLevel(FeatureLevels.RUN_RECORDS) && started != 0 && status().getRunFailedMillis() == 0) {
+            status().setRunFailedMillis(Math.max(started, txn.timestampMillis() - agoMillis));
+        }
+    }
+
     private void event(JobEventKind kind, Task task, String message, JobEvent.Builder event) {
+        if (isFailure(kind)) {
+            failRun(event.getStalledMillis());
+        } else if (followsAttempt(kind)) {
+            endedRun.ifPresent(event::setRun);
+        }
         int ordinal = status().getEvents();
         if (ordinal >= most(kind)) {
             return;
@@ -119,6 +140,13 @@ public final class JobEdit {
                     JOB_EVENT_KIND_RELEASED,
                     JOB_EVENT_KIND_RESIZED,
                     JOB_EVENT_KIND_REQUEUED -> true;
+            default -> false;
+        };
+    }
+
+    private static boolean isFailure(JobEventKind kind) {
+        return switch (kind) {
+            case JOB_EVENT_KIND_TASK_FAILED, JOB_EVENT_KIND_NODE_LOST, JOB_EVENT_KIND_STALLED -> true;
             default -> false;
         };
     }

@@ -9,6 +9,7 @@ import io.surestate.log.v1.FenceNode;
 import io.surestate.log.v1.Outcome;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
+import io.surestate.statemachine.job.NodeWaits;
 import io.surestate.statemachine.job.TaskReports;
 import io.surestate.statemachine.state.NodeEntry;
 import java.util.List;
@@ -64,6 +65,7 @@ public final class FenceNodeHandler {
                 .setFencedMillis(Math.max(1, txn.timestampMillis()))
                 .setReason("fenced as powered off" + (command.getReason().isEmpty() ? "" : ": " + command.getReason()));
         Node done = txn.put(fenced);
+        NodeWaits.begin(txn, name);
         List<Allocation> dead =
                 entry.allocations().stream().filter(TaskReports::mayRun).toList();
         reports.lose(txn, dead, "node " + name + " fenced");

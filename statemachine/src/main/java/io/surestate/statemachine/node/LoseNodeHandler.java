@@ -9,6 +9,7 @@ import io.surestate.log.v1.LoseNode;
 import io.surestate.log.v1.Outcome;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
+import io.surestate.statemachine.job.NodeWaits;
 import io.surestate.statemachine.job.TaskReports;
 import java.util.List;
 
@@ -49,6 +50,7 @@ public final class LoseNodeHandler {
         Node.Builder lost = node.toBuilder();
         lost.getStatusBuilder().setState(NodeState.NODE_STATE_LOST);
         txn.put(lost);
+        NodeWaits.begin(txn, node.getName());
         List<Allocation> dead = txn.state().node(node.getName()).orElseThrow().allocations().stream()
                 .filter(TaskReports::mayRun)
                 .filter(allocation -> allocation.getOnLeaseEnd() == LeaseEnd.LEASE_END_STOP)

@@ -13,6 +13,7 @@ import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.decision.Outcomes;
 import io.surestate.statemachine.decision.StateTransaction;
 import io.surestate.statemachine.health.HealthEdit;
+import io.surestate.statemachine.job.NodeWaits;
 import io.surestate.statemachine.job.TaskReports;
 import io.surestate.statemachine.pool.BootFaults;
 import io.surestate.statemachine.pool.PoolMembership;
@@ -118,6 +119,7 @@ public final class RegisterNodeHandler {
     }
 
     private Outcome register(StateTransaction txn, Hello hello) {
+        NodeWaits.end(txn, hello.getNodeName());
         Optional<NodeEntry> before = txn.state().node(hello.getNodeName());
         if (before.isPresent() && !before.get().node().getStatus().getBootId().equals(hello.getBootId())) {
             List<Allocation> dead = before.get().allocations().stream()

@@ -22,7 +22,7 @@ public enum SimFeature {
     HOOKS,
     /** The nodes form two NVLink domains, with so few IMEX channels that jobs wait for one. */
     IMEX_CHANNELS,
-    /** Jobs with checkpoints stall, with and without suspects, and restart in place. */
+    /** Jobs with checkpoints or saved state stall, with and without suspects, and restart in place. */
     STALLS,
     /** A service is changed, scaled and rolled out, also to versions that never become ready. */
     SERVICES,

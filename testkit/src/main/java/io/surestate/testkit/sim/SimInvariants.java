@@ -20,6 +20,7 @@ import io.surestate.testkit.check.EntryRules;
 import io.surestate.testkit.check.GateRules;
 import io.surestate.testkit.check.HoldRules;
 import io.surestate.testkit.check.LedgerRules;
+import io.surestate.testkit.check.LossRules;
 import io.surestate.testkit.check.RequestRules;
 import io.surestate.testkit.check.ServiceRules;
 import java.util.List;
@@ -46,6 +47,7 @@ final class SimInvariants {
     private final LedgerRules ledger = new LedgerRules();
     private final GateRules gates = new GateRules();
     private final ServiceRules services = new ServiceRules();
+    private final LossRules losses = new LossRules();
     private final HoldRules holds = new HoldRules();
     private final TreeMap<Long, ClusterState> recent = new TreeMap<>();
     private final Map<String, Long> revisions = new TreeMap<>();
@@ -125,6 +127,7 @@ final class SimInvariants {
         expectNone(ledger.add(world.oracle().entry(entry.revision()), entry));
         expectNone(holds.add(entry, world.faults().quietMillis() > QUIET_MILLIS));
         expectNone(gates.add(entry));
+        expectNone(losses.add(entry));
         expectNone(services.add(world.oracle().entry(entry.revision()), entry));
         if (entry.changes().stream().anyMatch(SimInvariants::isActivity)) {
             activeMillis = world.events().nowMillis();
@@ -197,6 +200,9 @@ final class SimInvariants {
             recent.put(conserved, view.state());
             if (recent.size() > STATES_KEPT) {
                 recent.pollFirstEntry();
+            }
+            if (conserved == history.newest()) {
+                expectNone(losses.check(view.state()));
             }
             List<String> problems = Conservation.problems(view.state());
             expect(problems.isEmpty(), "conservation at " + view.revision() + " on " + server + ": " + problems);
@@ -326,6 +332,9 @@ final class SimInvariants {
         }
         StateView last =
                 world.servers().get(0).core().orElseThrow().applyLoop().views().newest();
+        if (losses.sawWaits()) {
+            world.events().count("waited-for-lost-node");
+        }
         world.watchers().forEach(watcher -> expectNone(watcher.differs(last.state())));
         for (SimNode node : world.nodes()) {
             expect(node.alive().isEmpty(), "tasks still run on " + node.name());

@@ -22,12 +22,17 @@ final class SimStalls {
         this.world = world;
     }
 
-    /** A job with checkpoints gets a stall policy, and enough attempts to survive every stall. */
+    /** Half of the jobs without checkpoints save their state. Both kinds get a stall policy, and attempts to survive every stall. */
     static Job watched(Job job) {
-        if (!job.getSpec().hasCheckpoint()) {
-            return job;
-        }
         Job.Builder changed = job.toBuilder();
+        if (!job.getSpec().hasCheckpoint()) {
+            if (!job.getSpec().getMovable()) {
+                return job;
+            }
+            changed.getSpecBuilder()
+                    .getSavesStateBuilder()
+                    .setIntervalMillis(1_000L * job.getSpec().getPriority());
+        }
         changed.getSpecBuilder().getStallBuilder().setTimeoutMillis(TIMEOUT_MILLIS);
         // Some backoffs become too long for a restart in place.
         changed.getSpecBuilder().getRetryBuilder().setMaxAttempts(ATTEMPTS).setBackoffMaxMillis(15_000);

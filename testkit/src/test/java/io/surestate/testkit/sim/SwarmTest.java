@@ -51,6 +51,7 @@ class SwarmTest {
                         "stall-with-suspect",
                         "stall-without-suspect",
                         "restart-in-place",
+                        "waited-for-lost-node",
                         "attachment-handed-over",
                         "service-converged",
                         "service-ROLLOUT_STATE_COMPLETE",

@@ -41,6 +41,12 @@ public final class SchedulingOptions {
     private Optional<String> stallTimeout = Optional.empty();
 
     @Option(
+            names = "--stall-pattern",
+            paramLabel = "REGEX",
+            description = "With --stall-timeout, only lines of output that match are progress. Default: all output is.")
+    private Optional<String> stallPattern = Optional.empty();
+
+    @Option(
             names = "--attempts",
             paramLabel = "N",
             description = "Run the job up to so many times if it fails or stalls. Default: 1.")
@@ -162,6 +168,7 @@ public final class SchedulingOptions {
         stopGrace.ifPresent(text -> spec.setStopGraceMillis(Times.graceMillis("--stop-grace", text)));
         stallTimeout.ifPresent(
                 text -> spec.getStallBuilder().setTimeoutMillis(Times.stallMillis("--stall-timeout", text)));
+        stallPattern.ifPresent(text -> spec.getStallBuilder().setPattern(text));
         attempts.ifPresent(text -> spec.getRetryBuilder().setMaxAttempts(Values.count("--attempts", text, 1)));
         notBefore.ifPresent(text -> spec.setNotBeforeMillis(Times.futureMillis("--not-before", text, submitter.now())));
         deadline.ifPresent(text -> spec.setDeadlineMillis(Times.futureMillis("--deadline", text, submitter.now())));

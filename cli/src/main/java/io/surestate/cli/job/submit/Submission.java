@@ -69,6 +69,12 @@ record Submission(Job job, boolean defaultMemory) {
                     "minTimeLimit, dependencies.any, dependencies.keepPending: set (expected: a cluster"
                             + " at feature level " + FeatureLevels.DEPENDENCY_OPTIONS + ")");
         }
+        if ((job.getSpec().hasSavesState()
+                        || !job.getSpec().getStall().getPattern().isEmpty())
+                && session.status().getMeta().getFeatureLevel() < FeatureLevels.SAVED_STATE) {
+            throw CliException.refused("savesState, stall.pattern: set (expected: a cluster at feature level "
+                    + FeatureLevels.SAVED_STATE + ")");
+        }
         SubmitJobRequest.Builder request =
                 SubmitJobRequest.newBuilder().setHeader(header).setJob(job).setAllowFuture(allowFuture);
         for (int choice = 0; ; choice++) {

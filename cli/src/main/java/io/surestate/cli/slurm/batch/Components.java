@@ -37,6 +37,8 @@ public final class Components {
             "signal",
             "stop-grace",
             "stall-timeout",
+            "stall-pattern",
+            "saves-state",
             "attempts",
             "type",
             "requeue",

@@ -24,7 +24,7 @@ public final class InputVariables {
     private static final String OF_SBATCH_AND_SALLOC = """
     array=ARRAY_INX output error input open-mode export requeue no-requeue wait wait-all-nodes gpus-per-socket tres-per-task
     container stop-grace stall-timeout segment=SEGMENT_SIZE type=JOB_TYPE batch get-user-env ignore-pbs immediate bell no-bell
-    kill-command=KILL_CMD
+    kill-command=KILL_CMD stall-pattern attempts saves-state
     """;
 
     private static final Map<String, String> OF_SRUN_ONLY =

@@ -15,7 +15,6 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobClass;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.Label;
-import io.surestate.api.v1.LeaseEnd;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.NodeUsage;
 import io.surestate.api.v1.TaskGroup;
@@ -254,13 +253,7 @@ public final class SbatchJob {
         options.get("type", Values::jobType).ifPresent(spec::setType);
         options.get("time", Times::limitMillis).ifPresent(spec::setTimeLimitMillis);
         options.get("stop-grace", Times::graceMillis).ifPresent(spec::setStopGraceMillis);
-        options.get("stall-timeout", Times::stallMillis)
-                .ifPresent(millis -> spec.getStallBuilder().setTimeoutMillis(millis));
-        if (options.has("no-requeue")
-                && options.count("attempts").filter(count -> count > 1).isPresent()) {
-            options.refuse("attempts", "1, with --no-requeue");
-        }
-        options.count("attempts").ifPresent(count -> spec.getRetryBuilder().setMaxAttempts(count));
+        RecoveryOptions.applyTo(spec, options, cluster, submitter);
         options.get("begin", this::time).ifPresent(spec::setNotBeforeMillis);
         options.get("deadline", this::time).ifPresent(spec::setDeadlineMillis);
         options.get("array", Values::array).ifPresent(spec::setArray);
@@ -277,7 +270,7 @@ public final class SbatchJob {
                         + signal.before().toSeconds() + " seconds");
             }
         });
-        return options.has("requeue") ? spec.setOnLeaseEnd(LeaseEnd.LEASE_END_STOP) : spec;
+        return spec;
     }
 
     private long time(String option, String text) {

@@ -20,12 +20,12 @@ public final class SbatchOptions {
     mem= mem-per-cpu= mem-per-gpu= gres= gpus|G= gpus-per-node= gpus-per-task= gpu-bind= licenses|L= exclusive?
     constraint|cons|C= nodelist|w= exclude|x= time|t= begin|b= deadline= time-min= dependency|d= hold|H nice? priority=
     job-name|J= comment= chdir|workdir|D= output|o= error|e= open-mode= export= signal= test-only quiet|Q verbose|v*
-    input|i= propagate? nodefile|F= tres-per-task= stop-grace= stall-timeout= type= image-pull-secret= segment=
+    input|i= propagate? nodefile|F= tres-per-task= stop-grace= stall-timeout= stall-pattern= type= image-pull-secret= segment=
     ports= resv-ports? mail-type= mail-user= distribution|m= overcommit|O use-min-nodes
     """ + ContainerOptions.DECLARATIONS;
     public static final OptionSyntax SBATCH = new OptionSyntax(
             SHARED + UnsupportedOptions.IGNORED_BY_SBATCH
-                    + "array|a= kill-on-invalid-dep= attempts= requeue no-requeue wrap= parsable wait|W wait-all-nodes= ignore-pbs",
+                    + "array|a= kill-on-invalid-dep= attempts= saves-state? requeue no-requeue wrap= parsable wait|W wait-all-nodes= ignore-pbs",
             UnsupportedOptions.REFUSED_BY_SBATCH);
     public static final OptionSyntax SALLOC = new OptionSyntax(
             SHARED + UnsupportedOptions.IGNORED_BY_SBATCH

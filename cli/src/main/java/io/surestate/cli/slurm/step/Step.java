@@ -65,6 +65,7 @@ public final class Step {
         List<String> ofJobs = Stream.of(
                         "stop-grace",
                         "stall-timeout",
+                        "stall-pattern",
                         "type",
                         "begin",
                         "deadline",

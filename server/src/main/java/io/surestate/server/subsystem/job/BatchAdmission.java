@@ -192,6 +192,9 @@ final class BatchAdmission {
 
     /** 0 = any. */
     static int levelFor(JobSpec spec) {
+        if (spec.hasSavesState() || !spec.getStall().getPattern().isEmpty()) {
+            return FeatureLevels.SAVED_STATE;
+        }
         if (spec.getMinTimeLimitMillis() != 0) {
             return FeatureLevels.MIN_TIME_LIMIT;
         }

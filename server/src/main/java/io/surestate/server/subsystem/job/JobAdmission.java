@@ -20,6 +20,7 @@ import io.surestate.api.v1.LeaseEnd;
 import io.surestate.api.v1.RetryPolicy;
 import io.surestate.api.v1.StallPolicy;
 import io.surestate.api.v1.TaskGroup;
+import io.surestate.daemon.LinearPattern;
 import io.surestate.server.api.Problems;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -72,6 +73,9 @@ public final class JobAdmission {
                 .addAllAnnotations(LabelAdmission.annotations(request.getAnnotationsList()))
                 .clearGroups()
                 .addAllGroups(groups(request.getGroupsList()));
+        if (request.hasSavesState()) {
+            checkSavedState(request);
+        }
         if (request.hasStall()) {
             spec.setStall(stall(request.getStall()));
         }
@@ -108,7 +112,29 @@ public final class JobAdmission {
                 policy.getStartupTimeoutMillis(),
                 timeout,
                 StallLimits.STARTUP_FACTOR * StallLimits.TIMEOUT_MILLIS_MAX);
+        if (!policy.getPattern().isEmpty()) {
+            try {
+                var unused = LinearPattern.compile(policy.getPattern());
+            } catch (IllegalArgumentException invalid) {
+                throw Problems.invalid(
+                        Names.message("stall.pattern", policy.getPattern(), String.valueOf(invalid.getMessage())));
+            }
+        }
         return policy;
+    }
+
+    private static void checkSavedState(JobSpec request) {
+        if (request.hasCheckpoint()) {
+            throw Problems.invalid("savesState: given with checkpoint (expected: only one of them)");
+        }
+        long interval = request.getSavesState().getIntervalMillis();
+        if (interval != 0) {
+            Problems.duration(
+                    "savesState.interval",
+                    interval,
+                    JobLimits.SAVE_INTERVAL_MILLIS_MIN,
+                    JobLimits.SAVE_INTERVAL_MILLIS_MAX);
+        }
     }
 
     private static void ports(List<String> request) {

@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
  * The unresponsive nodes on which a job's tasks may still run. The job's phase does not show them: tasks with policy
  * KEEP count as running after lease expiry. Immutable.
  */
-final class UnresponsiveNodes {
+public final class UnresponsiveNodes {
     private static final int SHOWN = 3;
     private static final DateTimeFormatter MOMENT =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss 'UTC'").withZone(ZoneOffset.UTC);
@@ -38,7 +38,8 @@ final class UnresponsiveNodes {
         this.nodes = nodes;
     }
 
-    static UnresponsiveNodes of(ClusterState state, JobEntry job) {
+    /** Returns those of one job. */
+    public static UnresponsiveNodes of(ClusterState state, JobEntry job) {
         TreeMap<String, List<Allocation>> places = new TreeMap<>();
         job.tasks().stream()
                 .flatMap(task -> state.allocation(task.getNode(), task.getAllocationId()).stream())
@@ -78,8 +79,8 @@ final class UnresponsiveNodes {
         return !nodes.isEmpty();
     }
 
-    /** When the first of them fell silent. */
-    long sinceMillis() {
+    /** Returns when the first of them fell silent, or 0 if there are none. */
+    public long sinceMillis() {
         return nodes.stream()
                 .mapToLong(held -> held.node().getStatus().getSuspectedMillis())
                 .min()

@@ -25,19 +25,35 @@ record Diagnosis(List<SuspectRank> suspects, String text) {
     /** A rank, and what its node saw of it. */
     record Observed(SuspectRank rank, RankState state) {}
 
-    /** The first rule that splits the ranks decides. Stronger evidence comes first. */
+    /** Ranks that have exited are the suspects if nothing stronger is found and they are at most half. They are always named. */
     static Diagnosis of(List<Observed> ranks) {
-        if (ranks.isEmpty()) {
+        List<Observed> exited = select(ranks, state -> state.getState() == ProcessState.PROCESS_STATE_EXITED);
+        List<Observed> living = select(ranks, state -> state.getState() != ProcessState.PROCESS_STATE_EXITED);
+        if (living.isEmpty()) {
             return new Diagnosis(List.of(), "no rank could be inspected");
         }
+        Optional<Diagnosis> strong = byStrongEvidence(living);
+        if (strong.isEmpty() && !exited.isEmpty() && exited.size() <= living.size()) {
+            return blame(ranks, exited, exited.size()).orElseThrow();
+        }
+        Diagnosis found = strong.or(() -> byWeakEvidence(living))
+                .orElseGet(() -> new Diagnosis(List.of(), unexplained(living, exited.isEmpty())));
+        return exited.isEmpty() ? found : new Diagnosis(found.suspects(), found.text() + "; " + name(exited));
+    }
+
+    /** The first rule that splits the ranks decides. */
+    private static Optional<Diagnosis> byStrongEvidence(List<Observed> ranks) {
         List<Observed> withStack = select(ranks, state -> state.getStackHash() != 0);
         return inState(ranks, ProcessState.PROCESS_STATE_STOPPED, ranks.size() - 1)
                 .or(() -> inState(ranks, ProcessState.PROCESS_STATE_UNINTERRUPTIBLE, ranks.size() - 1))
-                .or(() -> blame(ranks, select(withStack, state -> !state.getInCollective()), withStack.size() / 2))
-                .or(() -> blame(ranks, outsideMajority(withStack), withStack.size()))
+                .or(() -> blame(ranks, select(withStack, state -> !state.getInCollective()), withStack.size() / 2));
+    }
+
+    private static Optional<Diagnosis> byWeakEvidence(List<Observed> ranks) {
+        List<Observed> withStack = select(ranks, state -> state.getStackHash() != 0);
+        return blame(ranks, outsideMajority(withStack), withStack.size())
                 .or(() -> inState(ranks, ProcessState.PROCESS_STATE_RUNNING, ranks.size() / 2))
-                .or(() -> inState(ranks, ProcessState.PROCESS_STATE_SLEEPING, (ranks.size() - 1) / 2))
-                .orElseGet(() -> new Diagnosis(List.of(), unexplained(ranks)));
+                .or(() -> inState(ranks, ProcessState.PROCESS_STATE_SLEEPING, (ranks.size() - 1) / 2));
     }
 
     private static List<Observed> select(List<Observed> ranks, Predicate<RankState> test) {
@@ -75,25 +91,36 @@ record Diagnosis(List<SuspectRank> suspects, String text) {
         Set<Observed> oddOnes = Set.copyOf(odd);
         List<Observed> usual = largestGroup(
                 ranks.stream().filter(rank -> !oddOnes.contains(rank)).toList(), Diagnosis::describe);
-        String named = odd.stream()
-                .limit(NAMED_MAX)
-                .map(one -> "rank " + one.rank().getRank() + " on node "
-                        + one.rank().getNode() + " is " + describe(one.state()))
-                .collect(Collectors.joining(", "));
         return Optional.of(new Diagnosis(
                 odd.stream().limit(StallLimits.SUSPECTS_MAX).map(Observed::rank).toList(),
-                named + (odd.size() > NAMED_MAX ? ", and " + (odd.size() - NAMED_MAX) + " more differ" : "") + "; "
-                        + Words.counted(usual.size(), "other rank") + ": "
+                name(odd) + "; " + Words.counted(usual.size(), "other rank") + ": "
                         + describe(usual.get(0).state())));
     }
 
-    private static String unexplained(List<Observed> ranks) {
+    private static String name(List<Observed> ranks) {
+        return ranks.stream().limit(NAMED_MAX).map(Diagnosis::name).collect(Collectors.joining(", "))
+                + (ranks.size() > NAMED_MAX ? ", and " + (ranks.size() - NAMED_MAX) + " more differ" : "");
+    }
+
+    private static String name(Observed one) {
+        String node = one.rank().getNode();
+        return "rank " + one.rank().getRank() + (node.isEmpty() ? "" : " on node " + node)
+                + (one.state().getState() == ProcessState.PROCESS_STATE_EXITED
+                        ? " has exited"
+                        : " is " + describe(one.state()));
+    }
+
+    /** @param whole whether these are all ranks of the job */
+    private static String unexplained(List<Observed> ranks, boolean whole) {
         List<Observed> usual = largestGroup(ranks, Diagnosis::describe);
         String what = describe(usual.get(0).state());
         if (usual.size() < ranks.size()) {
             return "no rank stands out; " + usual.size() + " of " + ranks.size() + ": " + what;
         }
-        return ranks.size() == 1 ? "its only rank is " + what : "all " + ranks.size() + " ranks are alike: " + what;
+        if (ranks.size() == 1) {
+            return whole ? "its only rank is " + what : name(ranks);
+        }
+        return "all " + ranks.size() + (whole ? "" : " remaining") + " ranks are alike: " + what;
     }
 
     private static String describe(RankState rank) {

@@ -1,6 +1,7 @@
 package io.surestate.server.subsystem.stall;
 
 import io.surestate.api.StallPolicies;
+import io.surestate.api.limits.StallLimits;
 import io.surestate.api.v1.DiagnosisOrder;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
@@ -138,7 +139,7 @@ final class StallController implements Controller {
                 .orElseGet(() -> open(job, members, now));
         stall.quietMillis = quietMillis;
         if (stall.diagnosis.isEmpty()) {
-            diagnose(job, stall, members, now);
+            diagnose(entry, stall, members, now);
         }
         stall.diagnosis.ifPresent(diagnosis -> {
             metrics.observe(job, diagnosis.suspects(), now);
@@ -185,7 +186,7 @@ final class StallController implements Controller {
         return new Stall(job.getStatus().getAttempt(), now);
     }
 
-    private void diagnose(Job job, Stall stall, List<Member> members, long now) {
+    private void diagnose(JobEntry entry, Stall stall, List<Member> members, long now) {
         List<Member> answered = members.stream()
                 .filter(member -> member.report().getDiagnosisId() == stall.foundMillis)
                 .toList();
@@ -196,13 +197,29 @@ final class StallController implements Controller {
         boolean numbered = answered.stream()
                 .flatMap(member -> member.report().getRanksList().stream())
                 .anyMatch(rank -> rank.getRank() >= 0);
-        stall.diagnosis = Optional.of(Diagnosis.of(answered.stream()
+        List<Diagnosis.Observed> found = answered.stream()
                 .flatMap(member -> member.report().getRanksList().stream()
                         .filter(rank -> !numbered || rank.getRank() >= 0)
                         .map(rank -> observed(member, rank)))
-                .sorted(Comparator.comparingInt(observed -> observed.rank().getRank()))
-                .toList()));
-        LOG.warn("Stalled job {}/{}: {}", job.getTenant(), job.getName(), describe(stall));
+                .toList();
+        List<Diagnosis.Observed> ranks = new ArrayList<>(found);
+        if (!numbered) {
+            ranks.addAll(ExitedRanks.ofTasks(List.copyOf(entry.tasks()), found));
+        } else if (answered.size() == members.size() && listsAllRanks(answered)) {
+            List<String> nodes =
+                    entry.tasks().stream().map(Task::getNode).distinct().toList();
+            ranks.addAll(ExitedRanks.ofLauncher(found, nodes.size() == 1 ? nodes.get(0) : ""));
+        }
+        ranks.sort(Comparator.comparingInt(observed -> observed.rank().getRank()));
+        stall.diagnosis = Optional.of(Diagnosis.of(ranks));
+        LOG.warn("Stalled job {}/{}: {}", entry.job().getTenant(), entry.job().getName(), describe(stall));
+    }
+
+    private static boolean listsAllRanks(List<Member> members) {
+        Map<String, Integer> byNode = new HashMap<>();
+        members.forEach(
+                member -> byNode.merge(member.task().getNode(), member.report().getRanksCount(), Integer::sum));
+        return byNode.values().stream().allMatch(count -> count < StallLimits.RANKS_PER_NODE_MAX);
     }
 
     private static Diagnosis.Observed observed(Member member, RankState state) {

@@ -14,6 +14,7 @@ import io.surestate.scheduler.losses.JobTimeline;
 import io.surestate.scheduler.losses.LossAccounting;
 import io.surestate.scheduler.losses.NodeTimeline;
 import io.surestate.scheduler.losses.Owner;
+import io.surestate.server.subsystem.job.UnresponsiveNodes;
 import io.surestate.server.subsystem.job.batch.JobResolver;
 import io.surestate.statemachine.StateView;
 import io.surestate.statemachine.state.AllocationStates;
@@ -100,8 +101,15 @@ final class LossReport {
         }
         cut |= job.getStatus().getEvents() >= JobLimits.JOB_EVENTS_MAX;
         List<JobEvent> events = view.history().events(job.getUid(), 0, JobLimits.JOB_EVENTS_MAX + 1);
-        JobTimeline timeline =
-                JobTimeline.of(job, events, eligibleMillis(job), stalledMillis.applyAsLong(job.getUid()), nowMillis);
+        long silentSince = view.state()
+                .job(job.getUid())
+                .map(live -> UnresponsiveNodes.of(view.state(), live).sinceMillis())
+                .orElse(0L);
+        JobTimeline timeline = JobTimeline.of(
+                job,
+                events,
+                eligibleMillis(job),
+                new JobTimeline.Present(nowMillis, stalledMillis.applyAsLong(job.getUid()), silentSince));
         Owner owner = new Owner(job.getTenant(), job.getName(), job.getUid());
         holders.put(job.getUid(), new Holder(owner, timeline.causes()));
         timeline.waits().forEach(wait -> waits.add(new Demand.Wait(wait[0], wait[1], owner)));

@@ -15,8 +15,9 @@ const CAUSES = {
   HELD_BACK: 'Held back for a reservation or budget',
   FREE_WHILE_WAITING: 'Free while jobs waited',
   NO_DEMAND: 'No demand',
+  LOST_NODE: 'Waiting for a lost node',
 };
-const FAULTS = ['STALL', 'LOST_WORK', 'DOWN'];
+const FAULTS = ['STALL', 'LOST_WORK', 'DOWN', 'LOST_NODE'];
 const NAMES_MAX = 3;
 /** The leader reads all history for each statement. */
 const RELOAD_MS = 300_000;

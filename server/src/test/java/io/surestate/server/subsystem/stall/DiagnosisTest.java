@@ -11,11 +11,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class DiagnosisTest {
-    /** A rank is the first letter of its state (T = stopped, D = uninterruptible), then perhaps a stack; a capital one is a collective. */
+    /** A rank is the first letter of its state (T = stopped, D = uninterruptible, X = exited), then perhaps a stack; a capital one is a collective. */
     private static Diagnosis of(String ranks) {
         List<Diagnosis.Observed> observed = new ArrayList<>();
         for (String rank : ranks.split(" ", -1)) {
-            RankState.Builder state = RankState.newBuilder().setStateValue("?RSDT".indexOf(rank.charAt(0)));
+            RankState.Builder state = RankState.newBuilder().setStateValue("?RSDTX".indexOf(rank.charAt(0)));
             if (rank.length() > 1) {
                 state.setStackHash(rank.charAt(1))
                         .setFrame(rank.substring(1))
@@ -48,12 +48,25 @@ class DiagnosisTest {
         "R R, ''",
         "SA SA, ''",
         "SA SB, ''",
-        "Sa, ''"
+        "Sa, ''",
+        "S S X, 2",
+        "X SA, 0",
+        "SA X SB SA, 1",
+        "X T S, 1",
+        "X X S, ''"
     })
     void theStrongestEvidenceDecides(String ranks, String suspect) {
         assertThat(of(ranks).suspects())
                 .extracting(rank -> Integer.toString(rank.getRank()))
                 .isEqualTo(suspect.isEmpty() ? List.of() : List.of(suspect));
+    }
+
+    @Test
+    void ranksThatHaveExitedAreAlwaysNamed() {
+        assertThat(of("S X S").text()).isEqualTo("rank 1 on node n1 has exited; 2 other ranks: sleeping");
+        assertThat(of("X T S").text()).endsWith("1 other rank: sleeping; rank 0 on node n0 has exited");
+        assertThat(of("X X S").text())
+                .isEqualTo("rank 2 on node n2 is sleeping; rank 0 on node n0 has exited, rank 1 on node n1 has exited");
     }
 
     @Test

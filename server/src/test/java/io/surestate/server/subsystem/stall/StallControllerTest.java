@@ -146,6 +146,20 @@ class StallControllerTest {
     }
 
     @Test
+    void namesATaskThatHasSucceededAndAvoidsNoNodeForIt() {
+        submit(spec -> {});
+        Task left = cluster.tasks("j").get(1);
+        cluster.report(List.of(left), report -> report.setState(TaskState.TASK_STATE_SUCCEEDED));
+        hang(true, 0);
+
+        pass(15);
+
+        assertThat(cluster.job("j").getStatus().getStall().getDiagnosis())
+                .endsWith("rank 1 on node " + left.getNode() + " has exited; 1 other rank: sleeping");
+        assertThat(cluster.job("j").getStatus().getFailedNodesList()).isEmpty();
+    }
+
+    @Test
     void oneRankThatMakesProgressIsEnoughAndWatchingWritesNothing() {
         submit(spec -> {});
         hang(true, 1);

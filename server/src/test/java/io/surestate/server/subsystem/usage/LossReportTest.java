@@ -2,7 +2,9 @@ package io.surestate.server.subsystem.usage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
+import static org.assertj.core.api.Assertions.within;
 
+import io.surestate.api.EffectiveTime;
 import io.surestate.api.v1.AdvanceReservation;
 import io.surestate.api.v1.ConfigResource;
 import io.surestate.api.v1.DeviceHealth;
@@ -10,6 +12,7 @@ import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.HistoryLimits;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
+import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.Loss;
 import io.surestate.api.v1.LossCause;
 import io.surestate.api.v1.LossShare;
@@ -20,7 +23,9 @@ import io.surestate.api.v1.TaskState;
 import io.surestate.log.v1.CordonNode;
 import io.surestate.log.v1.DeleteResources;
 import io.surestate.log.v1.Envelope;
+import io.surestate.log.v1.FenceNode;
 import io.surestate.log.v1.PutResources;
+import io.surestate.log.v1.RequeueJob;
 import io.surestate.log.v1.SetHistoryLimits;
 import io.surestate.log.v1.StallJob;
 import io.surestate.log.v1.UncordonNode;
@@ -30,12 +35,16 @@ import io.surestate.server.fixture.LoneServer;
 import io.surestate.statemachine.decision.FeatureLevels;
 import io.surestate.statemachine.resource.ResourceKinds;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Two nodes of eight GPUs. Amounts are device-seconds. */
 class LossReportTest {
@@ -142,6 +151,67 @@ class LossReportTest {
         cluster.cancel("j");
 
         assertThat(seconds("")).containsOnly(entry("WORK", 80L));
+        assertAgreement();
+    }
+
+    /** Checks that the work of a job on both nodes is what {@code ssctl job get} shows as productive. */
+    private void assertAgreement() {
+        JobStatus status = cluster.job("j").getStatus();
+        assertThat(16 * EffectiveTime.of(status, cluster.inSeconds(0)).productiveMillis() / 1_000.0)
+                .isCloseTo(seconds("a").getOrDefault("WORK", 0L), within(0.5));
+    }
+
+    @Test
+    void waitingForALostNodeIsNeitherWorkNorLostWork() {
+        submit("a", "j", 2, spec -> {});
+        cluster.advanceSeconds(10);
+        cluster.silence("n1");
+        cluster.advanceSeconds(50);
+        Map<String, Long> waiting = seconds("a");
+        assertThat(waiting).containsOnlyKeys("WORK", "LOST_NODE");
+        assertThat(waiting.get("LOST_NODE")).isBetween(16L * 40, 16L * 50);
+        assertAgreement();
+
+        run(Envelope.newBuilder().setFenceNode(FenceNode.newBuilder().setNode("n1")));
+        cluster.advanceSeconds(5);
+        assertThat(seconds("a"))
+                .containsOnly(entry("LOST_WORK", waiting.get("WORK")), entry("LOST_NODE", waiting.get("LOST_NODE")));
+        assertAgreement();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"requeue, 0, 25", "cancel, 0, 25", "fail, 0, 0", "fail, 10, 20"})
+    void aJobThatSavesItsStateLosesWorkOnlyInAFailure(String end, int interval, long kept) {
+        Job job = submit("a", "j", 2, spec -> spec.getSavesStateBuilder().setIntervalMillis(1_000L * interval));
+        cluster.advanceSeconds(25);
+        switch (end) {
+            case "cancel" -> cluster.cancel("j");
+            case "fail" -> cluster.fail("j");
+            default ->
+                run(Envelope.newBuilder()
+                        .setRequeueJob(RequeueJob.newBuilder().setTenant("a").setJob(job.getUid())));
+        }
+
+        assertThat(seconds("a").getOrDefault("WORK", 0L)).isEqualTo(16 * kept);
+        assertThat(seconds("a").getOrDefault("LOST_WORK", 0L)).isEqualTo(16 * (25 - kept));
+        assertAgreement();
+    }
+
+    @Test
+    void theBackoffOfAJobThatSavesItsStateBeginsAnewAfterAnInterval() {
+        submit("a", "j", 2, spec -> {
+            spec.getSavesStateBuilder().setIntervalMillis(10_000);
+            spec.getRetryBuilder().setMaxAttempts(9);
+        });
+        List<Integer> counted = new ArrayList<>();
+        for (int seconds : List.of(3, 5, 20)) {
+            cluster.advanceSeconds(seconds);
+            cluster.fail("j");
+            counted.add(cluster.job("j").getStatus().getFailuresSinceCheckpoint());
+        }
+
+        assertThat(counted).containsExactly(1, 2, 1);
+        assertThat(cluster.job("j").getStatus().hasRestart()).isTrue();
     }
 
     @Test
@@ -173,6 +243,8 @@ class LossReportTest {
                 .extracting(LossShare::getName)
                 .containsExactly("gang");
 
+        // A restored cluster takes its nodes to be silent since the backup's last entry.
+        run(Envelope.newBuilder().setCordonNode(CordonNode.newBuilder().setNode("n1")));
         long end = cluster.inSeconds(0);
         LossStatement before = statement("");
         cluster.server.backUp(backup.resolve("b"));

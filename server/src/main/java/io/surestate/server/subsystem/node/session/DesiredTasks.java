@@ -223,6 +223,7 @@ final class DesiredTasks {
         }
         StallPolicies.of(job.getSpec())
                 .ifPresent(policy -> desired.setStallTimeoutMillis(policy.getTimeoutMillis())
+                        .setStallPattern(policy.getPattern())
                         .setEndsOnStall(job.getSpec().hasStall()));
         if (desired.getStop()
                 && !desired.getGraceExplicit()
