@@ -37,7 +37,8 @@ final class ProgressAssembly {
                         new TaskProcesses(AgentContext.PROC, settings::token),
                         new Program(hook.orElse("py-spy"), new Program.Bounds(path, STACK_LIMIT, STACK_BYTES_MAX)),
                         hook.isPresent() ? List.of() : List.of("dump", "--pid"),
-                        agent.threads().commands()));
+                        agent.threads().commands(),
+                        ProcessHandle.current().pid()));
         agent.threads().repeatPoll("progress", () -> watch.sample(clock.nowMillis()), ProgressWatch.SAMPLE_MILLIS);
         return watch;
     }

@@ -106,7 +106,12 @@ public record TaskDirectory(Path path) {
         return work().resolve(".surestate-progress");
     }
 
-    /** Touched when the tasks of an srun print to files of their own. */
+    /** The path in {@link StepProtocol#WATCH_VARIABLE}, followed by a suffix. */
+    public Path watchFile(String suffix) {
+        return work().resolve(".surestate-watch" + suffix);
+    }
+
+    /** Touched when the tasks of an srun print, unless their output is copied to a {@link #watchFile}. */
     public Path stepOutputMark() {
         return work().resolve(StepProtocol.STATE_DIRECTORY).resolve(StepProtocol.PRINTED_FILE);
     }

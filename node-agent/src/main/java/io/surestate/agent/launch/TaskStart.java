@@ -16,6 +16,7 @@ import io.surestate.agent.proc.ProcessTable;
 import io.surestate.agent.stage.Launch;
 import io.surestate.agent.stage.Prestart;
 import io.surestate.api.Names;
+import io.surestate.api.StepProtocol;
 import io.surestate.api.v1.CoreShare;
 import io.surestate.api.v1.DesiredTask;
 import io.surestate.api.v1.NetworkMode;
@@ -321,6 +322,9 @@ public final class TaskStart {
                 "SURESTATE_STOP_GRACE_MILLIS",
                 Long.toString(settings.stopGrace().millisFor(task)));
         environment.put("SURESTATE_PROGRESS_FILE", directory.progressFile().toString());
+        if (task.getEndsOnStall()) {
+            environment.put(StepProtocol.WATCH_VARIABLE, directory.watchFile("").toString());
+        }
         List<Integer> expansion = settings.isolation().expansionNodes(task);
         if (!expansion.isEmpty()) {
             environment.put(

@@ -1,6 +1,7 @@
 package io.surestate.agent.progress;
 
 import io.surestate.agent.driver.KnownTask;
+import io.surestate.agent.proc.ProcessId;
 import io.surestate.agent.usage.TaskProcesses;
 import io.surestate.api.limits.StallLimits;
 import io.surestate.api.v1.ProcessState;
@@ -25,19 +26,24 @@ import org.slf4j.LoggerFactory;
  *
  * @param stacks prints the stack of a process, given these words and its PID
  * @param workers take the stacks of several ranks at once
+ * @param agentPid of the parent of the commands that callers run within tasks
  */
-public record Diagnoser(TaskProcesses processes, Program stacks, List<String> arguments, Executor workers) {
+public record Diagnoser(
+        TaskProcesses processes, Program stacks, List<String> arguments, Executor workers, long agentPid) {
     /** In the task's working directory. */
     static final String REPORT = "surestate-stall.txt";
 
     private static final Logger LOG = LoggerFactory.getLogger(Diagnoser.class);
     private static final int STACKS_AT_ONCE = 16;
 
+    Members members(List<ProcessId> ofTask) {
+        return new Members(Member.of(processes.proc(), ofTask), agentPid);
+    }
+
     List<RankState> diagnose(KnownTask task, Path workDirectory) {
-        List<RankProcesses.Rank> ranks = new RankProcesses(processes.proc())
-                .of(processes.of(List.of(task)).getOrDefault(task.allocationId(), List.of())).stream()
-                        .limit(StallLimits.RANKS_PER_NODE_MAX)
-                        .toList();
+        List<RankProcesses.Rank> ranks = new RankProcesses(
+                        members(processes.of(List.of(task)).getOrDefault(task.allocationId(), List.of())))
+                .find().stream().limit(StallLimits.RANKS_PER_NODE_MAX).toList();
         List<RankState> states = new ArrayList<>();
         StringBuilder report = new StringBuilder();
         for (int first = 0; first < ranks.size(); first += STACKS_AT_ONCE) {
@@ -48,8 +54,10 @@ public record Diagnoser(TaskProcesses processes, Program stacks, List<String> ar
             for (int at = 0; at < batch.size(); at++) {
                 RankProcesses.Rank rank = batch.get(at);
                 Stack stack = taken.get(at).join();
-                states.add(stack.addTo(
-                                RankState.newBuilder().setRank(rank.number()).setState(rank.state()))
+                states.add(stack.addTo(RankState.newBuilder()
+                                .setRank(rank.number())
+                                .setWorldSize(rank.worldSize())
+                                .setState(rank.state()))
                         .build());
                 report.append(describe(rank, stack));
             }

@@ -1,62 +1,62 @@
 package io.surestate.agent.progress;
 
 import io.surestate.agent.proc.ProcessId;
-import io.surestate.agent.proc.ProcessStat;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import io.surestate.agent.progress.Member.Transfers;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Tells whether a task that prints nothing loads, saves or compiles. Not thread-safe; may block. */
 final class ProcessSigns {
     /** Far above what monitoring threads and heartbeats cause. */
     private static final long BYTES_PER_SECOND_MIN = 512 << 10;
 
-    /** The first two count what is read and written through calls, also on network file systems; the others also mapped files. */
-    private static final Pattern COUNTER =
-            Pattern.compile("(?m)^(?:rchar|wchar|read_bytes|write_bytes): ([0-9]{1,18})$");
+    /** A script inherits the counters of the commands that it ran. This is far above what the starts of Surestate's own cause. */
+    private static final long INHERITED_BYTES_PER_SECOND_MIN = 64 << 20;
 
     private static final Set<String> COMPILERS = Set.of(
             "cc1", "cc1plus", "lto1", "ld", "clang", "clang++", "nvcc", "cicc", "ptxas", "nvlink", "hipcc", "ccec",
             "bisheng");
 
-    private final Path proc;
-    private Map<ProcessId, Long> transferred = Map.of();
+    private Map<ProcessId, Counters> counted = Map.of();
+    private Set<ProcessId> others = Set.of();
     private long lastMillis = -1;
 
-    ProcessSigns(Path proc) {
-        this.proc = proc;
-    }
+    private record Counters(Transfers own, Transfers withChildren) {}
 
-    /** Whether these processes have done so since the call before. */
-    boolean areBusy(List<ProcessId> processes, long nowMillis) {
-        Map<ProcessId, Long> counts = new HashMap<>();
-        processes.forEach(process -> counts.put(process, bytes(process.pid())));
-        long more = counts.entrySet().stream()
-                .mapToLong(count -> Math.max(0, count.getValue() - transferred.getOrDefault(count.getKey(), 0L)))
-                .sum();
+    /**
+     * Whether the working processes have done so since the call before.
+     *
+     * @param commandsRan whether one of Surestate's commands has started meanwhile
+     */
+    boolean areBusy(Members members, List<Member> working, boolean commandsRan, long nowMillis) {
+        Map<ProcessId, Counters> counters = new HashMap<>();
+        long own = 0;
+        long withChildren = 0;
+        for (Member member : working) {
+            Counters before = counted.getOrDefault(member.id(), new Counters(Transfers.NONE, Transfers.NONE));
+            Counters now = new Counters(member.ownTransfers(), member.transfers());
+            own += now.own().since(before.own()).total();
+            withChildren += now.withChildren().since(before.withChildren()).total();
+            counters.put(member.id(), now);
+        }
+        Set<ProcessId> othersNow = members.all().stream()
+                .map(Member::id)
+                .filter(id -> !counters.containsKey(id))
+                .collect(Collectors.toSet());
+        long inheritedMin =
+                commandsRan || !othersNow.containsAll(others) ? INHERITED_BYTES_PER_SECOND_MIN : BYTES_PER_SECOND_MIN;
+        double seconds = Math.max(1, nowMillis - lastMillis) / 1_000.0;
         boolean transfers =
-                lastMillis >= 0 && more >= BYTES_PER_SECOND_MIN * Math.max(1, nowMillis - lastMillis) / 1_000;
-        transferred = counts;
+                lastMillis >= 0 && (own >= BYTES_PER_SECOND_MIN * seconds || withChildren >= inheritedMin * seconds);
+        counted = counters;
+        others = othersNow;
         lastMillis = nowMillis;
         return transfers
-                || processes.stream()
-                        .flatMap(process -> ProcessStat.read(proc, process.pid()).stream())
+                || working.stream()
+                        .map(Member::stat)
                         .anyMatch(stat -> stat.state() == 'R' && COMPILERS.contains(stat.name()));
-    }
-
-    private long bytes(long pid) {
-        try {
-            return COUNTER.matcher(Files.readString(proc.resolve(pid + "/io")))
-                    .results()
-                    .mapToLong(counter -> Long.parseLong(counter.group(1)))
-                    .sum();
-        } catch (IOException gone) {
-            return 0;
-        }
     }
 }

@@ -11,7 +11,6 @@ import io.surestate.api.v1.DiagnosisOrder;
 import io.surestate.api.v1.QuietTask;
 import io.surestate.api.v1.RankState;
 import io.surestate.api.v1.TaskState;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -54,21 +53,14 @@ public final class ProgressWatch implements ProgressService {
 
     private record Answer(long id, long orderedMillis, CompletableFuture<List<RankState>> ranks) {}
 
-    /** What was last read of one task. */
+    /** The signs of one task, and when they are read next. */
     private static final class Watched {
-        private final ProcessSigns processes;
-        private TaskProgress progress;
-        private long output;
-        private long touched;
-        private long step;
-        private long unpublished;
+        private final TaskSigns signs;
         private long nextReadMillis;
         private long nextScanMillis;
 
-        Watched(Path proc, KnownTask task, long nowMillis) {
-            processes = new ProcessSigns(proc);
-            progress = TaskProgress.watchedSince(nowMillis);
-            step = task.desired().getResumeStep();
+        Watched(TaskSigns signs) {
+            this.signs = signs;
         }
     }
 
@@ -93,11 +85,14 @@ public final class ProgressWatch implements ProgressService {
         List<KnownTask> toScan = new ArrayList<>();
         for (KnownTask task : tasks) {
             Watched one = watched.computeIfAbsent(
-                    task.allocationId(), id -> new Watched(diagnoser.processes().proc(), task, nowMillis));
+                    task.allocationId(),
+                    id -> new Watched(new TaskSigns(settings, directory(task), diagnoser.workers(), task, nowMillis)));
             if (nowMillis >= one.nextReadMillis) {
-                readFiles(task, one, nowMillis);
+                one.nextReadMillis = nowMillis + (task.desired().getEndsOnStall() ? 0 : RARE_MILLIS);
+                one.signs.readFiles(task, nowMillis);
             }
-            if (nowMillis >= one.nextScanMillis && nowMillis - one.progress.lastMillis() >= scanMillis(task)) {
+            if (nowMillis >= one.nextScanMillis
+                    && nowMillis - one.signs.progress().lastMillis() >= scanMillis(task)) {
                 toScan.add(task);
             }
         }
@@ -105,7 +100,7 @@ public final class ProgressWatch implements ProgressService {
                 toScan.isEmpty() ? Map.of() : diagnoser.processes().of(toScan);
         toScan.forEach(task -> scan(task, processes.getOrDefault(task.allocationId(), List.of()), nowMillis));
         Map<String, TaskProgress> progress = new HashMap<>();
-        watched.forEach((id, one) -> progress.put(id, one.progress));
+        watched.forEach((id, one) -> progress.put(id, one.signs.progress()));
         newest = new Sample(nowMillis, progress);
     }
 
@@ -121,34 +116,10 @@ public final class ProgressWatch implements ProgressService {
         return new TaskDirectory(settings.tasksDir().resolve(task.allocationId()));
     }
 
-    private void readFiles(KnownTask task, Watched one, long nowMillis) {
-        one.nextReadMillis = nowMillis + (task.desired().getEndsOnStall() ? 0 : RARE_MILLIS);
-        TaskDirectory directory = directory(task);
-        long output = FileSigns.of(directory.output()) + FileSigns.of(directory.stepOutputMark());
-        long touched = FileSigns.of(directory.progressFile());
-        long step = Math.max(one.step, task.report().getCheckpointStep());
-        if (output != one.output) {
-            one.progress = one.progress.printed(nowMillis, task.desired().getStallTimeoutMillis());
-        }
-        if (touched != one.touched || step != one.step) {
-            one.progress = one.progress.declared(nowMillis);
-        }
-        one.output = output;
-        one.touched = touched;
-        one.step = step;
-    }
-
     private void scan(KnownTask task, List<ProcessId> processes, long nowMillis) {
         Watched one = Objects.requireNonNull(watched.get(task.allocationId()));
         one.nextScanMillis = nowMillis + scanMillis(task);
-        long unpublished = settings.checkpoints(task.desired())
-                .map(own -> FileSigns.ofUnpublished(own.path()))
-                .orElse(0L);
-        boolean busy = one.processes.areBusy(processes, nowMillis);
-        if (busy || (unpublished != one.unpublished && unpublished != 0)) {
-            one.progress = one.progress.busy(nowMillis);
-        }
-        one.unpublished = unpublished;
+        one.signs.scan(task, diagnoser.members(processes), nowMillis);
     }
 
     @Override

@@ -22,6 +22,7 @@ import io.surestate.daemon.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,6 +32,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real files and processes, on a clock that the test moves. */
 class ProgressWatchTest {
@@ -48,6 +52,10 @@ class ProgressWatchTest {
 
     @BeforeEach
     void open() throws IOException {
+        open(-1, "");
+    }
+
+    private void open(long agentPid, String pattern) throws IOException {
         settings = RealProcesses.settings(root, root.getFileName().toString(), "one");
         Path stacks = Files.writeString(root.resolve("stacks"), "#!/bin/sh\necho \"    pid$1 (train.py:1)\"\n");
         Scripts.makeExecutable(stacks);
@@ -57,10 +65,12 @@ class ProgressWatchTest {
                         new TaskProcesses(Path.of("/proc"), settings::token),
                         new Program(stacks.toString(), Program.Bounds.ofSystem(Duration.ofMinutes(1))),
                         List.of(),
-                        Runnable::run));
+                        Runnable::run,
+                        agentPid));
         DesiredTask desired = Tasks.withCheckpoints(Tasks.shell(1, ""), 5).toBuilder()
                 .setStallTimeoutMillis(TIMEOUT_MILLIS)
                 .setEndsOnStall(true)
+                .setStallPattern(pattern)
                 .build();
         task = new KnownTask(
                 desired,
@@ -91,13 +101,17 @@ class ProgressWatchTest {
     }
 
     private static void append(Path file) throws IOException {
+        append(file, "more");
+    }
+
+    private static void append(Path file, String text) throws IOException {
         Files.createDirectories(file.getParent());
-        Files.writeString(file, "more", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        Files.writeString(file, text, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     }
 
     /** Starts a process of the task, which prints a line when it is ready. */
     private Process start(String script, String... variables) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder("sh", "-c", script);
+        ProcessBuilder builder = new ProcessBuilder("sh", "-c", script).directory(root.toFile());
         builder.environment().put(ProcessTable.TOKEN, settings.token(task.desired()));
         Stream.of(variables)
                 .forEach(variable -> builder.environment().put(variable.split("=", 2)[0], variable.split("=", 2)[1]));
@@ -149,6 +163,127 @@ class ProgressWatchTest {
             assertThat(after(8)).isEmpty();
         }
         assertThat(after(3)).hasSize(1);
+    }
+
+    /** Has the script do one round of its loop, which ends with a line on the test's pipe. */
+    private static void step(Process script, String line) throws IOException {
+        script.outputWriter().append(line).append("\n").flush();
+        assertThat(script.inputReader().readLine()).isEmpty();
+    }
+
+    private List<RankState> diagnose() {
+        var unused = after(12);
+        watch.diagnose(List.of(
+                DiagnosisOrder.newBuilder().setAllocationId("a-1").setId(77).build()));
+        return watch.quiet(now).get(0).getRanksList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"out/stdout.000000000", "out/stderr.000000003", "work/.surestate-watch-steps"})
+    void onlyLinesThatMatchThePatternCount(String name) throws IOException {
+        open(-1, "^step \\d+");
+        Path file = directory.resolve(name);
+        for (String parts : List.of("step| 1\n", "warning\n|step 2", "\rstep |3")) {
+            for (String part : parts.split("\\|", -1)) {
+                append(file, part);
+                assertThat(after(4)).isEmpty();
+            }
+        }
+        append(file, "\n");
+        for (int round = 0; round < 6; round++) {
+            var unused = after(2);
+            append(file, "waiting for step 4\n");
+        }
+        assertThat(after(1)).hasSize(1);
+    }
+
+    @Test
+    void aMatchIsFoundInACopyThatHasJustBeenRenamedAndTooMuchOutputCounts() throws IOException {
+        open(-1, "loss");
+        Path copy = directory.resolve("work/.surestate-watch-steps");
+        append(copy, "hello\n");
+        assertThat(after(11)).hasSize(1);
+        append(copy, "loss 3\n");
+        Files.move(copy, directory.resolve("work/.surestate-watch-steps.1"));
+        append(copy, "hello\n");
+        assertThat(after(10)).isEmpty();
+        assertThat(after(1)).hasSize(1);
+
+        append(copy, "hello\n".repeat(1 << 18));
+        assertThat(after(1)).isEmpty();
+    }
+
+    @Test
+    void whatOurCommandsPrintIsNoProgress() throws IOException {
+        Path output = directory.resolve("out/stdout.000000000");
+        for (int round = 0; round < 6; round++) {
+            append(directory.resolve("work/.surestate-watch-commands"), "JOBID TIME\n7 0:0" + round + "\n");
+            append(output, "JOBID TIME\n 3: 7 0:0" + round + "\nsrun: waiting for CPUs\n");
+            append(directory.resolve("work/.surestate-steps"), "start " + round + "\n");
+            var unused = after(2);
+        }
+        assertThat(after(1)).hasSize(1);
+
+        append(output, ".");
+        assertThat(after(1)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            value = {"'>log'; ''", "'>log'; ^step", "'| gzip >/dev/null'; ''", "'| tee log >/dev/null'; ^step"})
+    void outputCountsWhereverAScriptSendsIt(String redirect, String pattern) throws IOException {
+        open(-1, pattern);
+        Process script = start("exec 9>&1; (echo >&9; while read line; do echo $line; echo >&9; done) " + redirect);
+        for (int round = 0; round < 4; round++) {
+            var unused = after(12);
+            step(script, "step " + round);
+            RealProcesses.await("progress", () -> after(1).isEmpty());
+        }
+        RealProcesses.await("quiet", () -> !after(1).isEmpty());
+    }
+
+    @Test
+    void aRedirectedWarningIsNoProgressUnderAPattern() throws IOException {
+        open(-1, "^step");
+        Process script = start("exec 9>&1 >log; echo >&9; while read line; do echo $line; echo >&9; done");
+        for (int round = 0; round < 6; round++) {
+            step(script, "still waiting");
+            var unused = after(2);
+        }
+        assertThat(after(1)).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theReadsOfAVisitorOrOfOurCommandsAreNoProgress(boolean visitor) throws IOException {
+        open(visitor ? ProcessHandle.current().pid() : -1, "");
+        Process script = start("echo; while read line; do head -c 8M /dev/zero >/dev/null; echo; done");
+        for (int round = 0; round < 12; round++) {
+            if (!visitor) {
+                append(directory.resolve("work/.surestate-watch-commands"), "\n");
+            }
+            step(script, "");
+            var unused = after(1);
+        }
+        assertThat(watch.quiet(now)).hasSize(1);
+    }
+
+    @Test
+    void theRankIsNeitherItsWrapperNorItsHelper() throws IOException {
+        Files.copy(Path.of("/bin/sleep"), root.resolve("python3"), StandardCopyOption.COPY_ATTRIBUTES);
+        Files.writeString(root.resolve("train"), """
+                open my $name, '>', '/proc/self/comm'; print $name 'pt_main_thread'; close $name;
+                open my $pid, '>', 'pid'; print $pid $$; close $pid;
+                open my $helper, '-|', './python3', 600;
+                $| = 1; print "\\n"; sleep 600;
+                """);
+        Scripts.makeExecutable(Files.writeString(root.resolve("run.sh"), "#!/bin/sh\nperl train; true\n"));
+        start("exec ./run.sh", "TORCHELASTIC_RUN_ID=r", "RANK=2", "WORLD_SIZE=4");
+
+        assertThat(diagnose())
+                .extracting(RankState::getWorldSize, RankState::getFrame)
+                .containsExactly(tuple(4, "pid" + Files.readString(root.resolve("pid")) + " (train.py:1)"));
     }
 
     @Test

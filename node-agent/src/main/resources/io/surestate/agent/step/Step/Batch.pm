@@ -14,8 +14,8 @@ use Step::Gpus qw(number_gpus);
 use Step::Job qw(PIDS_FILE TERMINAL_FILE decode_variables expand_file_name scripts_directory state_directory);
 use Step::Limits qw(set_limits);
 use Step::Process qw(POLL_SECONDS exit_code_of pause signal_of);
-use Step::Protocol qw(ALLOCATION_FILE HOST_FILE NOT_FOUND RANK_SIGNAL_BASE SCRIPT_INPUT_ID SRUN_JOB_VARIABLE STEP_DIRECTORY_PREFIX
-    STEP_PROGRAM STRICT_VARIABLE);
+use Step::Protocol qw(ALLOCATION_FILE HOST_FILE NOT_FOUND OLDER_COPY_SUFFIX RANK_SIGNAL_BASE SCRIPT_INPUT_ID SRUN_JOB_VARIABLE
+    STEP_DIRECTORY_PREFIX STEP_OUTPUT_SUFFIX STEP_PROGRAM STRICT_VARIABLE WATCH_VARIABLE);
 
 my ($scripts, $state) = (scripts_directory(), state_directory());
 my %option;
@@ -184,6 +184,7 @@ sub main {
     describe_allocation();
     my $status = $ENV{SURESTATE_INDEX} || $option{component} ? hold_node() : run_script(@words);
     remove_tree($state, { error => \my $ignored });
+    unlink map { ($_, $_ . OLDER_COPY_SUFFIX) } map { $_ . STEP_OUTPUT_SUFFIX } $ENV{ +WATCH_VARIABLE } // ();
     if (my $signal = signal_of($status)) {
         $SIG{$_} = 'DEFAULT' for qw(TERM USR1 USR2);
         kill $signal, $$;

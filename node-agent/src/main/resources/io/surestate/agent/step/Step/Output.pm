@@ -4,12 +4,12 @@ use strict;
 use warnings;
 use IO::Handle;
 use IO::Select;
-use Step::Files qw(touch);
+use Step::Files qw(append_file touch);
 use Step::Job qw(fail state_directory);
 use Step::Process qw(READ_BYTES pause);
-use Step::Protocol qw(PRINTED_FILE);
+use Step::Protocol qw(COPY_BYTES_MAX OLDER_COPY_SUFFIX PRINTED_FILE STEP_OUTPUT_SUFFIX WATCH_VARIABLE);
 
-use constant { FIRST_EXIT_POLL_SECONDS => 0.0005, EINTR => 4, EAGAIN => 11 };
+use constant { FIRST_EXIT_POLL_SECONDS => 0.0005, UNFINISHED_BYTES_MAX => 1024, EINTR => 4, EAGAIN => 11 };
 # So many reads empty a pseudo terminal.
 use constant TERMINAL_READS => 32;
 
@@ -42,7 +42,24 @@ sub is_open {
     return $self->{streams}->count > 0;
 }
 
-# Output is progress to the agent, which does not see what goes to a rank's own file, or to a pipe of the script.
+# The agent does not see what goes to a rank's own file or to a pipe of the script, nor a line that is held back here. With a
+# stall policy it reads a copy, in which a line that has grown is repeated. Otherwise a mark is enough.
+sub show_to_agent {
+    my ($self, $stream, $added) = @_;
+    my $watch = $ENV{ +WATCH_VARIABLE } // return $self->mark_printed;
+    my ($copy, $text) = ($watch . STEP_OUTPUT_SUFFIX, ($stream->{unfinished} // '') . $added);
+    my $whole = 1 + max(rindex($text, "\n"), rindex $text, "\r");
+    $stream->{unfinished} = substr $text, max($whole, length($text) - UNFINISHED_BYTES_MAX);
+    rename $copy, $copy . OLDER_COPY_SUFFIX if ((-s $copy) || 0) > COPY_BYTES_MAX;
+    append_file($copy, length $stream->{unfinished} ? "$text\n" : $text) or $self->mark_printed;
+    return;
+}
+
+sub max {
+    my ($one, $other) = @_;
+    return $one > $other ? $one : $other;
+}
+
 sub mark_printed {
     my ($self) = @_;
     return if $self->{printed_at} == time;
@@ -79,7 +96,6 @@ sub emit {
         $stream->{in_line} = $text !~ /[\n\r]\z/;
     }
     write_all($stream->{to}, $text);
-    $self->mark_printed;
     return;
 }
 
@@ -108,6 +124,7 @@ sub copy {
             next;
         }
         my $read = sysread $stream->{from}, $stream->{pending}, READ_BYTES, length $stream->{pending};
+        $self->show_to_agent($stream, substr $stream->{pending}, -$read) if $read;
         $pmi->read_errors($stream->{pending}) if $pmi && $stream->{kind} eq 'error';
         $self->emit($stream, !$read);
         $streams->remove($source) if !$read;
