@@ -1,6 +1,8 @@
-"""Trains with gloo, publishes a checkpoint every ten steps, and hangs in Python once the file spin-RANK exists."""
+"""Trains with gloo, saves every ten steps, and hangs in Python once the file spin-RANK exists."""
 
 import os
+import sys
+import threading
 import time
 from pathlib import Path
 
@@ -8,7 +10,15 @@ import torch
 import torch.distributed as dist
 
 shared, rank = Path(os.environ["SHARED"]), os.environ["RANK"]
-checkpoints, resumed = Path(os.environ["SURESTATE_CHECKPOINT_DIR"]), os.environ["SURESTATE_CHECKPOINT"]
+checkpoints = Path(os.environ.get("SURESTATE_CHECKPOINT_DIR") or shared / f"saved-{rank}")
+checkpoints.mkdir(exist_ok=True)
+resumed = os.environ.get("SURESTATE_CHECKPOINT", max(checkpoints.glob("[0-9]*"), key=lambda saved: int(saved.name), default=""))
+
+
+def warn() -> None:
+    while True:
+        print("warning: a request is still pending", file=sys.stderr)
+        time.sleep(1)
 
 
 def load_batch() -> torch.Tensor:
@@ -20,6 +30,8 @@ def load_batch() -> torch.Tensor:
     return torch.randn(8, 16)
 
 
+if "WARN" in os.environ:
+    threading.Thread(target=warn, daemon=True).start()
 dist.init_process_group("gloo")
 model = torch.nn.parallel.DistributedDataParallel(torch.nn.Linear(16, 1))
 step = 0
