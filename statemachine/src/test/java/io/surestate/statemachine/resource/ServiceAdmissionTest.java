@@ -54,6 +54,9 @@ class ServiceAdmissionTest {
             readiness {failure_threshold: 0} | readiness.failureThreshold
             scaling {max: 2 target: 1} | scaling.metrics
             scaling {max: 2 metrics: 'q{a}' target: 1} | scaling.metrics
+            scaling {max: 2 metrics: 'q{a=~"b"}' target: 1} | scaling.metrics
+            scaling {max: 2 metrics: 'q{a="b" c="d"}' target: 1} | scaling.metrics
+            rollout {stable_after_millis: -1} | rollout.stableAfter
             scaling {max: 2 metrics: 'q' target: nan} | scaling.target
             scaling {max: 2 metrics: 'q' target: 1 port: 'x'} | scaling.port
             scaling {max: 2 metrics: 'q' target: 1} replicas: 2 | replicas

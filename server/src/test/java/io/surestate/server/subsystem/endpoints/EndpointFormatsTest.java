@@ -28,6 +28,19 @@ class EndpointFormatsTest {
     }
 
     @Test
+    void traefikChecksOnlyAServiceWithAHealthPath() {
+        JsonNode services = TraefikConfiguration.of(ListEndpointsResponse.newBuilder()
+                        .addServices(service("a", "http").setHealthPath("/health").setHealthTimeoutMillis(2_000))
+                        .addServices(service("a", "tcp"))
+                        .build())
+                .at("/http/services");
+
+        assertThat(services.at("/a_http/loadBalancer/healthCheck").toString().replace('"', '\''))
+                .isEqualTo("{'path':'/health','interval':'1s','timeout':'2000ms','followRedirects':false}");
+        assertThat(services.at("/a_tcp/loadBalancer").has("healthCheck")).isFalse();
+    }
+
+    @Test
     void prometheusGetsTheQueryAsLabelsAndNoReplicaWithoutTheMetricsPort() {
         ServiceEndpoints.Builder chat = service("a", "chat").setMetricsPath("//my%20metrics?format=a%26b&x-y=1");
         chat.addEndpointsBuilder().setReplica("chat-1").setAddress("n1:1");
