@@ -85,6 +85,7 @@ class GpuNodeTest {
         Path state = Files.createDirectories(sysfs.resolve("class/infiniband/mlx5_0/ports/1"))
                 .resolve("state");
         Files.writeString(state, "4: ACTIVE\n");
+        Files.createSymbolicLink(sysfs.resolve("devices"), Path.of("/sys/devices"));
         try (ProcessCluster cluster = ProcessCluster.start(layout);
                 Api api = Api.of(layout)) {
             cluster.addAgentConfig("n1", "sysfsRoot: " + sysfs);

@@ -58,12 +58,12 @@ class SuperPodTest {
             List<String> strict = site.run(directory, """
                     admin ssctl cluster queue --strict-slurm true >/dev/null
                     admin ssctl node cordon n1 >/dev/null
-                    sbatch -N2 --gres=npu:1 -o whole.out --wrap 'echo $SLURM_JOB_NODELIST' >/dev/null
+                    sbatch -N2 --gres=npu:1 -o whole.out --wrap 'echo $(srun printenv SURESTATE_NODE | sort)' >/dev/null
                     srun -Q -N2 --segment=1 --gres=npu:1 printenv SURESTATE_NODE | sort
                     admin ssctl node uncordon n1 >/dev/null
                     until [ -s whole.out ]; do sleep 0.1; done; cat whole.out
                     """);
-            assertThat(strict).containsExactly("n2", "n3", "n[1,3]");
+            assertThat(strict).containsExactly("n2", "n3", "n1 n3");
         }
     }
 }
