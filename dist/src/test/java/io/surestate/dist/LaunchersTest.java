@@ -223,14 +223,18 @@ class LaunchersTest {
         "token create job, false"
     })
     void hasOutputCopiedInATaskWithAStallPolicy(String arguments, boolean copied) throws IOException {
-        Files.writeString(home.resolve("bin/java"), "#!/bin/sh\necho \"$SURESTATE_CALLER_COPY\"\n");
+        Files.writeString(home.resolve("bin/java"), "#!/bin/sh\nprintenv SURESTATE_CALLER_COPY\n");
         Shell shell = new Shell(
                 home,
                 Map.of(
-                        "SURESTATE_JAVA", home + "/bin/java",
-                        "SURESTATE_STALL_WATCH", home + "/watch",
-                        "SURESTATE_JOB", "train",
-                        "SURESTATE_JOB_UID", "17-0"));
+                        "SURESTATE_JAVA",
+                        home + "/bin/java",
+                        "SURESTATE_STALL_WATCH",
+                        home + "/watch",
+                        "SURESTATE_JOB",
+                        "train",
+                        "SURESTATE_JOB_UID",
+                        "17-0"));
 
         assertThat(shell.run("sh bin/ssctl " + arguments, 60).output().strip())
                 .isEqualTo(copied ? home + "/watch-commands" : "");
