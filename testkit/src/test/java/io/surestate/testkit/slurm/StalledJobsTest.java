@@ -90,7 +90,7 @@ class StalledJobsTest extends TwoNodeSlurm {
                         "maxAttempts:3",
                         "onLeaseEnd:STOP",
                         "interval:10m",
-                        "stall.pattern: ( (expected: a regular expression in the syntax of RE2");
+                        "stall.pattern: \"(\" (expected: a regular expression in the syntax of RE2");
     }
 
     @Test
