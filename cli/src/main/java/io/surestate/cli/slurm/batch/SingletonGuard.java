@@ -9,8 +9,7 @@ public final class SingletonGuard {
     /** A value of {@code PMI_FD} that is no open file. */
     public static final String NO_PMI_SOCKET = "999999";
 
-    /** For tasks that run alone. Open MPI 4 would conclude from {@code SLURM_STEP_ID} that they have a launcher. */
-    public static final Map<String, String> WITHOUT_GUARD = Map.of("OMPI_MCA_schizo", "^slurm");
+    
 
     private SingletonGuard() {}
 

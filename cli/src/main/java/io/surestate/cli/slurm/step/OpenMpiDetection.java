@@ -102,6 +102,13 @@ final class OpenMpiDetection {
         return Optional.empty();
     }
 
+    /** Returns whether the program is linked against Open MPI or imports mpi4py. */
+    boolean mayBeUsedBy(List<String> command) throws IOException {
+        Optional<Path> program = command.stream().findFirst().flatMap(this::find);
+        String head = program.isPresent() ? head(program.get()) : "";
+        return namesOpenMpi(head) || (!head.startsWith("ELF", 1) && MPI4PY.matcher(head).find()) || runsMpi4py(command);
+    }
+
     private static boolean namesOpenMpi(String head) {
         return head.startsWith("ELF", 1) && OPEN_MPI.matcher(head).find();
     }

@@ -1,5 +1,6 @@
 package io.surestate.cli.slurm.step;
 
+import java.io.UncheckedIOException;
 import com.google.protobuf.ByteString;
 import io.surestate.api.HostRanges;
 import io.surestate.api.StepProtocol;
@@ -102,8 +103,9 @@ final class StepPlan {
             fields.addAll(given.stepFields());
             fields.add("first-host " + shares.get(0).host().address());
         });
-        (pmi.isEmpty() || tasks == 1 ? SingletonGuard.WITHOUT_GUARD : SingletonGuard.variables(id))
-                .forEach((name, value) -> fields.add("variable " + name + "=" + value));
+        if (!pmi.isEmpty() && tasks > 1) {
+            SingletonGuard.variables(id).forEach((name, value) -> fields.add("variable " + name + "=" + value));
+        }
         if (!pmi.isEmpty()) {
             String slurmId = job.variable("SLURM_JOB_ID") + "." + id;
             fields.addAll(
@@ -187,7 +189,7 @@ final class StepPlan {
                 "SLURM_STEP_NODELIST",
                 HostRanges.of(shares.stream().map(each -> each.host().address()).toList()));
         env.put("SLURM_NODEID", Integer.toString(node));
-        env.put("SLURM_STEP_ID", Integer.toString(id));
+        env.compute("SLURM_STEP_ID", (name, outer) -> isLoneOpenMpi() ? null : Integer.toString(id));
         env.put("SLURM_STEPID", Integer.toString(id));
         env.put("SLURM_SRUN_COMM_HOST", job.variable("SLURMD_NODENAME"));
         if (job.isStrict()) {
@@ -200,6 +202,20 @@ final class StepPlan {
         env.put("SLURM_GTIDS", share.ranks().stream().map(String::valueOf).collect(Collectors.joining(",")));
         env.put("SLURM_LAUNCH_NODE_IPADDR", job.variable("SLURMD_NODENAME"));
         return env;
+    }
+
+    /** Open MPI 4 concludes from {@code SLURM_STEP_ID} that it has a launcher, and then cannot run alone. */
+    private boolean isLoneOpenMpi() {
+        boolean withoutMpi = options.get("mpi").orElse("").equalsIgnoreCase("none");
+        if (withoutMpi && !job.isStrict()) {
+            return true;
+        }
+        try {
+            return (withoutMpi || tasks == 1)
+                    && new OpenMpiDetection(job.variable("PATH"), directory()).mayBeUsedBy(part.command());
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
     }
 
     private void addRank(List<String> fields, int node, int local) {

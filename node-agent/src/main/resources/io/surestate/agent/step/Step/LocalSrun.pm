@@ -11,6 +11,9 @@ use Step::Process qw(HUNG_UP INTERRUPTED TERMINATED exit_code_of pause);
 use Step::Protocol qw(ALLOCATION_FILE CONTROL_FILE HOST_FILE OUTER_STEP_VARIABLES PLAN_FILE RUNNING_FILE SLOTS_FILE SLOT_POLL_MILLIS
     SLOT_SILENT_POLLS SLOT_WAIT_MESSAGE STEP_PROGRAM STOP_FILE STOP_MARGIN_SECONDS STRICT_VARIABLE);
 
+# As much as io.surestate.cli.slurm.step.OpenMpiDetection reads.
+sub MPI_HEAD_BYTES { return 4 << 20 }
+
 # These are the options that such a step may have, with the values that need no further work. One with undef takes no value.
 my %VALUES = (
     (map { $_ => qr/\A1\z/ } qw(ntasks nodes ntasks-per-node)),
@@ -131,8 +134,6 @@ sub variable_fields {
         (map { $_ => 0 } qw(NODEID GTIDS PROCID LOCALID)),
     );
     $variables{"SLURM_$_"} = $slurm{$_} for keys %slurm;
-    # As in io.surestate.cli.slurm.batch.SingletonGuard.
-    $variables{OMPI_MCA_schizo} = '^slurm';
     return map { "variable $_=$variables{$_}" } sort keys %variables;
 }
 
@@ -195,6 +196,24 @@ sub launcher_variables {
     return $launcher ? (SURESTATE_HOME => realpath($launcher) =~ s{(?:/[^/]*){2}\z}{}r) : ();
 }
 
+# Returns whether the program or its Python script mentions MPI. ssctl then decides whether the task may find SLURM_STEP_ID.
+sub may_use_mpi {
+    my ($program, @arguments) = @_;
+    return 1 if grep { /mpi4py/ } @arguments;
+    my ($file) = grep { -f } ($program =~ m{/} ? () : map { "$_/$program" } split /:/, $ENV{PATH} // ''), $program;
+    my @after_python = ($program, @arguments);
+    shift @after_python while @after_python && $after_python[0] !~ m{(?:\A|/)python[0-9.]*\z};
+    shift @after_python;
+    my ($script) = grep { !/\A-/ } @after_python;
+    for my $path (grep { defined && !/\n/ && -f } $file, $script) {
+        open my $in, '<:raw', $path or next;
+        sysread $in, my $head, MPI_HEAD_BYTES();
+        close $in;
+        return 1 if index($head, "\0libmpi") >= 0 || index($head, 'mpi4py') >= 0;
+    }
+    return 0;
+}
+
 # Returns whether anything besides the command line calls for ssctl.
 sub environment_needs_ssctl {
     # The task is not in the foreground process group, so ssctl must read a terminal for it.
@@ -222,6 +241,7 @@ sub run_if_simple {
     my ($options, @command) = parse_options(@arguments) or return;
     my $state = state_directory();
     my ($nodes, $cpus, $wanted) = place_task($options, $state) or return;
+    return if may_use_mpi(@command);
     sysopen my $slots, "$state/" . SLOTS_FILE, O_RDWR | O_CREAT or return;
     my $overlaps = $options->{overlap} || defined $ENV{SURESTATE_STEP} || ($ENV{SLURM_OVERLAP} // '') eq '1';
     my $placed = $overlaps || take_cpus($slots, $cpus, $wanted);
