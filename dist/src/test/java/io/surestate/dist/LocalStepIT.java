@@ -62,7 +62,9 @@ class LocalStepIT {
     }
 
     private Shell.Result run(String script) {
-        return shell.run(bash("rm -rf .surestate-batch/step-* .surestate-batch/slots; exec </dev/null; " + script), SOON.toSeconds());
+        return shell.run(
+                bash("rm -rf .surestate-batch/step-* .surestate-batch/slots; exec </dev/null; " + script),
+                SOON.toSeconds());
     }
 
     @Test

@@ -99,8 +99,7 @@ public final class StepProtocol {
 
     /** These variables, separated by spaces, belong to a surrounding step and mean nothing in a new one. */
     public static final String OUTER_STEP_VARIABLES =
-            "PMI_FD PMI_JOBID PMI_RANK PMI_SIZE PMIX_NAMESPACE PMIX_RANK "
-                    + StepProtocol.SRUN_JOB_VARIABLE;
+            "PMI_FD PMI_JOBID PMI_RANK PMI_SIZE PMIX_NAMESPACE PMIX_RANK " + StepProtocol.SRUN_JOB_VARIABLE;
 
     /** This variable is set in a job that was submitted in strict Slurm mode. */
     public static final String STRICT_VARIABLE = "SLURM_SURESTATE_STRICT";

@@ -9,8 +9,6 @@ public final class SingletonGuard {
     /** A value of {@code PMI_FD} that is no open file. */
     public static final String NO_PMI_SOCKET = "999999";
 
-    
-
     private SingletonGuard() {}
 
     /** An mpirun within the task still works. */

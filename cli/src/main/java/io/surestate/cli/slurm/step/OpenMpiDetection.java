@@ -106,7 +106,9 @@ final class OpenMpiDetection {
     boolean mayBeUsedBy(List<String> command) throws IOException {
         Optional<Path> program = command.stream().findFirst().flatMap(this::find);
         String head = program.isPresent() ? head(program.get()) : "";
-        return namesOpenMpi(head) || (!head.startsWith("ELF", 1) && MPI4PY.matcher(head).find()) || runsMpi4py(command);
+        return namesOpenMpi(head)
+                || (!head.startsWith("ELF", 1) && MPI4PY.matcher(head).find())
+                || runsMpi4py(command);
     }
 
     private static boolean namesOpenMpi(String head) {

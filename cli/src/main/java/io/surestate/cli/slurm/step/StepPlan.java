@@ -1,6 +1,5 @@
 package io.surestate.cli.slurm.step;
 
-import java.io.UncheckedIOException;
 import com.google.protobuf.ByteString;
 import io.surestate.api.HostRanges;
 import io.surestate.api.StepProtocol;
@@ -17,6 +16,7 @@ import io.surestate.cli.slurm.batch.SingletonGuard;
 import io.surestate.cli.slurm.batch.SlurmOptions;
 import io.surestate.cli.slurm.batch.TaskCounts;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -30,7 +30,8 @@ class EndpointFormatsTest {
     @Test
     void traefikChecksOnlyAServiceWithAHealthPath() {
         JsonNode services = TraefikConfiguration.of(ListEndpointsResponse.newBuilder()
-                        .addServices(service("a", "http").setHealthPath("/health").setHealthTimeoutMillis(2_000))
+                        .addServices(
+                                service("a", "http").setHealthPath("/health").setHealthTimeoutMillis(2_000))
                         .addServices(service("a", "tcp"))
                         .build())
                 .at("/http/services");
