@@ -102,7 +102,7 @@ final class Columns<T> {
         List<Comparator<T>> orders = new ArrayList<>();
         for (String key : keys) {
             Column<T> column = get(key.replaceFirst("^[-+]", ""));
-            Map<T, String> texts = new IdentityHashMap<>();
+            IdentityHashMap<T, String> texts = new IdentityHashMap<>();
             Comparator<T> next =
                     Comparator.comparing(row -> texts.computeIfAbsent(row, absent -> sortable(column.text(row))));
             orders.add(key.startsWith("-") ? next.reversed() : next);

@@ -93,7 +93,7 @@ public final class SysfsNics {
     public static long portRate(Path port) {
         String rate = SysfsFiles.text(port.resolve("rate"));
         return rate.matches("[0-9]{1,5}(\\.[0-9])? Gb/sec.*")
-                ? (long) (Double.parseDouble(rate.substring(0, rate.indexOf(' '))) * 1_000) * BITS_PER_MEGABIT
+                ? Math.round(Double.parseDouble(rate.substring(0, rate.indexOf(' '))) * 1_000) * BITS_PER_MEGABIT
                 : 0;
     }
 

@@ -114,7 +114,7 @@ final class StepPlan {
         for (int local = 0; local < shares.get(node).tasks(); local++) {
             addRank(fields, node, local);
             if (!pmi.isEmpty()) {
-                fields.add("variable PMI_RANK=" + (shares.get(node).ranks().get(local)));
+                fields.add("variable PMI_RANK=" + shares.get(node).ranks().get(local));
             }
         }
         return ByteString.copyFromUtf8(String.join("\0", fields) + "\0");
