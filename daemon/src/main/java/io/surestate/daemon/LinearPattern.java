@@ -27,6 +27,9 @@ public final class LinearPattern {
         if (expression.length() > CHARS_MAX) {
             throw new IllegalArgumentException("at most " + CHARS_MAX + " characters");
         }
+        if (expression.contains("\r") || expression.contains("\n")) {
+            throw new IllegalArgumentException("no carriage return or line feed, since a single line must match");
+        }
         if (copies(expression) <= COST_MAX) {
             LinearPattern compiled = new LinearPattern(parse(expression));
             if (compiled.cost() <= COST_MAX) {

@@ -86,7 +86,9 @@ public final class ServiceLogs extends ClusterCommand {
     private int showAll(JobReader jobs, Service service) {
         List<String> replicas = replicas(service);
         if (replicas.isEmpty()) {
-            context.err().println("ssctl: no replica of " + name + " has started");
+            context.err()
+                    .println("ssctl: no replica of " + name
+                            + " has started, or all have ended; --replica shows one that has ended");
         }
         boolean complete = true;
         for (String each : replicas) {

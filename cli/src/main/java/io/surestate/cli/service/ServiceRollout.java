@@ -129,8 +129,10 @@ public final class ServiceRollout extends ClusterCommand {
 
     private static Service undone(Service service) {
         ServiceVersion target = Services.undoTarget(service)
-                .orElseThrow(() -> CliException.refused("ILLEGAL_STATE: service " + service.getName()
-                        + " has no version to go back to (expected: an earlier one whose rollout completed)"));
+                .orElseThrow(
+                        () -> CliException.refused(
+                                "ILLEGAL_STATE: service " + service.getName()
+                                        + " has no version to go back to (expected: an earlier one whose rollout completed with replicas)"));
         boolean undoesRestart = Services.restarted(service.getTemplate()).isPresent()
                 && Services.restarted(target.getTemplate()).isEmpty()
                 && Services.restarts(service, target);

@@ -76,7 +76,9 @@ public final class GangEnd {
                 job.getStatus().hasCheckpoint()
                         ? "resumes from checkpoint step "
                                 + job.getStatus().getCheckpoint().getStep()
-                        : "starts afresh, no checkpoint was committed");
+                        : job.getSpec().hasSavesState()
+                                ? "resumes from the state that it has saved"
+                                : "starts afresh, no checkpoint was committed");
         edit.commit();
     }
 

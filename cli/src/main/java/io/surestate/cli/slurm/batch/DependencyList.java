@@ -40,6 +40,9 @@ public final class DependencyList {
         if (any && (text.contains(",") || text.matches("(.*\\?)?singleton(\\?.*)?"))) {
             throw Values.bad(option, text, "neither , nor singleton beside ?");
         }
+        if (any && (text.startsWith("?") || text.endsWith("?") || text.contains("??"))) {
+            throw Values.bad(option, text, "a dependency on both sides of each ?");
+        }
         List<Dependency> all = new ArrayList<>();
         String type = "afterany";
         for (String item : Values.list(text.replace('?', ','))) {

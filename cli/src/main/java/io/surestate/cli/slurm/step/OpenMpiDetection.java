@@ -111,6 +111,20 @@ final class OpenMpiDetection {
                 || runsMpi4py(command);
     }
 
+    /** Returns whether a word of the command, its program or the script after that contains this text. */
+    boolean mentions(List<String> command, String text) throws IOException {
+        if (command.stream().anyMatch(word -> word.contains(text))) {
+            return true;
+        }
+        for (String word : command.subList(0, Math.min(2, command.size()))) {
+            Optional<Path> file = find(word);
+            if (file.isPresent() && head(file.get()).contains(text)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private static boolean namesOpenMpi(String head) {
         return head.startsWith("ELF", 1) && OPEN_MPI.matcher(head).find();
     }

@@ -207,12 +207,14 @@ final class StepPlan {
     /** Open MPI 4 concludes from {@code SLURM_STEP_ID} that it has a launcher, and then cannot run alone. */
     private boolean isLoneOpenMpi() {
         boolean withoutMpi = options.get("mpi").orElse("").equalsIgnoreCase("none");
-        if (withoutMpi && !job.isStrict()) {
-            return true;
+        if (!withoutMpi && tasks > 1) {
+            return false;
         }
+        OpenMpiDetection detection = new OpenMpiDetection(job.variable("PATH"), directory());
         try {
-            return (withoutMpi || tasks == 1)
-                    && new OpenMpiDetection(job.variable("PATH"), directory()).mayBeUsedBy(part.command());
+            // Open MPI behind a script is not recognized.
+            return detection.mayBeUsedBy(part.command())
+                    || (withoutMpi && !job.isStrict() && !detection.mentions(part.command(), "SLURM_STEP_ID"));
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);
         }

@@ -377,6 +377,8 @@ class SbatchJobTest implements SbatchJob.ClusterFacts {
                 "--tres-per-task=license/x=1",
                 "--gpu-bind=map_gpu:1,0",
                 "--distribution=spiral",
+                "--dependency=?",
+                "--dependency=afterok:13?",
                 "--ntasks-per-socket=4",
                 "--propagate=COLOUR",
                 "--stop-grace=2h"

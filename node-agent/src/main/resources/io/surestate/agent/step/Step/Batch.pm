@@ -48,7 +48,7 @@ sub on_path {
 sub ranks {
     opendir my $directory, $state or return;
     # Nothing empties the list of a step on a terminal.
-    my @steps = grep { index($_, STEP_DIRECTORY_PREFIX) == 0 && !-e "$state/$_/" . TERMINAL_FILE } readdir $directory;
+    my @steps = grep { index($_, STEP_DIRECTORY_PREFIX) == 0 && !-e join('/', $state, $_, TERMINAL_FILE) } readdir $directory;
     return map { lines("$state/$_/" . PIDS_FILE) } @steps;
 }
 

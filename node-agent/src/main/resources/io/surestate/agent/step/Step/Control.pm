@@ -25,7 +25,7 @@ sub requests {
 sub signal_terminal {
     my ($directory, $request) = @_;
     my $signal = $request eq 'cancel' ? 'KILL' : ($request =~ /\Asignal (\d+)\z/)[0] // return;
-    kill $signal, split ' ', slurp("$directory/" . PIDS_FILE) // '' if -e "$directory/" . TERMINAL_FILE;
+    kill $signal, split ' ', slurp("$directory/" . PIDS_FILE) // '' if -e join('/', $directory, TERMINAL_FILE);
     return;
 }
 
@@ -39,7 +39,7 @@ sub main {
     }
     my $by_user = $step !~ /[.]/;
     my $directory = step_directory($by_user ? step_id($step) : $step);
-    return 1 if $by_user && !-e "$directory/" . RUNNING_FILE;
+    return 1 if $by_user && !-e join('/', $directory, RUNNING_FILE);
     # The request may arrive before the plan.
     mkdir $directory, 0700 if !$by_user;
     log_step($words[0], $step, @words[ 1 .. $#words ]) if $by_user && $words[0] ne 'signal';

@@ -59,7 +59,7 @@ sub remove_ended_steps {
     for my $number (grep { $_ < $own && !$running{$_} } map { /\A\Q$prefix\E(\d+)\z/ } readdir $entries) {
         my $path = step_directory($origin . $number);
         # Its srun may have been killed, and have left the ranks running.
-        next if -s "$path/" . PIDS_FILE && !-e "$path/" . TERMINAL_FILE;
+        next if -s join('/', $path, PIDS_FILE) && !-e join('/', $path, TERMINAL_FILE);
         unlink map { "$path/$_" } CONTROL_FILE, INPUT_FILE, PIDS_FILE, PLAN_FILE, STOP_FILE, TERMINAL_FILE, qw(out err lock status);
         unlink $path . INPUT_SUFFIX . '/closed';
         rmdir for "$path/started", $path, $path . INPUT_SUFFIX;

@@ -49,7 +49,8 @@ sub decode_variables {
     my $prefix = ENCODED_VARIABLE_PREFIX;
     for my $name (keys %ENV) {
         $ENV{"BASH_FUNC_$1%%"} = delete $ENV{$name} if $name =~ /\ASLURM_BASH_FUNC_(\w+)\z/;
-        $ENV{ pack 'H*', $1 } = delete $ENV{$name} if $name =~ /\A$prefix((?:[0-9a-f]{2})+)\z/;
+        my ($digits) = $name =~ /\A$prefix((?:[0-9a-f]{2})+)\z/ or next;
+        $ENV{ pack 'H*', $digits } = delete $ENV{$name};
     }
     return;
 }

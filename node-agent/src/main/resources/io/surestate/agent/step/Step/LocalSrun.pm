@@ -114,7 +114,7 @@ sub end_step {
     log_step(end => $number, $code);
     my $directory = step_directory(step_id($number));
     unlink "$directory/" . RUNNING_FILE;
-    return $code if -s "$directory/" . PIDS_FILE;
+    return $code if -s join('/', $directory, PIDS_FILE);
     unlink map { "$directory/$_" } CONTROL_FILE, PIDS_FILE, STOP_FILE;
     rmdir $directory;
     return $code;

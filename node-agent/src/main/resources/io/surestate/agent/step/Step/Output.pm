@@ -32,7 +32,9 @@ sub open_stream {
     }
     binmode $to;
     my ($from, $end) = $self->{unbuffered} && $kind eq 'output' ? Step::Pty::open_pair() : ();
-    pipe $from, $end or fail("pipe: $!") if !$from;
+    if (!$from) {
+        pipe $from, $end or fail("pipe: $!");
+    }
     $self->{streams}->add([ $from, { from => $from, to => $to, label => $label // '', pending => '', kind => $kind } ]);
     return $end;
 }
