@@ -142,7 +142,7 @@ class StepModesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            seconds 1          | exit 0 | 143 | the step has reached its --time
+            seconds 1          | exit 0 | 143 | DUE TO TIME LIMIT
             wait 1             | exit 0 | 143 | the step has reached its --wait
             kill-on-bad-exit 1 | exit 3 | 3   | task 0: Exited with exit code 3
             """)
