@@ -127,7 +127,9 @@ public final class SbatchOptions {
         Map<String, String> environment = submitter.environment();
         // The srun that has submitted this job has read them.
         if (!environment.containsKey(StepProtocol.SRUN_JOB_VARIABLE)) {
-            boolean newJob = !environment.containsKey("SURESTATE_JOB_UID") && !options.has("jobid");
+            boolean newJob = !environment.containsKey("SURESTATE_JOB_UID")
+                    && !environment.containsKey("SURESTATE_HOSTFILE")
+                    && !options.has("jobid");
             if (newJob && environment.containsKey("SLURM_JOB_ID")) {
                 submitter.warn(
                         "SLURM_JOB_ID and the variables that describe that job are ignored; to enter a job, use --jobid");
