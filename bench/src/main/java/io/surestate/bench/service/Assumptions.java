@@ -57,7 +57,7 @@ final class Assumptions {
     @Option(
             names = "--resize-time",
             converter = Positive.class,
-            description = "Seconds for which training stands still after each resize. Default: 60.")
+            description = "Seconds for which training is paused after each resize. Default: 60.")
     int resizeSeconds = 60;
 
     /** Replicas and training tasks that the cluster holds. */

@@ -6,7 +6,7 @@ import java.util.IntSummaryStatistics;
  * One replay, from the first arrival to the last. The waits include those of requests that start later.
  *
  * @param meanReplicas the places that training does not have
- * @param trainingGpuHours without the time for which it stands still after a resize
+ * @param trainingGpuHours without the time for which it is paused after a resize
  * @param resizes steps in which the size of training changed
  * @param shortShare of the time, in which a request waits for a slot
  */

@@ -69,7 +69,7 @@ class ServiceReplayTest {
     }
 
     @Test
-    void trainingStandsStillAfterEachResize() throws IOException {
+    void trainingIsPausedAfterEachResize() throws IOException {
         RequestTrace trace = burst();
         assumed.resizeSeconds = 60;
         AtomicInteger steps = new AtomicInteger();
