@@ -58,6 +58,7 @@ final class ConflictAdvice {
                         .map(entry -> entry.node().getRevision())
                         .orElse(state.revision());
             case CONFLICT_KIND_JOB -> jobSince(conflict);
+            case CONFLICT_KIND_QUOTA, CONFLICT_KIND_CLASS_LIMIT, CONFLICT_KIND_RESERVATION -> state.revision();
             case CONFLICT_KIND_TAKEN, CONFLICT_KIND_NAME ->
                 conflict.getSinceRevision() == 0 ? state.revision() : conflict.getSinceRevision();
             // A node or an allocation may have gone since the plan was made; a missing job or task never appears.
