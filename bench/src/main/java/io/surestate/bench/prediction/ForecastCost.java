@@ -2,6 +2,7 @@ package io.surestate.bench.prediction;
 
 import io.surestate.api.Names;
 import io.surestate.api.limits.DemandLimits;
+import io.surestate.api.quota.QuotaMeter;
 import io.surestate.api.v1.DeviceKind;
 import io.surestate.api.v1.GetForecastRequest;
 import io.surestate.api.v1.Job;
@@ -13,7 +14,6 @@ import io.surestate.scheduler.demand.DemandModel;
 import io.surestate.scheduler.demand.DemandReport;
 import io.surestate.scheduler.demand.HourlyUsage;
 import io.surestate.scheduler.recurring.RecurringJobs;
-import io.surestate.scheduler.tenant.QuotaMeter;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Arrays;

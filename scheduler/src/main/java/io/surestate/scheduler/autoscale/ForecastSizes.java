@@ -1,9 +1,9 @@
 package io.surestate.scheduler.autoscale;
 
 import io.surestate.api.Quotas;
+import io.surestate.api.quota.Quantities;
+import io.surestate.api.quota.QuotaMeter;
 import io.surestate.api.v1.NodeSpec;
-import io.surestate.scheduler.tenant.Quantities;
-import io.surestate.scheduler.tenant.QuotaMeter;
 import io.surestate.statemachine.state.ClusterState;
 import java.time.Duration;
 import java.util.LinkedHashMap;

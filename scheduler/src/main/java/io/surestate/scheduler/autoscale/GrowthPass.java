@@ -2,6 +2,8 @@ package io.surestate.scheduler.autoscale;
 
 import io.surestate.api.GroupSize;
 import io.surestate.api.NodePools;
+import io.surestate.api.quota.Quantities;
+import io.surestate.api.quota.QuotaMeter;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
@@ -22,9 +24,7 @@ import io.surestate.scheduler.cluster.JobFacts;
 import io.surestate.scheduler.cluster.QueueSnapshot;
 import io.surestate.scheduler.filter.NodeFilters;
 import io.surestate.scheduler.jobclass.ClassRules;
-import io.surestate.scheduler.tenant.Quantities;
 import io.surestate.scheduler.tenant.QuotaAccounts;
-import io.surestate.scheduler.tenant.QuotaMeter;
 import io.surestate.scheduler.tenant.TenantTree;
 import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.scheduler.view.NodeSignals;

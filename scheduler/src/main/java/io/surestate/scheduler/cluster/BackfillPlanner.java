@@ -1,5 +1,6 @@
 package io.surestate.scheduler.cluster;
 
+import io.surestate.api.quota.Quantities;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.Countable;
 import io.surestate.scheduler.AvoidedNodes;
@@ -9,7 +10,6 @@ import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.calendar.Window;
-import io.surestate.scheduler.tenant.Quantities;
 import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.scheduler.view.DomainViews;
 import io.surestate.scheduler.view.FutureViews;

@@ -1,8 +1,8 @@
 package io.surestate.scheduler.cluster;
 
+import io.surestate.api.quota.Quantities;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.Job;
-import io.surestate.scheduler.tenant.Quantities;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -2,13 +2,13 @@ package io.surestate.scheduler.cluster;
 
 import io.surestate.api.Dependency;
 import io.surestate.api.GroupSize;
+import io.surestate.api.quota.Quantities;
+import io.surestate.api.quota.QuotaMeter;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.JobType;
 import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.recurring.Arrival;
-import io.surestate.scheduler.tenant.Quantities;
-import io.surestate.scheduler.tenant.QuotaMeter;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.surestate.scheduler.cluster;
 
+import io.surestate.api.quota.Quantities;
 import io.surestate.api.v1.Allocation;
-import io.surestate.scheduler.tenant.Quantities;
 import io.surestate.scheduler.tenant.QuotaAccounts;
 import io.surestate.scheduler.tenant.TenantUsage;
 import java.util.LinkedHashMap;

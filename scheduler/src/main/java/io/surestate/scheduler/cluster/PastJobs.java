@@ -1,13 +1,13 @@
 package io.surestate.scheduler.cluster;
 
 import io.surestate.api.JobClasses;
+import io.surestate.api.quota.Quantities;
+import io.surestate.api.quota.QuotaMeter;
 import io.surestate.api.v1.Job;
 import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.queue.RunHistory;
 import io.surestate.scheduler.tenant.DecayedUsage;
-import io.surestate.scheduler.tenant.Quantities;
 import io.surestate.scheduler.tenant.QuotaAccounts;
-import io.surestate.scheduler.tenant.QuotaMeter;
 import io.surestate.statemachine.state.ClusterState;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,5 +1,6 @@
 package io.surestate.scheduler.cluster;
 
+import io.surestate.api.quota.Quantities;
 import io.surestate.api.v1.Allocation;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.NodeScope;
@@ -8,7 +9,6 @@ import io.surestate.scheduler.PlacementView;
 import io.surestate.scheduler.calendar.PreallocatedNodes;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.recurring.RecurringJob;
-import io.surestate.scheduler.tenant.Quantities;
 import io.surestate.scheduler.view.FutureViews;
 import io.surestate.scheduler.view.PlacementViews;
 import io.surestate.statemachine.state.ClusterState;

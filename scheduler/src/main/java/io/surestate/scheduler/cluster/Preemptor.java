@@ -1,6 +1,7 @@
 package io.surestate.scheduler.cluster;
 
 import io.surestate.api.limits.LedgerLimits;
+import io.surestate.api.quota.Quantities;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
@@ -11,7 +12,6 @@ import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.calendar.Window;
 import io.surestate.scheduler.jobclass.ClassRules;
 import io.surestate.scheduler.queue.QueuedJob;
-import io.surestate.scheduler.tenant.Quantities;
 import io.surestate.scheduler.tenant.TenantTree;
 import io.surestate.scheduler.view.FutureViews;
 import io.surestate.statemachine.state.ClusterState;

@@ -2,14 +2,14 @@ package io.surestate.scheduler.cluster;
 
 import io.surestate.api.GroupSize;
 import io.surestate.api.Quotas;
+import io.surestate.api.quota.ClassLimit;
+import io.surestate.api.quota.Quantities;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.TaskGroup;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
-import io.surestate.scheduler.tenant.ClassLimit;
-import io.surestate.scheduler.tenant.Quantities;
 import io.surestate.scheduler.tenant.QuotaAccounts;
 import io.surestate.scheduler.tenant.TenantUsage;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.surestate.scheduler.cluster;
 
+import io.surestate.api.quota.Quantities;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.WaitReason;
-import io.surestate.scheduler.tenant.Quantities;
 import io.surestate.scheduler.tenant.TenantUsage;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -5,30 +5,26 @@ import io.surestate.api.TimeLimits;
 import io.surestate.api.WaitReasons;
 import io.surestate.api.limits.JobLimits;
 import io.surestate.api.limits.LedgerLimits;
+import io.surestate.api.quota.Quantities;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.api.v1.WaitCode;
-import io.surestate.api.v1.WaitReason;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.PendingGang;
 import io.surestate.scheduler.PlacementView.Reserved;
 import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.calendar.Window;
-import io.surestate.scheduler.capacity.DomainAccount;
-import io.surestate.scheduler.filter.ImexFilter;
 import io.surestate.scheduler.filter.NodeFilters;
 import io.surestate.scheduler.queue.Capacity;
 import io.surestate.scheduler.queue.QueuedJob;
 import io.surestate.scheduler.queue.Reservation;
 import io.surestate.scheduler.tenant.FairShare;
-import io.surestate.scheduler.tenant.Quantities;
 import io.surestate.scheduler.tenant.QuotaAccounts;
 import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.scheduler.view.NodeSignals;
 import io.surestate.scheduler.view.PlacementViews;
-import io.surestate.statemachine.ledger.NodeEligibility;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -37,7 +33,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Offers the nodes of a cluster as the capacity for one pass of the queue. Single use. */
@@ -73,6 +68,7 @@ final class SchedulingPass implements Capacity, Reservation {
     private final ReservationCalendar calendar;
     private final NodeSignals signals;
     private final ImageLocality imageLocality;
+    private final PlacementFailures failures;
     private final long now;
     private final FairShare shares;
     /** Holds the tenants' usage, including this pass's placements and reserved quota. */
@@ -90,9 +86,6 @@ final class SchedulingPass implements Capacity, Reservation {
     private long headKey;
     private long quotaKey;
     private Optional<GangPlacement> found = Optional.empty();
-    private Optional<String> withheld = Optional.empty();
-    private Optional<String> quarantined = Optional.empty();
-    private Optional<DeviceConditionReason> unready = Optional.empty();
     private boolean shown;
     private int placements;
     private boolean full;
@@ -103,6 +96,7 @@ final class SchedulingPass implements Capacity, Reservation {
         this.calendar = calendar;
         this.signals = signals;
         this.imageLocality = new ImageLocality(tracker.state(), signals);
+        this.failures = new PlacementFailures(tracker, parts.scheduler(), parts.waits());
         this.now = calendar.now();
         this.shares = tracker.fairShare(now);
         this.quota = tracker.usage().overlay();
@@ -338,7 +332,7 @@ final class SchedulingPass implements Capacity, Reservation {
                 parts.explains()
                         ? violation
                                 .map(exceeded -> quotaFailure(exceeded, behindHead))
-                                .orElseGet(() -> placementFailure(entry, scope, behindHead))
+                                .orElseGet(() -> failures.explain(entry, scope, closedTo(requests, JobFacts.limit(entry.job())), behindHead))
                         : new RequestClass.Failure("", WaitReasons.NONE, violation, behindHead));
     }
 
@@ -350,59 +344,6 @@ final class SchedulingPass implements Capacity, Reservation {
                 exceeded.waitReason(),
                 Optional.of(exceeded),
                 behindHead);
-    }
-
-    private RequestClass.Failure placementFailure(PendingJobs.Entry entry, NodeScope scope, boolean behindHead) {
-        Optional<DomainAccount.Shortage> shortage = parts.scheduler().shortage(entry.gang(tracker), scope);
-        String reason = reason(entry, scope, shortage);
-        WaitReason code = lacksOnlyChannel(entry, scope)
-                .orElseGet(() -> parts.waits()
-                        .classify(
-                                entry, closedTo(entry.requests(), JobFacts.limit(entry.job())), behindHead, shortage));
-        return new RequestClass.Failure(reason, code, Optional.empty(), behindHead);
-    }
-
-    private Optional<WaitReason> lacksOnlyChannel(PendingJobs.Entry entry, NodeScope scope) {
-        return tracker.imex().filterFor(tracker.state(), entry.job()).flatMap(filter -> {
-            Optional<GangPlacement> placed =
-                    parts.scheduler().take(entry.gang(tracker).smallest(), scope);
-            parts.scheduler().undo();
-            return placed.stream()
-                    .flatMap(gang -> gang.getPlacementsList().stream())
-                    .flatMap(task -> Stream.ofNullable(filter.domains().get(task.getNode())))
-                    .findFirst()
-                    .map(domain -> WaitReasons.of(WaitCode.WAIT_CODE_IMEX_CHANNEL, domain));
-        });
-    }
-
-    private String reason(PendingJobs.Entry entry, NodeScope scope, Optional<DomainAccount.Shortage> shortage) {
-        PendingGang gang = entry.gang(tracker);
-        if (gang.variants().isEmpty()) {
-            return UnitsReason.of(tracker.state().meta(), entry.job().getSpec());
-        }
-        withheld = withheld.or(() -> Optional.of(NodeEligibility.withheld(tracker.state())));
-        // The queue adds the backfill reservation, whose holder not every job of this class may know.
-        String filtered = NodeFilters.ofJob(
-                        closedTo(entry.requests(), JobFacts.limit(entry.job())),
-                        gang.avoided().excluded(),
-                        Optional.empty())
-                .stream()
-                .map(filter -> filter.reason() + "; on the other nodes, ")
-                .collect(Collectors.joining());
-        quarantined = quarantined.or(() -> Optional.of(QuarantineReason.of(tracker.state())));
-        unready = unready.or(() -> Optional.of(DeviceConditionReason.of(tracker.state())));
-        Optional<ImexFilter> imex = tracker.imex().filterFor(tracker.state(), entry.job());
-        String misfit = parts.scheduler().reason(gang, imex.map(scope::with).orElse(scope), shortage);
-        return filtered
-                + imex.map(filter -> filter.reason() + "; on the other nodes, ").orElse("")
-                + Stream.of(
-                                misfit,
-                                ExceededBudgetReason.of(tracker.state(), entry.job(), misfit),
-                                withheld.orElseThrow(),
-                                QuarantineReason.concerns(entry.job()) ? quarantined.orElseThrow() : "",
-                                unready.orElseThrow().describe(entry.job()))
-                        .filter(text -> !text.isEmpty())
-                        .collect(Collectors.joining("; "));
     }
 
     @Override

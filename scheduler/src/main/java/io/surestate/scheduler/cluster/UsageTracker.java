@@ -1,5 +1,7 @@
 package io.surestate.scheduler.cluster;
 
+import io.surestate.api.quota.Quantities;
+import io.surestate.api.quota.QuotaMeter;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.ClusterMeta;
@@ -10,9 +12,7 @@ import io.surestate.scheduler.calendar.ReservationCalendar;
 import io.surestate.scheduler.jobclass.ClassRules;
 import io.surestate.scheduler.tenant.DecayedUsage;
 import io.surestate.scheduler.tenant.FairShare;
-import io.surestate.scheduler.tenant.Quantities;
 import io.surestate.scheduler.tenant.QuotaAccounts;
-import io.surestate.scheduler.tenant.QuotaMeter;
 import io.surestate.scheduler.tenant.TenantTree;
 import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.statemachine.state.ClusterState;

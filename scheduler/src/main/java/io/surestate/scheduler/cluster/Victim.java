@@ -1,6 +1,8 @@
 package io.surestate.scheduler.cluster;
 
 import io.surestate.api.GroupSize;
+import io.surestate.api.quota.Quantities;
+import io.surestate.api.quota.QuotaMeter;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationRef;
 import io.surestate.api.v1.AllocationState;
@@ -9,8 +11,6 @@ import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobPhase;
 import io.surestate.api.v1.JobStatus;
 import io.surestate.api.v1.TaskGroup;
-import io.surestate.scheduler.tenant.Quantities;
-import io.surestate.scheduler.tenant.QuotaMeter;
 import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.statemachine.state.ClusterState;
 import io.surestate.statemachine.state.JobEntry;

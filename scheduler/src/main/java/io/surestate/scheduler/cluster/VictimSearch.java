@@ -1,12 +1,12 @@
 package io.surestate.scheduler.cluster;
 
 import io.surestate.api.limits.LedgerLimits;
+import io.surestate.api.quota.Quantities;
 import io.surestate.api.v1.GangPlacement;
 import io.surestate.api.v1.Placement;
 import io.surestate.scheduler.DefaultScheduler;
 import io.surestate.scheduler.NodeScope;
 import io.surestate.scheduler.jobclass.ClassRules;
-import io.surestate.scheduler.tenant.Quantities;
 import io.surestate.scheduler.tenant.TenantTree;
 import io.surestate.scheduler.tenant.TenantUsage;
 import io.surestate.scheduler.view.FutureViews;

@@ -1,10 +1,10 @@
 package io.surestate.scheduler.demand;
 
 import io.surestate.api.limits.DemandLimits;
+import io.surestate.api.quota.QuotaMeter;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Task;
 import io.surestate.scheduler.learning.JobModel;
-import io.surestate.scheduler.tenant.QuotaMeter;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

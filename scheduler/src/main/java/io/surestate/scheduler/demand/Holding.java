@@ -1,12 +1,12 @@
 package io.surestate.scheduler.demand;
 
 import io.surestate.api.JobTypes;
+import io.surestate.api.quota.Quantities;
+import io.surestate.api.quota.QuotaMeter;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobType;
 import io.surestate.api.v1.Task;
 import io.surestate.api.v1.TaskGroup;
-import io.surestate.scheduler.tenant.Quantities;
-import io.surestate.scheduler.tenant.QuotaMeter;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;

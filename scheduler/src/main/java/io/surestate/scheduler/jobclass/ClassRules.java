@@ -1,9 +1,9 @@
 package io.surestate.scheduler.jobclass;
 
 import io.surestate.api.JobClasses;
+import io.surestate.api.quota.ClassLimit;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobClass;
-import io.surestate.scheduler.tenant.ClassLimit;
 import io.surestate.scheduler.tenant.QuotaAccounts;
 import io.surestate.statemachine.resource.ResourceKinds;
 import io.surestate.statemachine.state.ClusterState;

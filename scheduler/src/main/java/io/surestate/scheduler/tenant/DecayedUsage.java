@@ -1,6 +1,7 @@
 package io.surestate.scheduler.tenant;
 
 import io.surestate.api.limits.SchedulingLimits;
+import io.surestate.api.quota.Quantities;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,6 +1,7 @@
 package io.surestate.scheduler.tenant;
 
 import io.surestate.api.Quotas;
+import io.surestate.api.quota.Quantities;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;

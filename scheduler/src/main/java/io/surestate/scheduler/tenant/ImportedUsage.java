@@ -1,6 +1,7 @@
 package io.surestate.scheduler.tenant;
 
 import io.surestate.api.Quotas;
+import io.surestate.api.quota.Quantities;
 import io.surestate.api.v1.PastUsage;
 import io.surestate.api.v1.Tenant;
 import java.util.Collection;

@@ -1,5 +1,7 @@
 package io.surestate.scheduler.tenant;
 
+import io.surestate.api.quota.ClassLimit;
+import io.surestate.api.quota.Quantities;
 import java.util.List;
 
 /**

@@ -1,6 +1,7 @@
 package io.surestate.scheduler.tenant;
 
 import io.surestate.api.Quotas;
+import io.surestate.api.quota.Quantities;
 import io.surestate.api.v1.Tenant;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -65,7 +66,7 @@ public final class TenantTree {
         return imported;
     }
 
-    static boolean isWithin(Quantities usage, String resource, Map<String, Long> limits) {
+    private static boolean isWithin(Quantities usage, String resource, Map<String, Long> limits) {
         Long limit = limits.get(resource);
         return limit == null || usage.get(resource).compareTo(BigInteger.valueOf(limit)) <= 0;
     }

@@ -2,6 +2,8 @@ package io.surestate.scheduler.tenant;
 
 import io.surestate.api.Quotas;
 import io.surestate.api.WaitReasons;
+import io.surestate.api.quota.ClassLimit;
+import io.surestate.api.quota.Quantities;
 import io.surestate.api.v1.WaitCode;
 import io.surestate.api.v1.WaitReason;
 import java.util.Collections;
@@ -122,16 +124,9 @@ public final class TenantUsage {
     public Optional<Violation> violation(String tenant, Quantities request) {
         for (TenantTree.Member member : tree.ancestry(tenant)) {
             Quantities used = total(member.name());
-            Quantities after = used.plus(request);
-            for (String resource : request.resources()) {
-                if (!TenantTree.isWithin(after, resource, member.max())) {
-                    return Optional.of(new Violation(
-                            member.name(),
-                            resource,
-                            member.max().getOrDefault(resource, 0L),
-                            used.clamped(resource),
-                            request.clamped(resource)));
-                }
+            Optional<Violation> found = violation(member.name(), used, request, member.max(), Optional.empty());
+            if (found.isPresent()) {
+                return found;
             }
         }
         return Optional.empty();
@@ -145,20 +140,24 @@ public final class TenantUsage {
     public Optional<Violation> classViolation(QuotaAccounts of, Quantities request) {
         for (ClassLimit limit : of.limits()) {
             Quantities used = account(limit.holder());
-            Quantities after = used.plus(request);
-            for (String resource : request.resources()) {
-                if (!TenantTree.isWithin(after, resource, limit.max())) {
-                    return Optional.of(new Violation(
-                            of.tenant(),
-                            resource,
-                            limit.max().getOrDefault(resource, 0L),
-                            used.clamped(resource),
-                            request.clamped(resource),
-                            Optional.of(limit)));
-                }
+            Optional<Violation> found = violation(of.tenant(), used, request, limit.max(), Optional.of(limit));
+            if (found.isPresent()) {
+                return found;
             }
         }
         return Optional.empty();
+    }
+
+    private static Optional<Violation> violation(
+            String tenant, Quantities used, Quantities request, Map<String, Long> max, Optional<ClassLimit> limit) {
+        return used.exceededBy(request, max)
+                .map(resource -> new Violation(
+                        tenant,
+                        resource,
+                        max.getOrDefault(resource, 0L),
+                        used.clamped(resource),
+                        request.clamped(resource),
+                        limit));
     }
 
     /**

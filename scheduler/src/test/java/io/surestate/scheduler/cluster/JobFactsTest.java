@@ -3,11 +3,11 @@ package io.surestate.scheduler.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.Names;
+import io.surestate.api.quota.Quantities;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobSpec;
 import io.surestate.scheduler.learning.JobKind;
 import io.surestate.scheduler.queue.RunHistory;
-import io.surestate.scheduler.tenant.Quantities;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -5,6 +5,7 @@ import static io.surestate.scheduler.cluster.TestCluster.MINUTE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.Quotas;
+import io.surestate.api.quota.Quantities;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.Quota;
 import io.surestate.api.v1.ResourceUsage;
@@ -12,7 +13,6 @@ import io.surestate.api.v1.Tenant;
 import io.surestate.api.v1.TenantStatus;
 import io.surestate.scheduler.tenant.DecayedUsage;
 import io.surestate.scheduler.tenant.FairShare;
-import io.surestate.scheduler.tenant.Quantities;
 import io.surestate.scheduler.tenant.QuotaAccounts;
 import io.surestate.scheduler.tenant.TenantReport;
 import io.surestate.scheduler.tenant.TenantTree;

@@ -3,14 +3,14 @@ package io.surestate.scheduler.demand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.surestate.api.limits.DemandLimits;
+import io.surestate.api.quota.Quantities;
+import io.surestate.api.quota.QuotaMeter;
 import io.surestate.api.v1.ForecastError;
 import io.surestate.api.v1.GetForecastRequest;
 import io.surestate.api.v1.GetForecastResponse;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.JobType;
 import io.surestate.api.v1.Task;
-import io.surestate.scheduler.tenant.Quantities;
-import io.surestate.scheduler.tenant.QuotaMeter;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;

@@ -2,13 +2,13 @@ package io.surestate.server.subsystem.monitoring;
 
 import io.surestate.api.Quotas;
 import io.surestate.api.limits.SchedulingLimits;
+import io.surestate.api.quota.QuotaMeter;
 import io.surestate.api.v1.Allocation;
 import io.surestate.api.v1.AllocationState;
 import io.surestate.api.v1.Job;
 import io.surestate.api.v1.NodeSpec;
 import io.surestate.api.v1.Quota;
 import io.surestate.api.v1.Tenant;
-import io.surestate.scheduler.tenant.QuotaMeter;
 import io.surestate.server.metrics.Metric;
 import io.surestate.server.metrics.Samples;
 import io.surestate.statemachine.state.ClusterState;

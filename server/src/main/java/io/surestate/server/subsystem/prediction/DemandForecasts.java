@@ -1,6 +1,7 @@
 package io.surestate.server.subsystem.prediction;
 
 import io.surestate.api.Names;
+import io.surestate.api.quota.QuotaMeter;
 import io.surestate.api.v1.ErrorCode;
 import io.surestate.api.v1.GetForecastRequest;
 import io.surestate.api.v1.GetForecastResponse;
@@ -8,7 +9,6 @@ import io.surestate.scheduler.cluster.JobFacts;
 import io.surestate.scheduler.demand.DemandModel;
 import io.surestate.scheduler.demand.DemandReport;
 import io.surestate.scheduler.demand.Holding;
-import io.surestate.scheduler.tenant.QuotaMeter;
 import io.surestate.server.api.Authorizer;
 import io.surestate.server.controller.ControllerContext;
 import io.surestate.server.error.Refused;

@@ -1,9 +1,10 @@
-package io.surestate.scheduler.tenant;
+package io.surestate.api.quota;
 
 import io.surestate.api.Quotas;
 import java.math.BigInteger;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -71,6 +72,19 @@ public record Quantities(SortedMap<String, BigInteger> amounts) {
         TreeMap<String, BigInteger> product = new TreeMap<>(amounts);
         product.replaceAll((resource, amount) -> amount.multiply(BigInteger.valueOf(factor)));
         return new Quantities(product);
+    }
+
+    /** Returns the first resource of which a request would take this usage beyond its maximum. Only what it adds counts. */
+    public Optional<String> exceededBy(Quantities request, Map<String, Long> max) {
+        for (Map.Entry<String, BigInteger> more : request.amounts.entrySet()) {
+            Long limit = max.get(more.getKey());
+            if (limit != null
+                    && more.getValue().signum() > 0
+                    && get(more.getKey()).add(more.getValue()).compareTo(BigInteger.valueOf(limit)) > 0) {
+                return Optional.of(more.getKey());
+            }
+        }
+        return Optional.empty();
     }
 
     /** Returns the total of all devices, each counted once. */

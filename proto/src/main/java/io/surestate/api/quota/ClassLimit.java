@@ -1,4 +1,4 @@
-package io.surestate.scheduler.tenant;
+package io.surestate.api.quota;
 
 import io.surestate.api.JobClasses;
 import io.surestate.api.Quotas;
@@ -54,7 +54,7 @@ public record ClassLimit(JobClasses.Scope scope, String holder, Map<String, Long
         return isCount(resource) ? resource.substring(1) : resource;
     }
 
-    WaitCode waitCode() {
+    public WaitCode waitCode() {
         return switch (scope) {
             case USER -> WaitCode.WAIT_CODE_CLASS_USER_LIMIT;
             case TENANT -> WaitCode.WAIT_CODE_CLASS_TENANT_LIMIT;

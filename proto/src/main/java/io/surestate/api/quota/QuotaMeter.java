@@ -1,4 +1,4 @@
-package io.surestate.scheduler.tenant;
+package io.surestate.api.quota;
 
 import io.surestate.api.ExpansionMemory;
 import io.surestate.api.GroupSize;

@@ -1,0 +1,92 @@
+package io.surestate.scheduler.cluster;
+
+import io.surestate.api.WaitReasons;
+import io.surestate.api.v1.GangPlacement;
+import io.surestate.api.v1.WaitCode;
+import io.surestate.api.v1.WaitReason;
+import io.surestate.scheduler.DefaultScheduler;
+import io.surestate.scheduler.NodeScope;
+import io.surestate.scheduler.PendingGang;
+import io.surestate.scheduler.calendar.Window;
+import io.surestate.scheduler.capacity.DomainAccount;
+import io.surestate.scheduler.filter.ImexFilter;
+import io.surestate.scheduler.filter.NodeFilters;
+import io.surestate.statemachine.ledger.NodeEligibility;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Explains why jobs did not fit in one pass of the queue. What concerns the whole cluster is looked up once. Single use. */
+final class PlacementFailures {
+    private final UsageTracker tracker;
+    private final DefaultScheduler scheduler;
+    private final WaitClassifier waits;
+    private Optional<String> withheld = Optional.empty();
+    private Optional<String> quarantined = Optional.empty();
+    private Optional<DeviceConditionReason> unready = Optional.empty();
+
+    PlacementFailures(UsageTracker tracker, DefaultScheduler scheduler, WaitClassifier waits) {
+        this.tracker = tracker;
+        this.scheduler = scheduler;
+        this.waits = waits;
+    }
+
+    /**
+     * Returns the reason and the code for a job that did not fit into the scope.
+     *
+     * @param closed the windows that the job would overlap with its full time limit
+     */
+    RequestClass.Failure explain(PendingJobs.Entry entry, NodeScope scope, List<Window> closed, boolean behindHead) {
+        Optional<DomainAccount.Shortage> shortage = scheduler.shortage(entry.gang(tracker), scope);
+        String reason = reason(entry, scope, closed, shortage);
+        WaitReason code = lacksOnlyChannel(entry, scope)
+                .orElseGet(() -> waits
+                        .classify(
+                                entry, closed, behindHead, shortage));
+        return new RequestClass.Failure(reason, code, Optional.empty(), behindHead);
+    }
+
+    private Optional<WaitReason> lacksOnlyChannel(PendingJobs.Entry entry, NodeScope scope) {
+        return tracker.imex().filterFor(tracker.state(), entry.job()).flatMap(filter -> {
+            Optional<GangPlacement> placed =
+                    scheduler.take(entry.gang(tracker).smallest(), scope);
+            scheduler.undo();
+            return placed.stream()
+                    .flatMap(gang -> gang.getPlacementsList().stream())
+                    .flatMap(task -> Stream.ofNullable(filter.domains().get(task.getNode())))
+                    .findFirst()
+                    .map(domain -> WaitReasons.of(WaitCode.WAIT_CODE_IMEX_CHANNEL, domain));
+        });
+    }
+
+    private String reason(PendingJobs.Entry entry, NodeScope scope, List<Window> closed, Optional<DomainAccount.Shortage> shortage) {
+        PendingGang gang = entry.gang(tracker);
+        if (gang.variants().isEmpty()) {
+            return UnitsReason.of(tracker.state().meta(), entry.job().getSpec());
+        }
+        withheld = withheld.or(() -> Optional.of(NodeEligibility.withheld(tracker.state())));
+        // The queue adds the backfill reservation, whose holder not every job of this class may know.
+        String filtered = NodeFilters.ofJob(
+                        closed,
+                        gang.avoided().excluded(),
+                        Optional.empty())
+                .stream()
+                .map(filter -> filter.reason() + "; on the other nodes, ")
+                .collect(Collectors.joining());
+        quarantined = quarantined.or(() -> Optional.of(QuarantineReason.of(tracker.state())));
+        unready = unready.or(() -> Optional.of(DeviceConditionReason.of(tracker.state())));
+        Optional<ImexFilter> imex = tracker.imex().filterFor(tracker.state(), entry.job());
+        String misfit = scheduler.reason(gang, imex.map(scope::with).orElse(scope), shortage);
+        return filtered
+                + imex.map(filter -> filter.reason() + "; on the other nodes, ").orElse("")
+                + Stream.of(
+                                misfit,
+                                ExceededBudgetReason.of(tracker.state(), entry.job(), misfit),
+                                withheld.orElseThrow(),
+                                QuarantineReason.concerns(entry.job()) ? quarantined.orElseThrow() : "",
+                                unready.orElseThrow().describe(entry.job()))
+                        .filter(text -> !text.isEmpty())
+                        .collect(Collectors.joining("; "));
+    }
+}
