@@ -10,6 +10,12 @@ public interface LedgerLimits {
 
     int PLACEMENTS_PER_PLAN_MAX = 10_000;
 
+    /** How long the copy of an external scheduler stays the active one after a renewal. */
+    long SCHEDULER_LEASE_MILLIS = 3_000;
+
+    /** External schedulers of one principal that are active at once. */
+    int SCHEDULER_LEASES_PER_PRINCIPAL_MAX = 256;
+
     long HOLD_TTL_MILLIS_MIN = 1_000;
 
     long HOLD_TTL_MILLIS_MAX = 7L * 24 * 3_600_000;

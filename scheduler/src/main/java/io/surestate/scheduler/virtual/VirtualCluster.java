@@ -48,6 +48,7 @@ public final class VirtualCluster {
         throw new IllegalStateException("command " + command + " at index " + index, fault);
     });
     private Consumer<Job> listener = job -> {};
+    private Consumer<Change> changeListener = change -> {};
     private ClusterState state;
     private long timeMillis;
 
@@ -75,6 +76,11 @@ public final class VirtualCluster {
     /** Sets the listener for each version of a job that an entry writes. It is called once the state has that entry. */
     public void onJobChange(Consumer<Job> changed) {
         listener = changed;
+    }
+
+    /** Sets the listener for every change of the state. */
+    public void onChange(Consumer<Change> changed) {
+        changeListener = changed;
     }
 
     /** Returns the current state. */
@@ -229,6 +235,7 @@ public final class VirtualCluster {
         }
         state = decision.next();
         for (Change change : decision.changes()) {
+            changeListener.accept(change);
             if (change instanceof Change.JobPut put) {
                 listener.accept(put.job());
             } else if (change instanceof Change.JobFinished finished) {

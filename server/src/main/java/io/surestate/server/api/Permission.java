@@ -39,6 +39,8 @@ public enum Permission {
     PLANS(
             "admin scheduler",
             "Ledger/CommitPlan Ledger/HoldPlan Ledger/ConfirmHold Ledger/ReleaseHold Ledger/ReleaseAllocations Jobs/SetPendingReason"),
+    /** These change no state and are frequent, so they are not audited. */
+    SCHEDULERS("admin scheduler", "Schedulers/RenewLease Schedulers/PlaceGang"),
     OPERATE("admin operator", """
             Nodes/FenceNode Nodes/CordonNode Nodes/UncordonNode Nodes/PlanNode Nodes/RemoveNode Nodes/LabelNode
             Cluster/AddServer Cluster/RemoveServer Cluster/Freeze Cluster/Unfreeze Cluster/SetAccelerator

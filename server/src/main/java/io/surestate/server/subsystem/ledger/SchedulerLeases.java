@@ -1,0 +1,85 @@
+package io.surestate.server.subsystem.ledger;
+
+import io.surestate.api.limits.LedgerLimits;
+import io.surestate.api.v1.ErrorCode;
+import io.surestate.api.v1.Identity;
+import io.surestate.api.v1.RenewLeaseRequest;
+import io.surestate.api.v1.RenewLeaseResponse;
+import io.surestate.server.controller.Controller;
+import io.surestate.server.error.Refused;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * Which copy of each external scheduler is active. Only the leader's memory has that, so a new leader learns it from the copies.
+ * Thread-safe.
+ */
+final class SchedulerLeases implements Controller {
+    private static final long LEASE_NANOS = TimeUnit.MILLISECONDS.toNanos(LedgerLimits.SCHEDULER_LEASE_MILLIS);
+
+    private record Key(String tenant, String scheduler) {}
+
+    private record Lease(String principal, String holder, long renewedNanos) {}
+
+    private final LongSupplier nanos;
+    private final Map<Key, Lease> leases = new HashMap<>();
+    private boolean leading;
+    private long begunNanos;
+
+    SchedulerLeases(LongSupplier nanos) {
+        this.nanos = nanos;
+    }
+
+    @Override
+    public synchronized void begin(long term) {
+        leading = true;
+        begunNanos = nanos.getAsLong();
+    }
+
+    @Override
+    public void poll() {
+        // Leases expire when somebody asks.
+    }
+
+    @Override
+    public synchronized void end() {
+        leading = false;
+        leases.clear();
+    }
+
+    synchronized RenewLeaseResponse renew(Identity caller, RenewLeaseRequest request) {
+        if (!leading) {
+            throw Refused.of(ErrorCode.ERROR_CODE_UNAVAILABLE, "leader: not ready (expected: it is soon; try again)");
+        }
+        long now = nanos.getAsLong();
+        leases.values().removeIf(lease -> now - lease.renewedNanos() >= LEASE_NANOS);
+        Key key = new Key(caller.getTenant(), request.getScheduler());
+        Lease held = leases.get(key);
+        boolean granted = held == null
+                ? request.getActive() || now - begunNanos >= LEASE_NANOS
+                : held.holder().equals(request.getHolder());
+        if (granted) {
+            if (held == null) {
+                requireRoom(caller.getPrincipal());
+            }
+            held = new Lease(caller.getPrincipal(), request.getHolder(), now);
+            leases.put(key, held);
+        }
+        return RenewLeaseResponse.newBuilder()
+                .setGranted(granted)
+                .setHolder(held == null ? "" : held.holder())
+                .setLeaseMillis(LedgerLimits.SCHEDULER_LEASE_MILLIS)
+                .build();
+    }
+
+    private void requireRoom(String principal) {
+        long held = leases.values().stream()
+                .filter(lease -> lease.principal().equals(principal))
+                .count();
+        if (held >= LedgerLimits.SCHEDULER_LEASES_PER_PRINCIPAL_MAX) {
+            throw Refused.exhausted("schedulers of " + principal + ": " + held + " are active (expected: fewer)");
+        }
+    }
+}
